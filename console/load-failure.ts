@@ -1,8 +1,9 @@
 /**
- * Replaces a blank page with the server's explanation when a misconfigured reverse proxy keeps the console from loading.
- * Browsers send `Origin` for module scripts, which the API then refuses. This is a classic script, so it must not import anything.
+ * Replaces a blank page with the server's explanation when a misconfigured reverse proxy keeps the console from
+ * loading. Browsers send `Origin` for module scripts, which the API then rejects. This is a classic script, so it must
+ * not import anything.
  */
-async function showRefusal(url: string): Promise<void> {
+async function showRejection(url: string): Promise<void> {
   // A same-origin GET would carry no `Origin`.
   const response = await fetch(url, { method: 'POST' });
   if (response.status !== 403) return;
@@ -15,7 +16,7 @@ async function showRefusal(url: string): Promise<void> {
 addEventListener(
   'error',
   ({ target }) => {
-    if (target instanceof HTMLScriptElement) void showRefusal(target.src);
+    if (target instanceof HTMLScriptElement) void showRejection(target.src);
   },
   { capture: true },
 );

@@ -1,17 +1,18 @@
-// First, because schemas would try to compile themselves, which the policy of this page forbids.
-import './api/plain-schemas.ts';
+// Must be the first import: Zod would otherwise compile schemas with `new Function`, which the Content Security Policy
+// forbids.
+import './api/disable-zod-jit.ts';
 import { render } from 'preact';
 import './styles/tokens.css';
-import './styles/pieces.css';
-import './styles/frame.css';
+import './styles/components.css';
+import './styles/layout.css';
 import { hasSession } from './api/session.ts';
 import { App } from './app/app.tsx';
 import { findPage } from './app/pages.tsx';
-import { followLinks } from './app/router.ts';
+import { interceptLinks } from './app/router.ts';
 
 const root = document.querySelector('#app');
-if (root === null) throw new Error('the page has no place for the console');
-followLinks();
-// While it is found out who is signed in.
+if (root === null) throw new Error('index.html has no #app element');
+interceptLinks();
+// Load the page's code while the session is being restored.
 if (hasSession()) findPage(location.pathname)?.Page.preload();
 render(<App />, root);

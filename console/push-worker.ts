@@ -1,26 +1,29 @@
-/** Shows what the platform pushes to this browser, while no page of the console is open too. Its address stays the same. */
+/**
+ * Service worker that displays push notifications, even while the console is closed. Its URL must not change between
+ * builds.
+ */
 
-interface Lasting extends Event {
+interface WaitableEvent extends Event {
   waitUntil(done: Promise<unknown>): void;
 }
-interface PushedEvent extends Lasting {
+interface PushedEvent extends WaitableEvent {
   readonly data: { json(): unknown } | null;
 }
-interface ClickedEvent extends Lasting {
+interface ClickedEvent extends WaitableEvent {
   readonly notification: Notification;
 }
-/** The types of the browser are those of pages. */
+/** Declared here because the project compiles against the DOM types, not the service worker types. */
 interface PushScope extends EventTarget {
   readonly registration: ServiceWorkerRegistration;
   readonly clients: { openWindow(url: string): Promise<unknown> };
 }
-/** See services/notifier/channels/push-body.ts. */
-interface Pushed {
+/** The push payload; see the web push channel in services/notifier/channels. */
+interface PushPayload {
   readonly id: string;
   readonly title: string;
   readonly body: string;
   readonly url: string;
-  /** The same for all messages about one alert, so that its end replaces its start. */
+  /** Shared by all notifications about one alert, so that each replaces the previous one. */
   readonly tag?: string;
   readonly requireInteraction?: boolean;
   readonly renotify?: boolean;
@@ -29,10 +32,10 @@ interface Pushed {
 const scope = globalThis as unknown as PushScope;
 
 scope.addEventListener('push', (event) => {
-  const pushed = (event as PushedEvent).data?.json() as Pushed | undefined;
-  if (pushed === undefined) return;
-  const { id, title, body, url, tag = id, requireInteraction = false, renotify = requireInteraction } = pushed;
-  // Without `renotify`, a message that replaces another one makes no sound.
+  const payload = (event as PushedEvent).data?.json() as PushPayload | undefined;
+  if (payload === undefined) return;
+  const { id, title, body, url, tag = id, requireInteraction = false, renotify = requireInteraction } = payload;
+  // Without `renotify`, a notification that replaces another one makes no sound.
   const options = { body, tag, requireInteraction, renotify, data: url };
   (event as PushedEvent).waitUntil(scope.registration.showNotification(title, options));
 });
@@ -46,7 +49,7 @@ const RENEW = {
 scope.addEventListener('pushsubscriptionchange', (event) => {
   const [title, body] = RENEW[navigator.language.startsWith('es') ? 'es' : 'en'];
   const options = { body, tag: 'renew-subscription', requireInteraction: true, data: '/' };
-  (event as Lasting).waitUntil(scope.registration.showNotification(title, options));
+  (event as WaitableEvent).waitUntil(scope.registration.showNotification(title, options));
 });
 
 scope.addEventListener('notificationclick', (event) => {

@@ -1,29 +1,29 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
-import { compressedFiles } from './build/compressed-files.ts';
-import { installedApp } from './build/installed-app.ts';
-import { manualPages } from './build/manual-pages.ts';
-import { worldFiles } from './build/world-files.ts';
+import { precompressPlugin } from './build/compressed-files.ts';
+import { webManifestPlugin } from './build/web-manifest.ts';
+import { manualPlugin } from './build/manual-pages.ts';
+import { worldTilesPlugin } from './build/world-tiles.ts';
 
 const OUTPUT = fileURLToPath(new URL('../dist/site', import.meta.url));
 
 export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),
-  // What the platform serves: one origin, and nothing from elsewhere.
+  // The API serves the console at the root of its own origin.
   base: '/',
   publicDir: false,
   build: {
     outDir: OUTPUT,
-    // It lies outside the root.
+    // Must be explicit because the output directory is outside the Vite root.
     emptyOutDir: true,
     target: 'es2023',
-    // Its policy lets no data: address through.
+    // Never inline assets: the Content Security Policy blocks `data:` URLs.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     chunkSizeWarningLimit: 1200,
     reportCompressedSize: false,
     rolldownOptions: {
-      // Whoever starts the platform need not know what a plugin takes.
+      // Suppress plugin timing warnings, which would appear in the output of `npm start`.
       checks: { bundlerTimings: false },
       input: ['index.html', 'push-worker.ts', 'load-failure.ts'].map((name) =>
         fileURLToPath(new URL(name, import.meta.url)),
@@ -34,5 +34,5 @@ export default defineConfig({
       },
     },
   },
-  plugins: [installedApp(), manualPages(), worldFiles(), compressedFiles()],
+  plugins: [webManifestPlugin(), manualPlugin(), worldTilesPlugin(), precompressPlugin()],
 });

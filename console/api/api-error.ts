@@ -1,11 +1,11 @@
 import type { ApiProblem } from '../../contracts/api/problems.ts';
 
-/** What the API has against a request; without a problem it did not answer. */
+/** A failed API request. `problem` is undefined if no response arrived. */
 export class ApiError extends Error {
   readonly problem: ApiProblem | undefined;
 
   constructor(problem: ApiProblem | undefined) {
-    super(problem?.detail ?? problem?.title ?? 'no answer');
+    super(problem?.detail ?? problem?.title ?? 'no response');
     this.problem = problem;
   }
 
@@ -14,13 +14,13 @@ export class ApiError extends Error {
   }
 }
 
-/** When an API that could not answer now wants to be asked again; Infinity for all other failures. */
+/** The retry delay of a 503 response, in milliseconds; Infinity for any other error. */
 export function retryAfterMs(error: unknown): number {
   const seconds = error instanceof ApiError && error.status === 503 ? error.problem?.retry_after_s : undefined;
   return 1000 * (seconds ?? Infinity);
 }
 
-/** Whoever asked has gone to another page. */
-export function isGone(error: unknown): boolean {
+/** Whether the request was aborted, for example by navigating to another page. */
+export function isAbortError(error: unknown): boolean {
   return error instanceof DOMException && error.name === 'AbortError';
 }

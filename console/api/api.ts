@@ -1,20 +1,22 @@
 import type { z } from 'zod';
 import { ApiError } from './api-error.ts';
-import { request, type Answer, type RequestOptions } from './request.ts';
-import { accessToken, dropAccess, owed, type Owed } from './session.ts';
+import { request, type ApiResponse, type RequestOptions } from './request.ts';
+import { getAccessToken, discardAccessToken, missingCredential, type MissingCredential } from './session.ts';
 
-/** Asks the API as who is signed in, and with the entity's tag. */
-export async function askTagged<Schema extends z.ZodType>(
+/**
+ * Sends an authenticated request and returns the body with its ETag. After a 401, retries once with a new access token.
+ */
+export async function callApiWithEtag<Schema extends z.ZodType>(
   schema: Schema,
   path: string,
   options: RequestOptions = {},
-): Promise<Answer<z.output<Schema>>> {
-  const attempt = async (): Promise<Answer<z.output<Schema>>> => {
-    const authorization = `Bearer ${await accessToken()}`;
+): Promise<ApiResponse<z.output<Schema>>> {
+  const attempt = async (): Promise<ApiResponse<z.output<Schema>>> => {
+    const authorization = `Bearer ${await getAccessToken()}`;
     try {
       return await request(schema, path, { ...options, headers: { ...options.headers, authorization } });
     } catch (error) {
-      if (isOwed(error)) owed.value = error.problem.code;
+      if (isMissingCredentialError(error)) missingCredential.value = error.problem.code;
       throw error;
     }
   };
@@ -22,30 +24,30 @@ export async function askTagged<Schema extends z.ZodType>(
     return await attempt();
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 401) throw error;
-    dropAccess();
+    discardAccessToken();
     return await attempt();
   }
 }
 
-function isOwed(error: unknown): error is { readonly problem: { readonly code: Owed } } {
+function isMissingCredentialError(error: unknown): error is { readonly problem: { readonly code: MissingCredential } } {
   return error instanceof ApiError && ['password-missing', 'second-factor-missing'].includes(error.problem?.code ?? '');
 }
 
-/** Asks the API as who is signed in. */
-export async function ask<Schema extends z.ZodType>(
+/** Sends an authenticated request and returns the parsed body. */
+export async function callApi<Schema extends z.ZodType>(
   schema: Schema,
   path: string,
   options?: RequestOptions,
 ): Promise<z.output<Schema>> {
-  return (await askTagged(schema, path, options)).data;
+  return (await callApiWithEtag(schema, path, options)).data;
 }
 
 type QueryValue = string | number | boolean | undefined | readonly string[];
 
-/** A path with a query of what is there. */
-export function withQuery(path: string, members: Readonly<Record<string, QueryValue>>): string {
+/** Appends query parameters to a path, omitting undefined and empty values. */
+export function withQuery(path: string, parameters: Readonly<Record<string, QueryValue>>): string {
   const query = new URLSearchParams();
-  for (const [name, value] of Object.entries(members)) {
+  for (const [name, value] of Object.entries(parameters)) {
     if (value === undefined || value === '') continue;
     for (const one of typeof value === 'object' ? value : [value]) query.append(name, String(one));
   }

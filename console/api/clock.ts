@@ -1,26 +1,29 @@
 import { computed, signal } from '@preact/signals';
 
-/** The platform's clock: countdowns to a wave must be right where the browser's clock is not. */
+/** Tracks the server's clock, so that S-wave countdowns are correct even if the browser's clock is wrong. */
 
-let aheadMs = 0;
-/** Of the request that told it: the quickest one is the best. */
+let offsetMs = 0;
+/** Shortest round trip so far; the fastest request gives the most accurate clock offset. */
 let bestTripMs = Infinity;
 
 export function nowMs(): number {
-  return Date.now() + aheadMs;
+  return Date.now() + offsetMs;
 }
 
-/** @param tripMs how long the request took that brought the time */
-export function setClock(serverMs: number, tripMs: number): void {
+/**
+ * Updates the clock offset from a server timestamp.
+ * @param tripMs round-trip time of the request that returned it
+ */
+export function syncClock(serverMs: number, tripMs: number): void {
   if (tripMs > bestTripMs * 2 && Math.abs(serverMs - nowMs()) < 2000) return;
   bestTripMs = Math.min(bestTripMs, tripMs);
-  aheadMs = serverMs + tripMs / 2 - Date.now();
+  offsetMs = serverMs + tripMs / 2 - Date.now();
 }
 
-/** Changes each second, when a whole one begins. */
+/** Server time in Unix milliseconds, updated at the start of every second. */
 export const now = signal(nowMs());
 
-/** For what need not change each second. */
+/** Server time in whole minutes, for views that need not re-render every second. */
 export const minute = computed(() => Math.floor(now.value / 60_000));
 
 function tick(): void {

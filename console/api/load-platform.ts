@@ -1,11 +1,11 @@
 import { platformSchema, type Platform } from '../../contracts/api/platform.ts';
-import { ask } from './api.ts';
-import { setClock } from './clock.ts';
+import { callApi } from './api.ts';
+import { syncClock } from './clock.ts';
 
-/** How the platform is, and what time it is there. */
+/** Loads the platform status and synchronises the clock with the server. */
 export async function loadPlatform(signal?: AbortSignal): Promise<Platform> {
-  const askedAt = performance.now();
-  const platform = await ask(platformSchema, '/v1/platform', { signal });
-  setClock(Date.parse(platform.now), performance.now() - askedAt);
+  const requestedAt = performance.now();
+  const platform = await callApi(platformSchema, '/v1/platform', { signal });
+  syncClock(Date.parse(platform.now), performance.now() - requestedAt);
   return platform;
 }

@@ -1,9 +1,12 @@
 import { roleSchema, type Role } from '../../contracts/api/sessions.ts';
-import { me } from './session.ts';
+import { currentUser } from './session.ts';
 
-/** Whether the signed-in account has at least this role. The API enforces it; the console only hides what would be refused. */
+/**
+ * Whether the signed-in account has at least this role. The API enforces roles; the console only hides forbidden
+ * actions.
+ */
 export const hasRole = (role: Role): boolean =>
-  roleSchema.options.indexOf(me.value?.role ?? 'viewer') >= roleSchema.options.indexOf(role);
+  roleSchema.options.indexOf(currentUser.value?.role ?? 'viewer') >= roleSchema.options.indexOf(role);
 
-/** The same, in all zones. */
-export const hasGlobalRole = (role: Role): boolean => hasRole(role) && me.value?.zones === null;
+/** Whether the signed-in account has at least this role and is not limited to zones. */
+export const hasGlobalRole = (role: Role): boolean => hasRole(role) && currentUser.value?.zones === null;

@@ -4,26 +4,29 @@ import { ApiError } from './api-error.ts';
 
 export interface RequestOptions {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** Sent as JSON. */
+  /** Request body, serialised as JSON. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface Answer<T> {
+export interface ApiResponse<T> {
   readonly data: T;
   readonly etag: string | null;
 }
 
-const SLOWEST_MS = 20_000;
+const REQUEST_TIMEOUT_MS = 20_000;
 
-/** One request, without a session. What the API answers is what its schema says, or an error. */
+/**
+ * Sends an unauthenticated request and validates the response against `schema`. Throws `ApiError` on HTTP and network
+ * errors.
+ */
 export async function request<Schema extends z.ZodType>(
   schema: Schema,
   path: string,
   { method = 'GET', body, headers, signal }: RequestOptions = {},
-): Promise<Answer<z.output<Schema>>> {
-  const deadline = AbortSignal.timeout(SLOWEST_MS);
+): Promise<ApiResponse<z.output<Schema>>> {
+  const deadline = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
   let response: Response;
   try {
     response = await fetch(path, {

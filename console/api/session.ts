@@ -11,117 +11,117 @@ import {
 import { ApiError } from './api-error.ts';
 import { request } from './request.ts';
 
-/** Who is signed in: null for nobody, undefined while that is being found out. */
-export const me = signal<Me | null | undefined>(undefined);
+/** The signed-in account; null if signed out, undefined while the session is being restored. */
+export const currentUser = signal<Me | null | undefined>(undefined);
 
-/** What an admin has to add before the API answers anything else. */
-export type Owed = 'password-missing' | 'second-factor-missing';
-export const owed = signal<Owed | undefined>(undefined);
+/** A credential that an admin must set up before the API accepts other requests. */
+export type MissingCredential = 'password-missing' | 'second-factor-missing';
+export const missingCredential = signal<MissingCredential | undefined>(undefined);
 
-/** Half of what refreshes a session; the other half is a cookie, which this page cannot read. */
-const SECRET = 'telltale-session';
-/** Tabs refresh one after the other. */
-const LOCK = 'telltale-session';
+/** Storage key of the refresh secret. A refresh also needs the HttpOnly session cookie. */
+const SECRET_STORAGE_KEY = 'telltale-session';
+/** Name of the Web Lock that serialises session refreshes across tabs. */
+const REFRESH_LOCK = 'telltale-session';
 const RENEW_BEFORE_MS = 30_000;
 
-/** Whether requests go out, and do not wait for a session to be refreshed. */
-export const mayAsk = signal(false);
+/** True once an access token has been obtained, so that requests no longer wait for the first refresh. */
+export const hasAccessToken = signal(false);
 
 let access: { readonly token: string; readonly endsAt: number } | undefined;
 let refreshing: Promise<void> | undefined;
 
-function keep({ access_token: token, expires_in_s: seconds, secret }: Session): void {
+function saveSession({ access_token: token, expires_in_s: seconds, secret }: Session): void {
   access = { token, endsAt: performance.now() + seconds * 1000 };
-  mayAsk.value = true;
-  if (secret !== undefined) localStorage.setItem(SECRET, secret);
+  hasAccessToken.value = true;
+  if (secret !== undefined) localStorage.setItem(SECRET_STORAGE_KEY, secret);
 }
 
-function forget(): void {
+function clearSession(): void {
   access = undefined;
-  mayAsk.value = false;
-  localStorage.removeItem(SECRET);
-  owed.value = undefined;
-  me.value = null;
+  hasAccessToken.value = false;
+  localStorage.removeItem(SECRET_STORAGE_KEY);
+  missingCredential.value = undefined;
+  currentUser.value = null;
 }
 
-/** Of the session, as good for half a minute at least. */
-export async function accessToken(): Promise<string> {
+/** Returns an access token, refreshing the session first if the token expires within `RENEW_BEFORE_MS`. */
+export async function getAccessToken(): Promise<string> {
   if (access === undefined || access.endsAt - performance.now() < RENEW_BEFORE_MS) await refresh();
   if (access === undefined) throw new ApiError(undefined);
   return access.token;
 }
 
-/** The API does not take the token any longer, although its time is not over. */
-export function dropAccess(): void {
+/** Discards an unexpired access token that the API has rejected. */
+export function discardAccessToken(): void {
   access = undefined;
 }
 
 async function refresh(): Promise<void> {
-  refreshing ??= renewInTurn().finally(() => {
+  refreshing ??= renewWithLock().finally(() => {
     refreshing = undefined;
   });
   await refreshing;
 }
 
 /** Web Locks need a secure context. Over plain HTTP, concurrent tabs rely on the server's refresh grace period. */
-async function renewInTurn(): Promise<void> {
-  await ('locks' in navigator ? navigator.locks.request(LOCK, renew) : renew());
+async function renewWithLock(): Promise<void> {
+  await ('locks' in navigator ? navigator.locks.request(REFRESH_LOCK, renew) : renew());
 }
 
 async function renew(): Promise<void> {
-  const secret = localStorage.getItem(SECRET);
+  const secret = localStorage.getItem(SECRET_STORAGE_KEY);
   try {
     if (secret === null) throw new ApiError({ type: '', title: 'signed out', status: 401, code: 'signed-out' });
     const { data } = await request(sessionSchema, '/v1/sessions/refresh', { method: 'POST', body: { secret } });
-    keep(data);
+    saveSession(data);
   } catch (error) {
-    // Only a refusal ends a session: who is offline stays signed in.
-    if (error instanceof ApiError && (error.status === 401 || error.status === 403)) forget();
+    // Only a 401 or 403 ends the session: a user who is offline stays signed in.
+    if (error instanceof ApiError && (error.status === 401 || error.status === 403)) clearSession();
     throw error;
   }
 }
 
-export async function loadMe(): Promise<void> {
-  const token = await accessToken();
+export async function loadCurrentUser(): Promise<void> {
+  const token = await getAccessToken();
   const { data } = await request(meSchema, '/v1/me', { headers: { authorization: `Bearer ${token}` } });
   // The user may have signed out while the request was in flight.
-  if (hasSession()) me.value = data;
+  if (hasSession()) currentUser.value = data;
 }
 
-export async function signIn(how: SignIn): Promise<void> {
-  const body = { ...how, client: 'browser' } satisfies SignIn;
-  keep((await request(sessionSchema, '/v1/sessions', { method: 'POST', body })).data);
-  await loadMe();
+export async function signIn(credentials: SignIn): Promise<void> {
+  const body = { ...credentials, client: 'browser' } satisfies SignIn;
+  saveSession((await request(sessionSchema, '/v1/sessions', { method: 'POST', body })).data);
+  await loadCurrentUser();
 }
 
-/** Makes an account, and is signed in. */
-export async function join(person: Join): Promise<void> {
+/** Creates an account and signs in with it. */
+export async function signUp(person: Join): Promise<void> {
   const body = { ...person, client: 'browser' } satisfies Join;
-  keep((await request(sessionSchema, '/v1/accounts/join', { method: 'POST', body })).data);
-  await loadMe();
+  saveSession((await request(sessionSchema, '/v1/accounts/join', { method: 'POST', body })).data);
+  await loadCurrentUser();
 }
 
-/** Whether somebody may be signed in here, before the API has been asked. */
-export const hasSession = (): boolean => localStorage.getItem(SECRET) !== null;
+/** Whether this browser has a stored session. The API may still reject it. */
+export const hasSession = (): boolean => localStorage.getItem(SECRET_STORAGE_KEY) !== null;
 
-/** Goes on with the session that this browser has. */
-export async function resume(): Promise<void> {
+/** Restores the session stored in this browser, if any. */
+export async function restoreSession(): Promise<void> {
   if (!hasSession()) {
-    me.value = null;
+    currentUser.value = null;
     return;
   }
-  await loadMe();
+  await loadCurrentUser();
 }
 
 export async function signOut(): Promise<void> {
   const token = access?.token;
-  forget();
+  clearSession();
   if (token === undefined) return;
   const headers = { authorization: `Bearer ${token}` };
   await request(z.unknown(), '/v1/sessions/current', { method: 'DELETE', headers }).catch(() => undefined);
 }
 
-/** Another tab has signed out. */
+/** Sign out when another tab does. */
 addEventListener('storage', ({ key, newValue }) => {
-  if (key === SECRET && newValue === null && me.value !== null) forget();
+  if (key === SECRET_STORAGE_KEY && newValue === null && currentUser.value !== null) clearSession();
 });

@@ -1,11 +1,11 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
-import { isGone, retryAfterMs } from './api-error.ts';
+import { isAbortError, retryAfterMs } from './api-error.ts';
 
 export interface Resource<T> {
-  /** The last answer; undefined before the first one. */
+  /** The most recently loaded data; undefined until the first response. */
   readonly data: ReadonlySignal<T | undefined>;
-  /** Of the last request. */
+  /** The error of the last request; undefined if it succeeded. */
   readonly error: ReadonlySignal<unknown>;
   readonly reload: () => void;
   /**
@@ -13,103 +13,106 @@ export interface Resource<T> {
    * never finish a request on a slow connection.
    */
   readonly refresh: () => void;
-  /** Shows what a person has done, before the API has answered. */
-  readonly change: (by: (data: T) => T) => void;
+  /** Applies an optimistic update to the loaded data. */
+  readonly mutate: (update: (data: T) => T) => void;
 }
 
-/** Milliseconds, which may depend on how much there is; then it is always the same function. */
-type Every<T> = number | ((data: T | undefined) => number);
+/**
+ * Polling interval in milliseconds, or a function of the loaded data. The function's identity must be stable across
+ * renders.
+ */
+type PollInterval<T> = number | ((data: T | undefined) => number);
 
 /**
- * What a page shows, loaded anew when its key changes and every so often while somebody looks.
- * @param key names what is loaded; undefined for nothing
+ * Loads data, reloads it when `key` changes, and polls while the tab is visible.
+ * @param key identifies the data; undefined disables loading
  */
 export function useResource<T>(
   key: string | undefined,
   load: (abort: AbortSignal) => Promise<T>,
-  everyMs?: Every<T>,
+  intervalMs?: PollInterval<T>,
 ): Resource<T> {
-  const loader = useMemo(() => createLoader<T>(), []);
+  const loader = useMemo(() => createResourceLoader<T>(), []);
   loader.load = load;
   useEffect(() => {
     if (key === undefined) return undefined;
-    loader.start(everyMs);
+    loader.start(intervalMs);
     return () => loader.stop();
-  }, [key, everyMs]);
+  }, [key, intervalMs]);
   return loader;
 }
 
-export interface Loader<T> extends Resource<T> {
+export interface ResourceLoader<T> extends Resource<T> {
   load: (abort: AbortSignal) => Promise<T>;
-  start(everyMs: Every<T> | undefined): void;
+  start(intervalMs: PollInterval<T> | undefined): void;
   stop(): void;
 }
 
-/** `refresh` does not wait for a request that has been running longer. */
-const HANGING_MS = 5000;
+/** `refresh` aborts a request that has been running longer than this instead of waiting for it. */
+const STALLED_REQUEST_MS = 5000;
 
-export function createLoader<T>(): Loader<T> {
+export function createResourceLoader<T>(): ResourceLoader<T> {
   const data = signal<T | undefined>(undefined);
   const error = signal<unknown>(undefined);
   let abort = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let every: Every<T> | undefined;
+  let interval: PollInterval<T> | undefined;
   let runningSinceMs = -Infinity;
   let isRefreshDue = false;
 
   const run = async (): Promise<void> => {
     clearTimeout(timer);
     abort.abort();
-    const mine = new AbortController();
-    abort = mine;
+    const controller = new AbortController();
+    abort = controller;
     runningSinceMs = performance.now();
     isRefreshDue = false;
     try {
-      const loaded = await loader.load(mine.signal);
-      if (mine.signal.aborted) return;
+      const loaded = await loader.load(controller.signal);
+      if (controller.signal.aborted) return;
       data.value = loaded;
       error.value = undefined;
     } catch (failure) {
-      if (mine.signal.aborted || isGone(failure)) return;
+      if (controller.signal.aborted || isAbortError(failure)) return;
       error.value = failure;
     } finally {
-      if (abort === mine) runningSinceMs = -Infinity;
+      if (abort === controller) runningSinceMs = -Infinity;
     }
     finish();
   };
-  const finish = (): void => (isRefreshDue ? void run() : plan(retryAfterMs(error.peek())));
-  const plan = (latestMs = Infinity): void => {
+  const finish = (): void => (isRefreshDue ? void run() : schedulePoll(retryAfterMs(error.peek())));
+  const schedulePoll = (latestMs = Infinity): void => {
     clearTimeout(timer);
-    const afterMs = Math.min(latestMs, typeof every === 'function' ? every(data.peek()) : (every ?? Infinity));
-    if (afterMs !== Infinity) timer = setTimeout(again, afterMs);
+    const afterMs = Math.min(latestMs, typeof interval === 'function' ? interval(data.peek()) : (interval ?? Infinity));
+    if (afterMs !== Infinity) timer = setTimeout(poll, afterMs);
   };
-  const again = (): void => {
+  const poll = (): void => {
     if (document.visibilityState === 'visible') void run();
-    else document.addEventListener('visibilitychange', again, { once: true });
+    else document.addEventListener('visibilitychange', poll, { once: true });
   };
-  const loader: Loader<T> = {
+  const loader: ResourceLoader<T> = {
     data,
     error,
     load: () => Promise.reject(new Error('nothing to load')),
     reload: () => void run(),
     refresh: () => {
-      if (abort.signal.aborted || performance.now() - runningSinceMs > HANGING_MS) void run();
+      if (abort.signal.aborted || performance.now() - runningSinceMs > STALLED_REQUEST_MS) void run();
       else isRefreshDue = true;
     },
-    change: (by) => {
-      // An answer to what was asked before would take it back.
+    mutate: (update) => {
+      // The response to an earlier request would overwrite the optimistic update.
       abort.abort();
-      if (data.value !== undefined) data.value = by(data.value);
-      plan();
+      if (data.value !== undefined) data.value = update(data.value);
+      schedulePoll();
     },
-    start: (everyMs) => {
-      every = everyMs;
+    start: (intervalMs) => {
+      interval = intervalMs;
       void run();
     },
     stop: () => {
-      every = undefined;
+      interval = undefined;
       clearTimeout(timer);
-      document.removeEventListener('visibilitychange', again);
+      document.removeEventListener('visibilitychange', poll);
       abort.abort();
     },
   };

@@ -1,9 +1,9 @@
-import { address, go } from './router.ts';
+import { currentUrl, navigate } from './router.ts';
 
 const STORAGE_KEY = 'telltale-acknowledge-link';
 const LINK = /^\/alerts\/[\w-]+#take$/;
 
-const currentLink = (): string => address.value.pathname + address.value.hash;
+const currentLink = (): string => currentUrl.value.pathname + currentUrl.value.hash;
 
 /** Whether the page was opened by a notification's acknowledge link. */
 export const isAcknowledgeLink = (): boolean => LINK.test(currentLink());
@@ -16,5 +16,5 @@ export function saveAcknowledgeLink(): void {
 export function restoreAcknowledgeLink(): void {
   const link = sessionStorage.getItem(STORAGE_KEY);
   sessionStorage.removeItem(STORAGE_KEY);
-  if (link !== null && location.pathname === '/') go(link, 'replace');
+  if (link !== null && location.pathname === '/') navigate(link, 'replace');
 }

@@ -1,16 +1,19 @@
 import { useEffect, useState } from 'preact/hooks';
-import { newest } from '../live/live-alerts.ts';
+import { latestTransition } from '../live/live-alerts.ts';
 import { texts } from '../i18n/texts.ts';
 
-const EVERY_MS = 5000;
+const MIN_INTERVAL_MS = 5000;
 
-/** Reads new alerts out to whoever does not see them; at most one each five seconds, because each one interrupts. */
-export function Announcer() {
-  const [said, say] = useState('');
+/**
+ * Announces new alerts to screen readers, at most once every five seconds because each announcement interrupts the
+ * user.
+ */
+export function AlertAnnouncer() {
+  const [announcement, setAnnouncement] = useState('');
   useEffect(() => {
     let last = -Infinity;
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const end = newest.subscribe((alert) => {
+    const unsubscribe = latestTransition.subscribe((alert) => {
       if (alert?.kind !== 'raised') return;
       clearTimeout(timer);
       const { severity, status, headline } = alert;
@@ -19,19 +22,19 @@ export function Announcer() {
       timer = setTimeout(
         () => {
           last = performance.now();
-          say(t.alert.raised(t.severity[severity], title));
+          setAnnouncement(t.alert.raised(t.severity[severity], title));
         },
-        Math.max(0, last + EVERY_MS - performance.now()),
+        Math.max(0, last + MIN_INTERVAL_MS - performance.now()),
       );
     });
     return () => {
       clearTimeout(timer);
-      end();
+      unsubscribe();
     };
   }, []);
   return (
     <div class="sr" aria-live="assertive">
-      {said}
+      {announcement}
     </div>
   );
 }

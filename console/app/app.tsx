@@ -1,72 +1,74 @@
 import { useEffect } from 'preact/hooks';
-import { me, owed } from '../api/session.ts';
-import { listen, stopListening } from '../live/live-alerts.ts';
+import { currentUser, missingCredential } from '../api/session.ts';
+import { connectAlertStream, disconnectAlertStream } from '../live/live-alerts.ts';
 import { renewPush } from '../live/push.ts';
 import { PasswordResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
-import { Sprite } from '../components/sprite.tsx';
+import { IconSprite } from '../components/icon-sprite.tsx';
 import { language, texts } from '../i18n/texts.ts';
-import { Announcer } from './announcer.tsx';
-import { Frame } from './frame.tsx';
-import { openPage } from './open-pages.tsx';
+import { AlertAnnouncer } from './announcer.tsx';
+import { AppLayout } from './app-layout.tsx';
+import { findPublicPage } from './public-pages.tsx';
 import { lazy } from './lazy.tsx';
-import { findPage, mayOpen } from './pages.tsx';
-import { address } from './router.ts';
-import { finishSignIn, start, startFailure, wasSignedIn } from './start.ts';
+import { findPage, mayOpenPage } from './pages.tsx';
+import { currentUrl } from './router.ts';
+import { finishSignIn, startSession, startFailure, wasSignedIn } from './start.ts';
 import { Toasts } from './toast.tsx';
 
-const OwedPage = lazy(async () => (await import('../pages/profile/credential-setup-page.tsx')).CredentialSetupPage);
+const CredentialSetup = lazy(
+  async () => (await import('../pages/profile/credential-setup-page.tsx')).CredentialSetupPage,
+);
 
 export function App() {
-  useEffect(() => void start(), []);
+  useEffect(() => void startSession(), []);
   useEffect(() => {
     document.documentElement.lang = language.value;
   }, [language.value]);
-  const who = me.value;
-  const isIn = who === undefined ? wasSignedIn && startFailure.value === undefined : who !== null;
-  const open = openPage();
+  const user = currentUser.value;
+  const isSignedIn = user === undefined ? wasSignedIn && startFailure.value === undefined : user !== null;
+  const publicPage = findPublicPage();
   useEffect(() => {
-    if (isIn) listen();
-    else stopListening();
-  }, [isIn]);
+    if (isSignedIn) connectAlertStream();
+    else disconnectAlertStream();
+  }, [isSignedIn]);
   useEffect(() => {
-    if (!who) return;
+    if (!user) return;
     finishSignIn();
-    // After a failure, the next start tries again.
-    renewPush(who.handle).catch(() => undefined);
-  }, [who?.id]);
+    // Errors are ignored: the next page load retries.
+    renewPush(user.handle).catch(() => undefined);
+  }, [user?.id]);
   return (
     <>
-      <Sprite />
-      {open !== undefined ? (
-        open
-      ) : isIn ? (
-        <Frame>
+      <IconSprite />
+      {publicPage !== undefined ? (
+        publicPage
+      ) : isSignedIn ? (
+        <AppLayout>
           <Page />
-          {who?.is_resetting_password === true && owed.value !== 'password-missing' && (
-            <PasswordResetDialog username={who.handle} />
+          {user?.is_resetting_password === true && missingCredential.value !== 'password-missing' && (
+            <PasswordResetDialog username={user.handle} />
           )}
-        </Frame>
+        </AppLayout>
       ) : (
         <SignInPage />
       )}
       <Toasts />
-      {isIn && <Announcer />}
+      {isSignedIn && <AlertAnnouncer />}
     </>
   );
 }
 
 function Page() {
-  if (owed.value !== undefined) return <OwedPage missing={owed.value} />;
-  const found = findPage(address.value.pathname);
+  if (missingCredential.value !== undefined) return <CredentialSetup missing={missingCredential.value} />;
+  const found = findPage(currentUrl.value.pathname);
   const t = texts.value.frame;
-  if (found === undefined) return <NoPage title={t.lost} hint={t.lostHint} />;
-  // `me` is undefined while the session is being restored.
-  if (!mayOpen(found)) return me.value ? <NoPage title={t.noAccess} hint={t.noAccessHint} /> : null;
+  if (found === undefined) return <ErrorPage title={t.lost} hint={t.lostHint} />;
+  // `currentUser` is undefined while the session is being restored.
+  if (!mayOpenPage(found)) return currentUser.value ? <ErrorPage title={t.noAccess} hint={t.noAccessHint} /> : null;
   return <found.Page key={found.id} id={found.id} />;
 }
 
-function NoPage({ title, hint }: { readonly title: string; readonly hint: string }) {
+function ErrorPage({ title, hint }: { readonly title: string; readonly hint: string }) {
   const t = texts.value.frame;
   return (
     <main id="main" class="page" tabIndex={-1}>

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { ask } from '../api/api.ts';
-import { loadMe } from '../api/session.ts';
+import { callApi } from '../api/api.ts';
+import { loadCurrentUser } from '../api/session.ts';
 import { texts } from '../i18n/texts.ts';
-import { tell, tellFailure } from './toast.tsx';
+import { showToast, showErrorToast } from './toast.tsx';
 
 /** The code waits in sessionStorage until the user has signed in, possibly by way of the identity provider. */
 const KEY = 'telltale-confirm-email';
@@ -15,10 +15,10 @@ export async function redeemEmailCode(): Promise<void> {
   if (code === null) return;
   sessionStorage.removeItem(KEY);
   try {
-    await ask(z.unknown(), '/v1/me/email/confirmation', { method: 'POST', body: { code } });
-    await loadMe();
-    tell(texts.value.profile.confirmed);
+    await callApi(z.unknown(), '/v1/me/email/confirmation', { method: 'POST', body: { code } });
+    await loadCurrentUser();
+    showToast(texts.value.profile.confirmed);
   } catch (error) {
-    tellFailure(error);
+    showErrorToast(error);
   }
 }

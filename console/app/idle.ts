@@ -1,9 +1,9 @@
-const WITHIN_MS = 1000;
+const IDLE_TIMEOUT_MS = 1000;
 
-/** When nobody waits for anything, or a second later. Not every browser says when that is. */
+/** Resolves when the browser is idle, or after a second at the latest. Safari has no `requestIdleCallback`. */
 export async function untilIdle(): Promise<void> {
   await new Promise<void>((resolve) => {
-    if ('requestIdleCallback' in globalThis) requestIdleCallback(() => resolve(), { timeout: WITHIN_MS });
+    if ('requestIdleCallback' in globalThis) requestIdleCallback(() => resolve(), { timeout: IDLE_TIMEOUT_MS });
     else setTimeout(resolve, 0);
   });
 }

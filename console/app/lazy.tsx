@@ -1,22 +1,21 @@
 import type { FunctionComponent, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.ts';
-import { WaitingPage } from '../components/loaded.tsx';
-import { LoadFailure } from '../components/trouble.tsx';
+import { LoadingPage } from '../components/async-content.tsx';
+import { LoadFailure } from '../components/load-failure.tsx';
 
 export interface LazyComponent<Props extends object> extends FunctionComponent<Props> {
-  /** Begins to load it, before anybody sees it. */
+  /** Starts loading the component's code before it is rendered. */
   readonly preload: () => void;
 }
 
 /**
- * A page, or a part of one, that is loaded when somebody goes there.
- *
- * @param wait what is there meanwhile; a whole page says so itself
+ * Wraps a component whose code is loaded on first render.
+ * @param fallback rendered while loading; defaults to a full-page placeholder
  */
 export function lazy<Props extends object>(
   load: () => Promise<FunctionComponent<Props>>,
-  wait?: () => JSX.Element,
+  fallback?: () => JSX.Element,
 ): LazyComponent<Props> {
   let loaded: FunctionComponent<Props> | undefined;
   const Lazy = (props: Props): JSX.Element => {
@@ -36,8 +35,8 @@ export function lazy<Props extends object>(
     if (Component !== undefined) return <Component {...props} />;
     const error = hasFailed ? new ApiError(undefined) : undefined;
     const reload = (): void => location.reload();
-    if (wait === undefined) return <WaitingPage error={error} reload={reload} />;
-    return hasFailed ? <LoadFailure error={error} reload={reload} /> : wait();
+    if (fallback === undefined) return <LoadingPage error={error} reload={reload} />;
+    return hasFailed ? <LoadFailure error={error} reload={reload} /> : fallback();
   };
   return Object.assign(Lazy, { preload: () => void load().catch(() => undefined) });
 }

@@ -1,4 +1,4 @@
-/** Pages of the manual, by what the address of a page of the console begins with; the longest counts. */
+/** Manual pages by console path prefix; the longest matching prefix wins. */
 const PAGES = {
   '/': 'alerts.html',
   '/devices': 'devices.html',
@@ -15,9 +15,9 @@ const PAGES = {
   '/statistics': 'monitoring.html',
 } as const satisfies Readonly<Record<string, string>>;
 
-/** Where the manual explains what is shown at this address. */
-export function findManual(pathname: string): string {
-  const beginnings = Object.entries(PAGES).filter(([path]) => pathname === path || pathname.startsWith(`${path}/`));
-  const [, page = PAGES['/']] = beginnings.sort(([one], [other]) => other.length - one.length)[0] ?? [];
+/** Returns the URL of the manual page for a console path. */
+export function findManualUrl(pathname: string): string {
+  const matches = Object.entries(PAGES).filter(([path]) => pathname === path || pathname.startsWith(`${path}/`));
+  const [, page = PAGES['/']] = matches.sort(([one], [other]) => other.length - one.length)[0] ?? [];
   return `/manual/${page}`;
 }

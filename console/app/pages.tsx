@@ -2,8 +2,8 @@ import { hasGlobalRole, hasRole } from '../api/permissions.ts';
 import type { Texts } from '../i18n/texts.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
 
-/** What the navigation names, in its order. One without a page is not shown. */
-export const SECTIONS = [
+/** Navigation sections in display order. A section without an accessible page is hidden. */
+export const NAV_SECTIONS = [
   'now',
   'alerts',
   'devices',
@@ -12,20 +12,20 @@ export const SECTIONS = [
   'settings',
   'security',
 ] as const satisfies readonly string[];
-export type Section = (typeof SECTIONS)[number];
+export type NavSection = (typeof NAV_SECTIONS)[number];
 
 export interface ConsolePage {
-  /** `:id` stands for what the page is about. */
+  /** URL pattern; an `:id` segment is passed to the page as its `id` prop. */
   readonly path: string;
-  readonly section: Section;
+  readonly section: NavSection;
   readonly Page: LazyComponent<{ readonly id: string }>;
-  /** Of one beside others of its section, which then have a navigation of their own. */
+  /** Label in the section's secondary navigation. Pages without one are not listed there. */
   readonly name?: (texts: Texts) => string;
-  /** Whether the signed-in account may open it; everybody by default. */
+  /** Whether the signed-in account may open the page; defaults to true. */
   readonly isAllowed?: () => boolean;
 }
 
-/** All pages: another one is a line here, and its folder in `pages/`. The first of a section is what the navigation opens. */
+/** The route table. The navigation links to the first accessible page of each section. */
 export const PAGES: readonly ConsolePage[] = [
   {
     path: '/',
@@ -164,25 +164,25 @@ export const PAGES: readonly ConsolePage[] = [
   },
 ];
 
-export const mayOpen = ({ isAllowed }: ConsolePage): boolean => isAllowed?.() ?? true;
+export const mayOpenPage = ({ isAllowed }: ConsolePage): boolean => isAllowed?.() ?? true;
 
-export interface FoundPage extends ConsolePage {
+export interface MatchedPage extends ConsolePage {
   readonly id: string;
 }
 
-/** The page of an address; undefined where there is none. */
-export function findPage(pathname: string): FoundPage | undefined {
+/** Returns the page that matches a path, or undefined. */
+export function findPage(pathname: string): MatchedPage | undefined {
   const parts = pathname.split('/');
   for (const page of PAGES) {
-    const wanted = page.path.split('/');
-    if (wanted.length !== parts.length) continue;
-    if (!wanted.every((part, index) => part === parts[index] || (part === ':id' && parts[index] !== ''))) continue;
-    return { ...page, id: decode(parts[wanted.indexOf(':id')] ?? '') };
+    const pattern = page.path.split('/');
+    if (pattern.length !== parts.length) continue;
+    if (!pattern.every((part, index) => part === parts[index] || (part === ':id' && parts[index] !== ''))) continue;
+    return { ...page, id: decode(parts[pattern.indexOf(':id')] ?? '') };
   }
   return undefined;
 }
 
-/** Somebody may have typed a per cent sign. */
+/** Tolerates malformed percent-encoding in a hand-typed URL. */
 function decode(part: string): string {
   try {
     return decodeURIComponent(part);
@@ -191,10 +191,10 @@ function decode(part: string): string {
   }
 }
 
-/** What the navigation has. */
-export function openSections(): readonly { readonly section: Section; readonly path: string }[] {
-  return SECTIONS.flatMap((section) => {
-    const first = PAGES.find((page) => page.section === section && mayOpen(page));
+/** The navigation entries that the signed-in account may open. */
+export function accessibleSections(): readonly { readonly section: NavSection; readonly path: string }[] {
+  return NAV_SECTIONS.flatMap((section) => {
+    const first = PAGES.find((page) => page.section === section && mayOpenPage(page));
     return first === undefined ? [] : { section, path: first.path };
   });
 }

@@ -1,26 +1,28 @@
 import { signal } from '@preact/signals';
 import { ApiError } from '../api/api-error.ts';
 import { loadPlatform } from '../api/load-platform.ts';
-import { hasSession, me, resume, signIn } from '../api/session.ts';
+import { hasSession, currentUser, restoreSession, signIn } from '../api/session.ts';
 import { restoreAcknowledgeLink } from './acknowledge-link.ts';
 import { redeemEmailCode, saveEmailCode } from './confirm-email.ts';
 import { findPage } from './pages.tsx';
-import { go } from './router.ts';
+import { navigate } from './router.ts';
 
-/** Why nobody is signed in, where that is not simply so. */
+/** Why sign-in failed at startup; undefined if it did not fail. */
 export const startFailure = signal<'link-used' | 'unreachable' | undefined>(undefined);
 
-/** The code of an invitation that brought somebody here. */
-export const invitation = signal<string | undefined>(undefined);
-/** What is left to prove after a link, where a second factor is asked for. */
-export const challenge = signal<string | undefined>(undefined);
+/** The invitation code from a `#join=` link. */
+export const invitationCode = signal<string | undefined>(undefined);
+/** The pending two-factor challenge of the current sign-in attempt. */
+export const twoFactorChallenge = signal<string | undefined>(undefined);
 
 const WELCOME = /^#welcome=(.+)$/;
 const JOIN = /^#join=(.+)$/;
 const CONFIRM_EMAIL = /^#confirm-email=(.+)$/;
-const TRY_AGAIN_MS = 3000;
+const RETRY_DELAY_MS = 3000;
 
-/** Somebody was signed in here, and no link says otherwise: pages show themselves while it is found out whether that still holds. */
+/**
+ * A session is stored and no sign-in link overrides it, so pages render optimistically while the session is restored.
+ */
 export const wasSignedIn = hasSession() && !WELCOME.test(location.hash) && !JOIN.test(location.hash);
 
 // A link pasted into an open tab changes only the fragment, which does not load the page again.
@@ -30,16 +32,16 @@ addEventListener('hashchange', () => {
 
 /** Clears the state of the sign-in forms, so that signing out leads to the password form. */
 export function finishSignIn(): void {
-  invitation.value = undefined;
-  challenge.value = undefined;
+  invitationCode.value = undefined;
+  twoFactorChallenge.value = undefined;
   startFailure.value = undefined;
-  if (location.pathname === '/sign-in') go('/', 'replace');
+  if (location.pathname === '/sign-in') navigate('/', 'replace');
   restoreAcknowledgeLink();
   void redeemEmailCode();
 }
 
-/** Signs in by the link that brought somebody here, or goes on with the session of this browser. */
-export async function start(code = WELCOME.exec(location.hash)?.[1]): Promise<void> {
+/** Signs in with the link in the URL fragment, or restores the stored session. */
+export async function startSession(code = WELCOME.exec(location.hash)?.[1]): Promise<void> {
   const emailCode = CONFIRM_EMAIL.exec(location.hash)?.[1];
   if (emailCode !== undefined) {
     saveEmailCode(emailCode);
@@ -48,32 +50,32 @@ export async function start(code = WELCOME.exec(location.hash)?.[1]): Promise<vo
   const invited = JOIN.exec(location.hash)?.[1];
   if (invited !== undefined) {
     history.replaceState(null, '', location.pathname);
-    invitation.value = invited;
-    me.value = null;
+    invitationCode.value = invited;
+    currentUser.value = null;
     return;
   }
   try {
-    if (code === undefined) await resume();
+    if (code === undefined) await restoreSession();
     else {
-      // It works once, and has no business in the history.
+      // Remove the single-use code from the browser history.
       history.replaceState(null, '', location.pathname);
       await signIn({ method: 'link', code });
     }
     startFailure.value = undefined;
   } catch (error) {
     if (error instanceof ApiError && error.status !== undefined && error.status < 500) {
-      challenge.value = error.problem?.challenge;
-      startFailure.value = code === undefined || challenge.value !== undefined ? undefined : 'link-used';
-      me.value = null;
-      // Whoever is signed in already does not need the link.
-      if (startFailure.value === 'link-used') await resume().catch(() => undefined);
+      twoFactorChallenge.value = error.problem?.challenge;
+      startFailure.value = code === undefined || twoFactorChallenge.value !== undefined ? undefined : 'link-used';
+      currentUser.value = null;
+      // A used link is harmless if the browser already has a session.
+      if (startFailure.value === 'link-used') await restoreSession().catch(() => undefined);
     } else {
       startFailure.value = 'unreachable';
-      setTimeout(() => void start(code), TRY_AGAIN_MS);
+      setTimeout(() => void startSession(code), RETRY_DELAY_MS);
       return;
     }
   }
-  // An admin who has something to add first is told by every page.
-  // The first page asks what time it is by itself.
-  if (me.value && findPage(location.pathname)?.section !== 'now') await loadPlatform().catch(() => undefined);
+  // Synchronise the clock; the overview page does that itself. Errors such as a missing credential surface on the
+  // page's own requests.
+  if (currentUser.value && findPage(location.pathname)?.section !== 'now') await loadPlatform().catch(() => undefined);
 }

@@ -1,8 +1,8 @@
 import { now } from '../api/clock.ts';
 import { useResource } from '../api/use-resource.ts';
-import { formatClock, spanOf } from '../format/times.ts';
+import { formatClock, roundDuration } from '../format/times.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
-import { hearing } from '../live/live-alerts.ts';
+import { alertStreamStatus } from '../live/live-alerts.ts';
 import { Icon } from '../components/icon.tsx';
 import { healthTexts } from '../i18n/health.ts';
 import { language, reader, texts } from '../i18n/texts.ts';
@@ -10,11 +10,11 @@ import { language, reader, texts } from '../i18n/texts.ts';
 const HEALTH_EVERY_MS = 10_000;
 const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'cross' } as const;
 
-/** Green only while this console gets alerts, and an alert would be raised and delivered. */
+/** Green only while the alert stream is connected and the pipeline can raise and deliver alerts. */
 export function StatusIndicator() {
   useResource(`health ${language.value}`, loadHealth, HEALTH_EVERY_MS);
   const t = texts.value;
-  const stream = hearing.value;
+  const stream = alertStreamStatus.value;
   const { status = 'unknown', findings: [worst] = [], probed_at: probedAt = null } = health.value ?? {};
   if (stream.state !== 'live' && status !== 'problem') {
     const since = stream.state === 'connecting' ? null : stream.since;
@@ -36,7 +36,7 @@ export function StatusIndicator() {
           {word}
           {probedAt !== null && (
             <span class="more">
-              {healthTexts.value.checked(t.span(spanOf((now.value - Date.parse(probedAt)) / 1000)))}
+              {healthTexts.value.checked(t.span(roundDuration((now.value - Date.parse(probedAt)) / 1000)))}
             </span>
           )}
         </span>

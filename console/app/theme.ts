@@ -1,37 +1,37 @@
 import { signal } from '@preact/signals';
 
-const KEPT = 'telltale-theme';
+const STORAGE_KEY = 'telltale-theme';
 const system = matchMedia('(prefers-color-scheme: dark)');
 const root = document.documentElement;
 
-/** Changes with the colours: what is drawn on a canvas is drawn anew. */
+/** The active colour theme. Canvas drawings subscribe to it in order to repaint. */
 export const theme = signal<'light' | 'dark'>(read());
 
 function read(): 'light' | 'dark' {
-  const kept = localStorage.getItem(KEPT);
-  if (kept === 'light' || kept === 'dark') return kept;
+  const saved = localStorage.getItem(STORAGE_KEY);
+  if (saved === 'light' || saved === 'dark') return saved;
   return system.matches ? 'dark' : 'light';
 }
 
-function show(): void {
-  if (localStorage.getItem(KEPT) === null) delete root.dataset['theme'];
+function applyTheme(): void {
+  if (localStorage.getItem(STORAGE_KEY) === null) delete root.dataset['theme'];
   else root.dataset['theme'] = read();
   theme.value = read();
 }
 
-export function switchTheme(): void {
+export function toggleTheme(): void {
   const wanted = theme.value === 'dark' ? 'light' : 'dark';
-  // The system's own again: it may change with the hour.
-  if (wanted === (system.matches ? 'dark' : 'light')) localStorage.removeItem(KEPT);
-  else localStorage.setItem(KEPT, wanted);
-  show();
+  // Drop the override if it matches the system theme, which may change with the time of day.
+  if (wanted === (system.matches ? 'dark' : 'light')) localStorage.removeItem(STORAGE_KEY);
+  else localStorage.setItem(STORAGE_KEY, wanted);
+  applyTheme();
 }
 
-system.addEventListener('change', show);
-show();
+system.addEventListener('change', applyTheme);
+applyTheme();
 
-/** Colours of tokens.css as a canvas takes them. */
-export function colourOf(token: string): string {
+/** Resolves a colour token from tokens.css to a value that a canvas accepts. */
+export function resolveColour(token: string): string {
   const probe = document.createElement('i');
   probe.style.color = `var(--${token})`;
   document.body.append(probe);

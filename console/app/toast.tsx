@@ -4,21 +4,21 @@ import { texts } from '../i18n/texts.ts';
 
 interface Toast {
   readonly text: string;
-  /** The way back. */
+  /** If set, the toast shows an Undo button that calls this function. */
   readonly undo?: (() => void) | undefined;
 }
 
-const shown = signal<Toast | undefined>(undefined);
-const SHOWN_MS = 8000;
+const currentToast = signal<Toast | undefined>(undefined);
+const TOAST_DURATION_MS = 8000;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
-export function tell(text: string, undo?: () => void): void {
+export function showToast(text: string, undo?: () => void): void {
   clearTimeout(timer);
-  shown.value = { text, undo };
-  timer = setTimeout(() => (shown.value = undefined), SHOWN_MS);
+  currentToast.value = { text, undo };
+  timer = setTimeout(() => (currentToast.value = undefined), TOAST_DURATION_MS);
 }
 
-export function explain(error: unknown): string {
+export function describeError(error: unknown): string {
   const t = texts.value.problem;
   if (!(error instanceof ApiError)) return t.failed(error instanceof Error ? error.message : String(error));
   if (error.problem === undefined) return t.unreachable;
@@ -27,13 +27,13 @@ export function explain(error: unknown): string {
   return error.status === 403 ? t.notAllowed : t.failed(error.message);
 }
 
-/** What a person did has not worked, and does not show any longer. */
-export function tellFailure(error: unknown): void {
-  tell(explain(error));
+/** Reports a failed user action in a toast. */
+export function showErrorToast(error: unknown): void {
+  showToast(describeError(error));
 }
 
 export function Toasts() {
-  const toast = shown.value;
+  const toast = currentToast.value;
   return (
     <div role="status" class="toasts">
       {toast !== undefined && (
@@ -43,7 +43,7 @@ export function Toasts() {
             <button
               class="btn"
               onClick={() => {
-                shown.value = undefined;
+                currentToast.value = undefined;
                 toast.undo?.();
               }}
             >

@@ -6,13 +6,13 @@ import type { Plugin } from 'vite';
 
 const LEAST_BYTES = 1500;
 
-/** Each file once more as `.gz`, because the server sends files as they are. */
-export function compressedFiles(): Plugin {
+/** Writes a precompressed `.gz` copy of each file, because the server does not compress responses. */
+export function precompressPlugin(): Plugin {
   return {
     name: 'compressed-files',
-    // Only what is written is whole: Vite fills in names of other files at the very end.
+    // Use `writeBundle`: Vite substitutes asset file names only at the very end of the build.
     async writeBundle({ dir }, bundle) {
-      if (dir === undefined) throw new Error('the console has no folder');
+      if (dir === undefined) throw new Error('the console build has no output directory');
       const compress = async (name: string): Promise<void> => {
         const path = join(dir, name);
         const content = await readFile(path);

@@ -8,14 +8,14 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const FOLDER = 'manual';
 
 interface ManualPage {
-  /** In the repository, such as `docs/rules.md`. */
+  /** Path of the Markdown file in the repository, such as `docs/rules.md`. */
   readonly source: string;
-  /** Below `/manual/`, such as `rules.html`. */
+  /** Path of the HTML file below `/manual/`, such as `rules.html`. */
   readonly target: string;
 }
 
-/** Where a page of the repository stands in the manual; undefined for what is no page of it. */
-export function findTarget(source: string): string | undefined {
+/** Maps a repository path to its path in the manual; undefined if the file is not a manual page. */
+export function findManualPath(source: string): string | undefined {
   if (source === 'README.md') return 'index.html';
   return source.startsWith('docs/') && source.endsWith('.md') ? source.slice(5).replace(/\.md$/, '.html') : undefined;
 }
@@ -25,7 +25,7 @@ function findPages(): readonly ManualPage[] {
     posix.join('docs', name.replaceAll('\\', '/')),
   );
   return ['README.md', ...docs].flatMap((source) => {
-    const target = findTarget(source);
+    const target = findManualPath(source);
     return target === undefined ? [] : [{ source, target }];
   });
 }
@@ -33,35 +33,35 @@ function findPages(): readonly ManualPage[] {
 const escape = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
 
-/** As GitHub makes it, so that links between pages hold in both places. */
+/** Generates heading anchors as GitHub does, so that links work in both places. */
 const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}_\- ]/gu, '')
     .replaceAll(' ', '-');
 
-/** A link to another page, to an address elsewhere, or undefined where the manual does not have what it names. */
-function findAddress(href: string, { source, target }: ManualPage): string | undefined {
+/** Rewrites a Markdown link for the manual. Returns undefined for a repository file that is not in the manual. */
+function rewriteLink(href: string, { source, target }: ManualPage): string | undefined {
   if (/^(?:[a-z]+:|#)/.test(href)) return href;
   const [path = '', anchor] = href.split('#');
-  const page = findTarget(posix.join(posix.dirname(source), path));
+  const page = findManualPath(posix.join(posix.dirname(source), path));
   if (page === undefined) return undefined;
   return `${posix.relative(posix.dirname(target), page)}${anchor === undefined ? '' : `#${anchor}`}`;
 }
 
-/** A page of the manual as a document of its own, without a script. */
-export function renderPage(markdown: string, page: ManualPage): string {
+/** Renders a manual page as a standalone HTML document without scripts. */
+export function renderManualPage(markdown: string, page: ManualPage): string {
   const marked = new Marked({
     renderer: {
       heading({ tokens, depth, text }: Tokens.Heading): string {
         return `<h${depth} id="${anchorOf(text)}">${this.parser.parseInline(tokens)}</h${depth}>\n`;
       },
       link({ href, tokens }: Tokens.Link): string {
-        const address = findAddress(href, page);
+        const address = rewriteLink(href, page);
         const text = this.parser.parseInline(tokens);
         return address === undefined ? text : `<a href="${escape(address)}">${text}</a>`;
       },
-      // Pictures are for who has not started the platform yet.
+      // Omit screenshots: the reader already has the console running.
       image: () => '',
     },
   });
@@ -85,15 +85,15 @@ ${marked.parse(markdown, { async: false })}</main>
 `;
 }
 
-/** README and docs/ beside the console, at `/manual/`: whoever runs the platform has the pages of its version. */
-export function manualPages(): Plugin {
+/** Publishes the README and docs/ at `/manual/`, so that the manual matches the installed version. */
+export function manualPlugin(): Plugin {
   return {
     name: 'manual-pages',
     generateBundle() {
       const style = readFileSync(new URL('manual.css', import.meta.url));
       this.emitFile({ type: 'asset', fileName: `${FOLDER}/manual.css`, source: style });
       for (const page of findPages()) {
-        const source = renderPage(readFileSync(`${ROOT}${page.source}`, 'utf8'), page);
+        const source = renderManualPage(readFileSync(`${ROOT}${page.source}`, 'utf8'), page);
         this.emitFile({ type: 'asset', fileName: `${FOLDER}/${page.target}`, source });
       }
     },

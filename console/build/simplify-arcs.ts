@@ -3,8 +3,8 @@ import type { Topology } from 'topojson-specification';
 type Position = readonly [number, number];
 
 /**
- * Leaves out points that nobody would see. Of arcs, because countries share them: each border stays one line.
- * @param tolerance degrees by which a line may be off
+ * Simplifies a topology's arcs. Countries share arcs, so each border remains a single line.
+ * @param tolerance maximum deviation in degrees
  */
 export function simplifyArcs<Objects extends Topology['objects']>(
   { transform, ...topology }: Topology<Objects>,
@@ -24,12 +24,12 @@ export function simplifyArcs<Objects extends Topology['objects']>(
   return { ...topology, arcs };
 }
 
-/** To about 100 m. */
+/** Rounds to about 100 m. */
 function round(degrees: number): number {
   return Math.round(degrees * 1000) / 1000;
 }
 
-/** By Douglas and Peucker. A ring keeps four points, or it would have no area. */
+/** Douglas-Peucker simplification. A ring keeps at least four points so that it has an area. */
 function simplify(line: readonly Position[], tolerance: number): readonly Position[] {
   const [first] = line;
   const last = line.at(-1);
@@ -38,9 +38,9 @@ function simplify(line: readonly Position[], tolerance: number): readonly Positi
   const isRing = first[0] === last[0] && first[1] === last[1];
   if (isRing) for (const share of [1, 2]) kept.add(Math.floor((share * line.length) / 3));
   const anchors = [...kept].sort((a, b) => a - b);
-  const stretches = anchors.slice(1).map((end, index) => [anchors[index] ?? 0, end] as const);
-  for (let stretch = stretches.pop(); stretch !== undefined; stretch = stretches.pop()) {
-    const [from, to] = stretch;
+  const segments = anchors.slice(1).map((end, index) => [anchors[index] ?? 0, end] as const);
+  for (let segment = segments.pop(); segment !== undefined; segment = segments.pop()) {
+    const [from, to] = segment;
     let farthest = 0;
     let at = 0;
     for (let index = from + 1; index < to; index++) {
@@ -49,12 +49,12 @@ function simplify(line: readonly Position[], tolerance: number): readonly Positi
     }
     if (farthest <= tolerance) continue;
     kept.add(at);
-    stretches.push([from, at], [at, to]);
+    segments.push([from, at], [at, to]);
   }
   return line.filter((_, index) => kept.has(index));
 }
 
-/** From a point to a stretch. */
+/** Distance from a point to a line segment. */
 function distance([x, y]: Position, [ax, ay]: Position, [bx, by]: Position): number {
   const [dx, dy] = [bx - ax, by - ay];
   const length = dx * dx + dy * dy;

@@ -2,25 +2,25 @@ import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Point } from '../../contracts/api/common.ts';
 import { distanceM, type Position } from '../../core/geo/position.ts';
 
-export type Wave = NonNullable<Alert['wave']>;
+export type SeismicWave = NonNullable<Alert['wave']>;
 
-export function positionOf({ coordinates: [lon, lat] }: Point): Position {
+export function pointToPosition({ coordinates: [lon, lat] }: Point): Position {
   return { lat, lon };
 }
 
-/** When the S wave reaches a place, Unix milliseconds. */
-export function arrivalMs(wave: Wave, place: Position): number {
-  const alongM = distanceM(positionOf(wave.origin), place);
-  return Date.parse(wave.at) + (Math.hypot(alongM, wave.depth_m) / wave.slow_m_s) * 1000;
+/** Arrival time of the S wave at a position, in Unix milliseconds. */
+export function sWaveArrivalMs(wave: SeismicWave, place: Position): number {
+  const epicentralM = distanceM(pointToPosition(wave.origin), place);
+  return Date.parse(wave.at) + (Math.hypot(epicentralM, wave.depth_m) / wave.slow_m_s) * 1000;
 }
 
 /** Radius of the S-wave front at the surface, metres. */
-export function frontM(wave: Wave, atMs: number): number {
-  const wayM = ((atMs - Date.parse(wave.at)) / 1000) * wave.slow_m_s;
-  return wayM <= wave.depth_m ? 0 : Math.sqrt(wayM ** 2 - wave.depth_m ** 2);
+export function sWaveRadiusM(wave: SeismicWave, atMs: number): number {
+  const travelledM = ((atMs - Date.parse(wave.at)) / 1000) * wave.slow_m_s;
+  return travelledM <= wave.depth_m ? 0 : Math.sqrt(travelledM ** 2 - wave.depth_m ** 2);
 }
 
-/** Whole seconds that are left, as a countdown shows them; 0 and below when it is there. */
+/** Whole seconds remaining in a countdown; zero or negative once the time has passed. */
 export function secondsLeft(atMs: number, nowMs: number): number {
   return Math.round((atMs - nowMs) / 1000);
 }

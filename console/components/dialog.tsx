@@ -1,31 +1,40 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { explain } from '../app/toast.tsx';
+import { describeError } from '../app/toast.tsx';
 import { texts } from '../i18n/texts.ts';
 
 interface DialogProps {
   readonly title: string;
-  /** What it is for, or what comes of it. */
+  /** Explanatory text below the title. */
   readonly hint?: string;
-  /** What the button says that does it. */
-  readonly action: string;
-  /** What the button says that leaves all as it is; null where there is nothing to leave. */
-  readonly keep?: string | null;
-  /** Something else that can be done here. */
-  readonly other?: { readonly text: string; readonly run: () => Promise<void> } | undefined;
-  /** Fails when it cannot be done: the dialog says why, and what was typed stays. */
-  readonly run: (given: FormData) => Promise<void> | void;
+  /** Label of the submit button. */
+  readonly submitLabel: string;
+  /** Label of the cancel button; null hides the button. */
+  readonly cancelLabel?: string | null;
+  /** An additional button, such as Delete. */
+  readonly secondaryAction?: { readonly text: string; readonly onSubmit: () => Promise<void> } | undefined;
+  /** If this throws, the dialog stays open with its input and shows the error. */
+  readonly onSubmit: (given: FormData) => Promise<void> | void;
   readonly closed: () => void;
-  /** Fields. */
+  /** The form fields. */
   readonly children?: ComponentChildren;
 }
 
-/** Stands above the page until something is done or left; then `closed` takes it away. */
+/** A modal form. It closes after a successful submit or on cancel, and then calls `onClose`, which must unmount it. */
 export function Dialog(props: DialogProps) {
-  const { title, hint, action, keep = texts.value.frame.cancel, other, run, closed, children } = props;
+  const {
+    title,
+    hint,
+    submitLabel: action,
+    cancelLabel: keep = texts.value.frame.cancel,
+    secondaryAction: other,
+    onSubmit: run,
+    closed,
+    children,
+  } = props;
   const id = useId();
   const own = useRef<HTMLDialogElement>(null);
-  /** A message of the page would lie below. */
+  /** Errors are shown inline because a toast would be hidden behind the modal. */
   const [failure, setFailure] = useState<string>();
   const [isBusy, setBusy] = useState(false);
   useEffect(() => own.current?.showModal(), []);
@@ -36,7 +45,7 @@ export function Dialog(props: DialogProps) {
       await what();
       close();
     } catch (error) {
-      setFailure(explain(error));
+      setFailure(describeError(error));
       setBusy(false);
     }
   };
@@ -55,7 +64,7 @@ export function Dialog(props: DialogProps) {
         {failure !== undefined && <p role="alert">{failure}</p>}
         <div class="do">
           {other !== undefined && (
-            <button type="button" class="btn" disabled={isBusy} onClick={() => void attempt(other.run)}>
+            <button type="button" class="btn" disabled={isBusy} onClick={() => void attempt(other.onSubmit)}>
               {other.text}
             </button>
           )}

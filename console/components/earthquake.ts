@@ -1,28 +1,28 @@
-/** What the console and the public page say about an earthquake. No DOM. */
+/** Earthquake descriptions shared by the console and the public page. This module must not use the DOM. */
 import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
 import { severitySchema } from '../../core/alerts/alert.ts';
 import { intensityClass, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import type { ShakingEvidence } from '../../core/seismology/shaking.ts';
 import { formatNumber } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
-import { positionOf, secondsLeft } from './arrivals.ts';
+import { pointToPosition, secondsLeft } from './arrivals.ts';
 
 export type Earthquake = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places'>;
 
 const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
-export const numeralOf = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? '';
+export const intensityNumeral = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? '';
 
 export const formatMagnitude = (magnitude: number, locale: string): string => `M${formatNumber(magnitude, locale, 1)}`;
 
-export function evidenceOf({ wave, shaking }: Earthquake): ShakingEvidence {
+export function toShakingEvidence({ wave, shaking }: Earthquake): ShakingEvidence {
   if (wave === null) return { shaking };
   return {
     shaking,
-    origin: { ...positionOf(wave.origin), depth_m: wave.depth_m, time_us: Date.parse(wave.at) * 1000 },
+    origin: { ...pointToPosition(wave.origin), depth_m: wave.depth_m, time_us: Date.parse(wave.at) * 1000 },
   };
 }
 
-/** Unix milliseconds. */
+/** The interval in which a place may be shaking, in Unix milliseconds. */
 export interface ShakingPeriod {
   readonly fromMs: number;
   readonly untilMs: number;
@@ -41,38 +41,38 @@ export function shakingPeriod({ wave, shaking }: Earthquake, place: WarnedPlace)
   return { fromMs, untilMs: fromMs + (MIN_SHAKING_S + 2 * ruptureS) * 1000 + (fromMs - Date.parse(wave.at)) / 2 };
 }
 
-export function phaseOf({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
+export function shakingPhase({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
   return secondsLeft(fromMs, nowMs) > 0 ? 'ahead' : nowMs <= untilMs ? 'now' : 'passed';
 }
 
-/** `in 40 s`, `now` or `passed` */
-export function countdownOf(period: ShakingPeriod, nowMs: number, t: Texts): string {
-  const phase = phaseOf(period, nowMs);
+/** Countdown label: `in 40 s`, `now` or `passed`. */
+export function formatCountdown(period: ShakingPeriod, nowMs: number, t: Texts): string {
+  const phase = shakingPhase(period, nowMs);
   return phase === 'ahead' ? t.alert.inLong(secondsLeft(period.fromMs, nowMs)) : t.earthquake[phase];
 }
 
-/** `M6.8 (estimated).` Undefined for an alert without an estimate, and for a false alarm. */
-export function sizeOf({ state, wave, shaking }: Earthquake, t: Texts, locale: string): string | undefined {
+/** Describes the magnitude: `M6.8 (estimated).` Undefined for an alert without an estimate, and for a false alarm. */
+export function describeMagnitude({ state, wave, shaking }: Earthquake, t: Texts, locale: string): string | undefined {
   if (shaking === undefined || state === 'cancelled') return undefined;
   const { estimated, noOrigin, noMagnitude } = t.earthquake;
   if (shaking.magnitude !== undefined) return `${estimated(formatMagnitude(shaking.magnitude, locale))}.`;
   return `${wave === null ? noOrigin : noMagnitude}.`;
 }
 
-/** `Light shaking expected in Puebla in 40 s.` */
-export function expectationOf(alert: Earthquake, place: WarnedPlace, nowMs: number, t: Texts): string {
+/** Describes the shaking at one place: `Light shaking expected in Puebla in 40 s.` */
+export function describeExpectedShaking(alert: Earthquake, place: WarnedPlace, nowMs: number, t: Texts): string {
   const words = t.earthquake;
   if (place.intensity < WARNING_INTENSITY) return words.littleExpected(place.name);
   const level = intensityClass(place.intensity);
   const period = shakingPeriod(alert, place);
   if (period === undefined) return words[alert.state === 'active' ? 'expected' : 'wasExpected'](level, place.name);
-  const phase = phaseOf(period, nowMs);
+  const phase = shakingPhase(period, nowMs);
   if (phase === 'ahead') return words.expectedIn(level, place.name, secondsLeft(period.fromMs, nowMs));
   return words[phase === 'now' ? 'expectedNow' : 'wasExpected'](level, place.name);
 }
 
 /** The place that a one-line summary is about: the first where shaking is not over, preferring named places. */
-export function leadingPlace(alert: Earthquake, nowMs: number): WarnedPlace | undefined {
+export function selectSummaryPlace(alert: Earthquake, nowMs: number): WarnedPlace | undefined {
   if (alert.state === 'cancelled') return undefined;
   const places = alert.places ?? [];
   const isCurrent = (place: WarnedPlace): boolean =>
@@ -80,21 +80,23 @@ export function leadingPlace(alert: Earthquake, nowMs: number): WarnedPlace | un
   return places.find(isCurrent) ?? places[0];
 }
 
-/** `M6.8 (estimated). Light shaking expected in Puebla in 40 s.` Empty without an estimate. */
-export function summaryOf(
+/** One-line summary: `M6.8 (estimated). Light shaking expected in Puebla in 40 s.` Empty without an estimate. */
+export function summariseEarthquake(
   alert: Earthquake,
   nowMs: number,
   t: Texts,
   locale: string,
-  place = leadingPlace(alert, nowMs),
+  place = selectSummaryPlace(alert, nowMs),
 ): string {
-  return [sizeOf(alert, t, locale), place && expectationOf(alert, place, nowMs, t)].filter(Boolean).join(' ');
+  return [describeMagnitude(alert, t, locale), place && describeExpectedShaking(alert, place, nowMs, t)]
+    .filter(Boolean)
+    .join(' ');
 }
 
 type Ranked = Pick<Alert, 'severity' | 'began_at' | 'shaking'>;
 
 /** Most severe first, then the largest, then the newest: a small aftershock must not displace the main shock. */
-export function byImportance(a: Ranked, b: Ranked): number {
+export function compareByImportance(a: Ranked, b: Ranked): number {
   const rank = ({ severity }: Ranked): number => SEVERITIES.indexOf(severity);
   const size = ({ shaking }: Ranked): number => shaking?.magnitude ?? 0;
   return rank(a) - rank(b) || size(b) - size(a) || b.began_at.localeCompare(a.began_at);

@@ -9,14 +9,17 @@ export interface EnrolmentLabel {
   readonly token: string;
 }
 
-/** What a browser draws and prints in good time. */
-const AT_ONCE = 120;
+/** Limits the labels rendered at a time, so that drawing and printing stay fast. */
+const LABELS_PER_BATCH = 120;
 
-/** A QR code for the box of each device, to print: nothing else of the page is on the paper. */
+/** Printable enrolment QR codes, one per device. The rest of the page is hidden in print. */
 export function EnrolmentLabels({ labels }: { readonly labels: readonly EnrolmentLabel[] }) {
   const t = texts.value.labels;
   const [from, setFrom] = useState(0);
-  const sheets = Array.from({ length: Math.ceil(labels.length / AT_ONCE) }, (_, index) => index * AT_ONCE);
+  const sheets = Array.from(
+    { length: Math.ceil(labels.length / LABELS_PER_BATCH) },
+    (_, index) => index * LABELS_PER_BATCH,
+  );
   return (
     <div class="enrolment">
       <div class="toolbar">
@@ -29,7 +32,7 @@ export function EnrolmentLabels({ labels }: { readonly labels: readonly Enrolmen
           >
             {sheets.map((first) => (
               <option key={first} value={first}>
-                {t.range(first + 1, Math.min(first + AT_ONCE, labels.length), labels.length)}
+                {t.range(first + 1, Math.min(first + LABELS_PER_BATCH, labels.length), labels.length)}
               </option>
             ))}
           </select>
@@ -39,7 +42,7 @@ export function EnrolmentLabels({ labels }: { readonly labels: readonly Enrolmen
         </button>
       </div>
       <ul class="labels">
-        {labels.slice(from, from + AT_ONCE).map(({ device, token }) => (
+        {labels.slice(from, from + LABELS_PER_BATCH).map(({ device, token }) => (
           <li key={device}>
             <QrCode text={enrolmentLink(device, token)} label={t.code(device)} />
             <div>

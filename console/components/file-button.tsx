@@ -3,11 +3,11 @@ import { useRef } from 'preact/hooks';
 interface FileButtonProps {
   readonly text: string;
   readonly accept: string;
-  readonly choose: (file: File) => void;
+  readonly onSelect: (file: File) => void;
 }
 
-/** A button that asks for a file. */
-export function FileButton({ text, accept, choose }: FileButtonProps) {
+/** A button that opens the file picker. */
+export function FileButton({ text, accept, onSelect }: FileButtonProps) {
   const input = useRef<HTMLInputElement>(null);
   return (
     <>
@@ -22,7 +22,7 @@ export function FileButton({ text, accept, choose }: FileButtonProps) {
         onChange={(event) => {
           const [file] = event.currentTarget.files ?? [];
           event.currentTarget.value = '';
-          if (file !== undefined) choose(file);
+          if (file !== undefined) onSelect(file);
         }}
       />
     </>

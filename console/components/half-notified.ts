@@ -1,8 +1,8 @@
 import type { Delivery } from '../../contracts/api/notifications.ts';
 
 /**
- * When half of the recipients had their first warning, Unix milliseconds. Undefined while fewer have, and for a single
- * recipient.
+ * The time by which half of the recipients had received their first warning, in Unix milliseconds. Undefined until
+ * then, and for a single recipient.
  */
 export function halfNotifiedAt(deliveries: readonly Delivery[]): number | undefined {
   const firstMs = new Map<string, number>();

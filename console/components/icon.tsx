@@ -29,7 +29,7 @@ export type IconName =
   | 'globe'
   | 'loop';
 
-/** A shape beside a word that says the same: nothing to be read out. */
+/** A decorative icon, hidden from screen readers: the adjacent text must carry the meaning. */
 export function Icon({ name }: { readonly name: IconName }) {
   return (
     <svg class="icon" aria-hidden="true">
@@ -38,7 +38,7 @@ export function Icon({ name }: { readonly name: IconName }) {
   );
 }
 
-/** What is not actual is an outline. */
+/** Returns the severity's icon; exercises and tests use the outlined variant. */
 export function severityIcon(severity: Severity, status: CapStatus = 'Actual'): IconName {
   const shape = severity.toLowerCase() as Lowercase<Severity>;
   return status === 'Actual' || shape === 'unknown' ? shape : `${shape}-o`;

@@ -3,7 +3,7 @@ import { texts } from '../i18n/texts.ts';
 
 interface Props {
   readonly value: number | undefined;
-  /** Offers no minimum as a choice of its own. Otherwise undefined is shown as III. */
+  /** Adds a "no minimum" option. Without it, an undefined value is shown as intensity III. */
   readonly isOptional?: boolean;
   readonly disabled?: boolean;
   readonly change: (value: number | undefined) => void;

@@ -2,7 +2,7 @@ import { PLACE_CREDIT } from '../../contracts/api/place-credit.ts';
 import { texts } from '../i18n/texts.ts';
 import './place-credit.css';
 
-export function PlaceCredit() {
+export function PlaceAttribution() {
   const { source, licence } = PLACE_CREDIT;
   return (
     <p class="credit soft">

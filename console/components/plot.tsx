@@ -2,16 +2,16 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 interface PlotProps {
-  /** What it shows, in words. */
+  /** Accessible description of the plot. */
   readonly label: string;
   readonly height: number | ((width: number) => number);
-  /** `group` for one that has something to use in it. */
+  /** ARIA role; use `group` if the plot contains interactive elements. */
   readonly role?: 'img' | 'group';
-  /** Drawn anew for each width, so that text keeps its size. */
+  /** Renders the plot in pixel coordinates on every resize, so that text is not scaled. */
   readonly children: (width: number, height: number) => ComponentChildren;
 }
 
-const NARROWEST = 160;
+const MIN_WIDTH = 160;
 
 export function Plot({ label, height, role = 'img', children }: PlotProps) {
   const host = useRef<HTMLDivElement>(null);
@@ -28,7 +28,7 @@ export function Plot({ label, height, role = 'img', children }: PlotProps) {
   const h = typeof height === 'function' ? height(width) : height;
   return (
     <div ref={host}>
-      {width >= NARROWEST && (
+      {width >= MIN_WIDTH && (
         <svg class="plot" role={role} aria-label={label} viewBox={`0 0 ${width} ${h}`} height={h}>
           {children(width, h)}
         </svg>

@@ -1,6 +1,6 @@
 import { encode } from 'uqr';
 
-/** For the camera of a phone. @param label what it is, for whoever cannot see it */
+/** @param label accessible name of the image */
 export function QrCode({ text, label }: { readonly text: string; readonly label: string }) {
   const { data, size } = encode(text, { border: 2 });
   const dark = data.flatMap((row, y) => row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : [])));

@@ -1,14 +1,14 @@
 import { rulesSchema } from '../../contracts/api/zones-and-rules.ts';
-import { ask } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 import { useResource } from '../api/use-resource.ts';
 import { setQuery } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
 
-/** Narrows a list to what one rule has found. */
+/** Filters a list by rule, through the `rule` query parameter. */
 export function RuleFilter({ rule }: { readonly rule: string | undefined }) {
   const t = texts.value.alerts;
-  const rules = useResource('rules', (signal) => ask(rulesSchema, '/v1/rules?limit=1000', { signal }));
-  // Those that emit triggers alert nobody.
+  const rules = useResource('rules', (signal) => callApi(rulesSchema, '/v1/rules?limit=1000', { signal }));
+  // Trigger rules raise no alerts of their own.
   const items = rules.data.value?.items.filter(({ definition }) => definition['emits'] !== 'trigger') ?? [];
   if (items.length < 2 && rule === undefined) return null;
   return (

@@ -2,7 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { setQuery } from '../app/router.ts';
 import { Icon } from './icon.tsx';
 
-const TYPED_MS = 250;
+const DEBOUNCE_MS = 250;
 
 interface SearchProps {
   readonly text: string;
@@ -10,13 +10,13 @@ interface SearchProps {
   readonly hint: string;
 }
 
-/** Narrows the list below it, by `text` in the address. */
-export function Search({ text, label, hint }: SearchProps) {
+/** A debounced search box that sets the `text` query parameter. */
+export function SearchFilter({ text, label, hint }: SearchProps) {
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);
-  const search = (wanted: string): void => {
+  const search = (query: string): void => {
     clearTimeout(timer.current);
-    timer.current = setTimeout(() => setQuery({ text: wanted.trim(), pages: undefined }), TYPED_MS);
+    timer.current = setTimeout(() => setQuery({ text: query.trim(), pages: undefined }), DEBOUNCE_MS);
   };
   return (
     <label class="search">

@@ -1,50 +1,58 @@
 import { deliveriesSchema, type Delivery } from '../../contracts/api/notifications.ts';
-import { ask, withQuery } from '../api/api.ts';
+import { callApi, withQuery } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
 import { useResource } from '../api/use-resource.ts';
 import { formatNumber } from '../format/measures.ts';
-import { spanOf } from '../format/times.ts';
+import { roundDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/texts.ts';
 import { halfNotifiedAt } from './half-notified.ts';
 
 const EVERY_MS = 5000;
-const MOST = 2000;
+const MAX_DELIVERIES = 2000;
 
-/** Messages about an alert; undefined while that is not known. */
+/** Polls an alert's notification deliveries; undefined while loading and after an error. */
 export function useDeliveries(alert: string): readonly Delivery[] | undefined {
-  const path = withQuery('/v1/deliveries', { alert, limit: MOST });
-  const { data, error } = useResource(`${alert} told`, (signal) => ask(deliveriesSchema, path, { signal }), EVERY_MS);
-  // Notifications go out without the database, so an old count would be wrong.
+  const path = withQuery('/v1/deliveries', { alert, limit: MAX_DELIVERIES });
+  const { data, error } = useResource(
+    `${alert} deliveries`,
+    (signal) => callApi(deliveriesSchema, path, { signal }),
+    EVERY_MS,
+  );
+  // Notifications are still sent while the database is down, so a cached count would be wrong.
   return error.value === undefined ? data.value?.items : undefined;
 }
 
-interface ToldFigures {
+interface DeliveryStatistics {
   readonly all: number;
   readonly arrived: number;
-  /** Half of those that arrived took no longer; undefined where none has. */
-  readonly halfS: number | undefined;
+  /** Median delivery delay in seconds; undefined if nothing has been delivered. */
+  readonly medianS: number | undefined;
 }
 
-/** Planned for later, such as an escalation or a daily summary. A retry is not scheduled: it is missing. */
-export const isScheduled = ({ state, attempts, due_at: dueAt }: Delivery): boolean =>
+/**
+ * Whether a delivery is planned for later, such as an escalation or a daily summary. A pending retry counts as overdue
+ * instead.
+ */
+export const isDeliveryScheduled = ({ state, attempts, due_at: dueAt }: Delivery): boolean =>
   state === 'waiting' && attempts.length === 0 && dueAt !== null && Date.parse(dueAt) > nowMs();
 
-/** Whether it should have arrived by now. */
-export const wasMeant = (delivery: Delivery): boolean => delivery.state !== 'skipped' && !isScheduled(delivery);
+/** Whether a delivery should have arrived by now. */
+export const isDeliveryDue = (delivery: Delivery): boolean =>
+  delivery.state !== 'skipped' && !isDeliveryScheduled(delivery);
 
-export function figuresOf(deliveries: readonly Delivery[]): ToldFigures {
+export function summariseDeliveries(deliveries: readonly Delivery[]): DeliveryStatistics {
   const times = deliveries
     .flatMap(({ done_at: doneAt, created_at: createdAt, state }) =>
       state === 'delivered' && doneAt !== null ? [(Date.parse(doneAt) - Date.parse(createdAt)) / 1000] : [],
     )
     .sort((a, b) => a - b);
-  return { all: deliveries.length, arrived: times.length, halfS: times[Math.floor((times.length - 1) / 2)] };
+  return { all: deliveries.length, arrived: times.length, medianS: times[Math.floor((times.length - 1) / 2)] };
 }
 
-/** Undefined if the list was cut off: it lacks the oldest messages. */
-export const halfToldAt = (deliveries: readonly Delivery[]): number | undefined =>
-  deliveries.length < MOST ? halfNotifiedAt(deliveries.filter(wasMeant)) : undefined;
+/** Like `halfNotifiedAt`, but undefined if the list was truncated and so lacks the oldest deliveries. */
+export const medianNotifiedAt = (deliveries: readonly Delivery[]): number | undefined =>
+  deliveries.length < MAX_DELIVERIES ? halfNotifiedAt(deliveries.filter(isDeliveryDue)) : undefined;
 
-/** With tenths while they matter. */
-export const formatWait = (seconds: number, t: Texts, locale: string): string =>
-  seconds < 10 ? `${formatNumber(seconds, locale, 1)} s` : t.span(spanOf(seconds));
+/** Formats a delay, with tenths of a second below 10 s. */
+export const formatDelay = (seconds: number, t: Texts, locale: string): string =>
+  seconds < 10 ? `${formatNumber(seconds, locale, 1)} s` : t.span(roundDuration(seconds));

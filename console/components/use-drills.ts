@@ -1,30 +1,30 @@
 import { drillsSchema, type Drill } from '../../contracts/api/drills.ts';
-import { ask } from '../api/api.ts';
-import { me } from '../api/session.ts';
+import { callApi } from '../api/api.ts';
+import { currentUser } from '../api/session.ts';
 import { useResource } from '../api/use-resource.ts';
 
 const EVERY_MS = 15_000;
 
 interface Drills {
   readonly running: readonly Drill[];
-  /** The one that begins soonest; null for none. */
+  /** The next planned drill, if any. */
   readonly next: Drill | null;
 }
 
-/** Undefined while that is not known, and for who may not know it. */
+/** Polls the running and next drills; undefined while loading, and for viewers, who may not list drills. */
 export function useDrills(): Drills | undefined {
-  const role = me.value?.role;
-  const mayKnow = role !== undefined && role !== 'viewer';
+  const role = currentUser.value?.role;
+  const mayList = role !== undefined && role !== 'viewer';
   const drills = useResource(
-    mayKnow ? 'drills' : undefined,
-    (signal) => ask(drillsSchema, '/v1/drills', { signal }),
+    mayList ? 'drills' : undefined,
+    (signal) => callApi(drillsSchema, '/v1/drills', { signal }),
     EVERY_MS,
   );
-  const known = drills.data.value?.items;
-  if (known === undefined) return undefined;
+  const items = drills.data.value?.items;
+  if (items === undefined) return undefined;
   return {
-    running: known.filter(({ state }) => state === 'running'),
-    // The newest are first.
-    next: known.filter(({ state }) => state === 'planned').at(-1) ?? null,
+    running: items.filter(({ state }) => state === 'running'),
+    // The API lists drills newest first.
+    next: items.filter(({ state }) => state === 'planned').at(-1) ?? null,
   };
 }

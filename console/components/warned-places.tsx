@@ -2,7 +2,7 @@ import type { WarnedPlace } from '../../contracts/api/alerts.ts';
 import { intensityClass } from '../../core/seismology/intensity.ts';
 import { now } from '../api/clock.ts';
 import { texts } from '../i18n/texts.ts';
-import { countdownOf, numeralOf, phaseOf, shakingPeriod, type Earthquake } from './earthquake.ts';
+import { formatCountdown, intensityNumeral, shakingPhase, shakingPeriod, type Earthquake } from './earthquake.ts';
 import './warned-places.css';
 
 /** Expected intensity and countdown for each place. */
@@ -21,10 +21,10 @@ export function WarnedPlaces({
       {places.map((place) => {
         const period = shakingPeriod(alert, place);
         return (
-          <li key={place.id} class={period && `is-${phaseOf(period, now.value)}`}>
+          <li key={place.id} class={period && `is-${shakingPhase(period, now.value)}`}>
             <span class="name">{place.name}</span>
             <Intensity value={place.intensity} />
-            {period !== undefined && <b>{countdownOf(period, now.value, t)}</b>}
+            {period !== undefined && <b>{formatCountdown(period, now.value, t)}</b>}
           </li>
         );
       })}
@@ -35,7 +35,7 @@ export function WarnedPlaces({
 export function Intensity({ value }: { readonly value: number }) {
   return (
     <span class="intensity">
-      <i>{numeralOf(value)}</i> {texts.value.earthquake.className(intensityClass(value))}
+      <i>{intensityNumeral(value)}</i> {texts.value.earthquake.className(intensityClass(value))}
     </span>
   );
 }

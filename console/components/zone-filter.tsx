@@ -1,15 +1,15 @@
 import { zonesSchema } from '../../contracts/api/zones-and-rules.ts';
-import { ask } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 import { useResource } from '../api/use-resource.ts';
 import { setQuery } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
 
-/** Narrows a list to a zone; none where there are no zones. */
+/** Filters a list by zone, through the `zone` query parameter. Hidden if there are no zones. */
 export function ZoneFilter({ zone }: { readonly zone: string | undefined }) {
   const t = texts.value.alerts;
-  const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=1000', { signal }));
-  const known = zones.data.value?.items ?? [];
-  if (known.length === 0) return null;
+  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=1000', { signal }));
+  const items = zones.data.value?.items ?? [];
+  if (items.length === 0) return null;
   return (
     <select
       class="select"
@@ -18,7 +18,7 @@ export function ZoneFilter({ zone }: { readonly zone: string | undefined }) {
       onChange={(event) => setQuery({ zone: event.currentTarget.value, pages: undefined })}
     >
       <option value="">{t.allZones}</option>
-      {known.map(({ id, name }) => (
+      {items.map(({ id, name }) => (
         <option key={id} value={id}>
           {name}
         </option>

@@ -1,39 +1,44 @@
-export const LENGTHS = ['day', 'week', 'month', 'year'] as const;
-export type Length = (typeof LENGTHS)[number];
+export const TIME_RANGES = ['day', 'week', 'month', 'year'] as const;
+export type TimeRange = (typeof TIME_RANGES)[number];
 
 const HOUR_MS = 3_600_000;
 export const DAY_MS = 86_400_000;
-const DAYS: Readonly<Record<Length, number>> = { day: 1, week: 7, month: 30, year: 365 };
+const DAYS: Readonly<Record<TimeRange, number>> = { day: 1, week: 7, month: 30, year: 365 };
 
-/** Of days as they are in a zone, of which some have 23 or 25 hours: the whole ones before today, and today. */
-export function beginningOf(length: Length, nowMs: number, timeZone: string): number {
+/**
+ * Start of a period that ends now: the last 24 clock hours, or whole local days (23 to 25 hours each) including today.
+ */
+export function startOfRange(length: TimeRange, nowMs: number, timeZone: string): number {
   if (length === 'day') return Math.floor((nowMs - 23 * HOUR_MS) / HOUR_MS) * HOUR_MS;
-  return midnightOf(Date.parse(dateOf(nowMs, timeZone)) - (DAYS[length] - 1) * DAY_MS, timeZone);
+  return localMidnightMs(Date.parse(toLocalDate(nowMs, timeZone)) - (DAYS[length] - 1) * DAY_MS, timeZone);
 }
 
-/** `2018-02-16` */
-export function dateOf(ms: number, timeZone: string): string {
+/** The ISO date (`2018-02-16`) of a timestamp in a time zone. */
+export function toLocalDate(ms: number, timeZone: string): string {
   const parts = new Intl.DateTimeFormat('en-US', { timeZone, year: 'numeric', month: '2-digit', day: '2-digit' });
   const of = new Map(parts.formatToParts(ms).map(({ type, value }) => [type, value]));
   return `${of.get('year')}-${of.get('month')}-${of.get('day')}`;
 }
 
-/** So many dates, the last one too, oldest first. */
-export function daysUntil(last: string, count: number): readonly string[] {
+/** The `count` ISO dates up to and including `last`, oldest first. */
+export function datesEndingAt(last: string, count: number): readonly string[] {
   const lastMs = Date.parse(last);
   return Array.from({ length: count }, (_, index) =>
     new Date(lastMs - (count - 1 - index) * DAY_MS).toISOString().slice(0, 10),
   );
 }
 
-/** @param dateMs the same date at midnight in UTC */
-export function midnightOf(dateMs: number, timeZone: string): number {
-  // The offset may be another one there than here: the second look is at the right place.
+/**
+ * Start of a date in a time zone, in Unix milliseconds.
+ * @param dateMs midnight UTC of that date
+ */
+export function localMidnightMs(dateMs: number, timeZone: string): number {
+  // The UTC offset may differ at local midnight (daylight saving time), so look it up again there.
   const first = dateMs - offsetMs(dateMs, timeZone);
   return dateMs - offsetMs(first, timeZone);
 }
 
-/** How far the clocks of a zone are ahead of UTC. */
+/** The time zone's UTC offset at a timestamp. */
 function offsetMs(ms: number, timeZone: string): number {
   const parts = new Intl.DateTimeFormat('en-US', {
     timeZone,
@@ -46,6 +51,6 @@ function offsetMs(ms: number, timeZone: string): number {
     second: 'numeric',
   }).formatToParts(ms);
   const of = (type: string): number => Number(parts.find((part) => part.type === type)?.value);
-  const there = Date.UTC(of('year'), of('month') - 1, of('day'), of('hour'), of('minute'), of('second'));
-  return there - Math.floor(ms / 1000) * 1000;
+  const localMs = Date.UTC(of('year'), of('month') - 1, of('day'), of('hour'), of('minute'), of('second'));
+  return localMs - Math.floor(ms / 1000) * 1000;
 }

@@ -1,7 +1,7 @@
-/** Numbers and units as people read them: never with the end of a line between the two. */
-export const JOINED = '\u00a0';
+/** No-break space: keeps a number and its unit on one line. */
+export const NBSP = '\u00a0';
 
-const SIGNS: Readonly<Record<string, string>> = {
+const UNIT_SYMBOLS: Readonly<Record<string, string>> = {
   'm/s2': 'm/s²',
   'm2/s': 'm²/s',
   'm/s': 'm/s',
@@ -14,11 +14,11 @@ const SIGNS: Readonly<Record<string, string>> = {
   deg: '°',
 };
 
-export function signOf(unit: string | null): string {
-  return unit === null ? '' : (SIGNS[unit] ?? unit);
+export function unitSymbol(unit: string | null): string {
+  return unit === null ? '' : (UNIT_SYMBOLS[unit] ?? unit);
 }
 
-/** @param digits behind the point, exactly so many */
+/** @param digits exact number of decimal places */
 export function formatNumber(value: number, locale: string, digits = 0): string {
   const key = `${locale} ${digits}`;
   let format = formats.get(key);
@@ -29,49 +29,49 @@ export function formatNumber(value: number, locale: string, digits = 0): string 
   return format.format(value).replace('-', '−');
 }
 
-/** One takes longer to make than a hundred numbers to format. */
+/** Formatter cache: constructing an `Intl.NumberFormat` costs more than formatting a hundred numbers. */
 const formats = new Map<string, Intl.NumberFormat>();
 
-/** Two significant digits, and no more than whole numbers from 10 on: `1.9`, `0.51`, `24`. */
-export function formatStrength(value: number, locale: string): string {
+/** Formats with two significant digits, or as an integer from 10 upwards: `1.9`, `0.51`, `24`. */
+export function formatAmplitude(value: number, locale: string): string {
   const size = Math.abs(value);
   const digits = size === 0 || size >= 10 ? 0 : Math.min(4, Math.max(1, 1 - Math.floor(Math.log10(size))));
   return formatNumber(value, locale, digits);
 }
 
-/** `1.9 m/s²` */
-export function formatMeasure(value: number, unit: string | null, locale: string): string {
-  const sign = signOf(unit);
-  return sign === '' ? formatStrength(value, locale) : `${formatStrength(value, locale)}${JOINED}${sign}`;
+/** Formats a rounded value with its unit: `1.9 m/s²`. */
+export function formatQuantity(value: number, unit: string | null, locale: string): string {
+  const symbol = unitSymbol(unit);
+  return symbol === '' ? formatAmplitude(value, locale) : `${formatAmplitude(value, locale)}${NBSP}${symbol}`;
 }
 
 /** A reading with its sign and up to six significant digits, without padding: `−18.4 °C`, `1,013.25 hPa`. */
 export function formatReading(value: number, unit: string | null, locale: string): string {
   const [mantissa = '', exponent = '0'] = Number(value.toPrecision(6)).toExponential().split('e');
   const decimals = (mantissa.split('.')[1]?.length ?? 0) - Number(exponent);
-  return `${formatNumber(value, locale, Math.min(12, Math.max(0, decimals)))}${JOINED}${signOf(unit)}`.trimEnd();
+  return `${formatNumber(value, locale, Math.min(12, Math.max(0, decimals)))}${NBSP}${unitSymbol(unit)}`.trimEnd();
 }
 
-/** `94.1 %` */
-export function formatShare(share: number, locale: string): string {
-  // Nearly always is not always.
+/** Formats a fraction as a percentage: `94.1 %`. */
+export function formatPercent(share: number, locale: string): string {
+  // Never round up to 100 %.
   const percent = share < 1 ? Math.min(99.9, share * 100) : 100;
-  return `${formatNumber(percent, locale, percent === 100 || percent === 0 ? 0 : 1)}${JOINED}%`;
+  return `${formatNumber(percent, locale, percent === 100 || percent === 0 ? 0 : 1)}${NBSP}%`;
 }
 
-/** `16.68° N 98.40° W` */
+/** Formats coordinates: `16.68° N 98.40° W`. */
 export function formatPosition(lat: number, lon: number, locale: string, digits = 2): string {
   const part = (value: number, positive: string, negative: string): string =>
     `${formatNumber(Math.abs(value), locale, digits)}° ${value < 0 ? negative : positive}`;
   return `${part(lat, 'N', 'S')} ${part(lon, 'E', locale.startsWith('es') ? 'O' : 'W')}`;
 }
 
-/** Whole kilometres, with tenths below ten. */
+/** Formats metres as kilometres, with one decimal below 10 km. */
 export function formatKm(metres: number, locale: string): string {
-  return `${formatNumber(metres / 1000, locale, metres < 10_000 && metres % 1000 !== 0 ? 1 : 0)}${JOINED}km`;
+  return `${formatNumber(metres / 1000, locale, metres < 10_000 && metres % 1000 !== 0 ? 1 : 0)}${NBSP}km`;
 }
 
-/** What a device measures: `acc_x`, `acc_y` and `acc_z` are read as x y z. */
+/** Lists metric names without a common prefix: `acc_x`, `acc_y` and `acc_z` become `x y z`. */
 export function formatMetrics(names: readonly string[]): string {
   const [kind] = names[0]?.split('_') ?? [];
   const isOneKind = names.length > 1 && names.every((name) => name.startsWith(`${kind}_`));

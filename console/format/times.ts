@@ -1,15 +1,15 @@
-/** Times as people read them: in the zone of their browser, which is named beside them. */
+/** Formats times in the user's locale and time zone. */
 
-export interface Reader {
-  /** BCP 47. */
+export interface LocaleSettings {
+  /** BCP 47 language tag. */
   readonly locale: string;
-  /** IANA name. */
+  /** IANA time zone name. */
   readonly timeZone: string;
 }
 
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-function formatOf({ locale, timeZone }: Reader, options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
+function getFormatter({ locale, timeZone }: LocaleSettings, options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
   const key = `${locale} ${timeZone} ${JSON.stringify(options)}`;
   let format = formats.get(key);
   if (format === undefined) {
@@ -21,58 +21,64 @@ function formatOf({ locale, timeZone }: Reader, options: Intl.DateTimeFormatOpti
 
 const CLOCK = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const;
 
-/** `17:39:59`; with tenths `17:39:47.9` */
-export function formatClock(ms: number, reader: Reader, precision: 'minute' | 'second' | 'tenth' = 'second'): string {
-  return formatOf(reader, {
+/** Formats the time of day: `17:39:59`, or `17:39:47.9` with tenths. */
+export function formatClock(
+  ms: number,
+  reader: LocaleSettings,
+  precision: 'minute' | 'second' | 'tenth' = 'second',
+): string {
+  return getFormatter(reader, {
     ...CLOCK,
     ...(precision !== 'minute' && { second: '2-digit' }),
     ...(precision === 'tenth' && { fractionalSecondDigits: 1 }),
   }).format(ms);
 }
 
-/** `16 Feb`, and the year where it is another one than now. */
-export function formatDay(ms: number, reader: Reader, now = ms): string {
-  const year = formatOf(reader, { year: 'numeric' });
+/** Formats a date as `16 Feb`, adding the year unless it is the current one. */
+export function formatDay(ms: number, reader: LocaleSettings, now = ms): string {
+  const year = getFormatter(reader, { year: 'numeric' });
   const isOther = year.format(ms) !== year.format(now);
-  return formatOf(reader, { day: 'numeric', month: 'short', ...(isOther && { year: 'numeric' }) }).format(ms);
+  return getFormatter(reader, { day: 'numeric', month: 'short', ...(isOther && { year: 'numeric' }) }).format(ms);
 }
 
-/** `18 January` */
-export function formatLongDay(ms: number, reader: Reader): string {
-  return formatOf(reader, { day: 'numeric', month: 'long' }).format(ms);
+/** Formats a date as `18 January`. */
+export function formatLongDay(ms: number, reader: LocaleSettings): string {
+  return getFormatter(reader, { day: 'numeric', month: 'long' }).format(ms);
 }
 
-/** `17:39` today, `16 Feb, 17:39` on other days. */
-export function formatMoment(ms: number, reader: Reader, now: number): string {
+/** Formats a timestamp as `17:39` if it is today, otherwise as `16 Feb, 17:39`. */
+export function formatDateTime(ms: number, reader: LocaleSettings, now: number): string {
   const clock = formatClock(ms, reader, 'minute');
-  const day = formatOf(reader, { dateStyle: 'short' });
+  const day = getFormatter(reader, { dateStyle: 'short' });
   return day.format(ms) === day.format(now) ? clock : `${formatDay(ms, reader, now)}, ${clock}`;
 }
 
-/** Regions that have a word of their own for some zones: `CST`, `CET`, `AEST`, `IST`. */
-const NAMING_REGIONS = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-ZA'];
+/** Locales that define abbreviations for their own time zones: `CST`, `CET`, `AEST`, `IST`. */
+const ABBREVIATION_LOCALES = ['en-US', 'en-GB', 'en-AU', 'en-IN', 'en-ZA'];
 
-/** `CST`; `GMT-3` where a zone has no such name. */
-export function formatZone(ms: number, { locale, timeZone }: Reader): string {
-  const names = [locale, ...NAMING_REGIONS].map((region) => {
-    const parts = formatOf({ locale: region, timeZone }, { timeZoneName: 'short' }).formatToParts(ms);
+/** The time zone's abbreviation, such as `CST`, or its offset, such as `GMT-3`, if it has none. */
+export function formatTimeZone(ms: number, { locale, timeZone }: LocaleSettings): string {
+  const names = [locale, ...ABBREVIATION_LOCALES].map((region) => {
+    const parts = getFormatter({ locale: region, timeZone }, { timeZoneName: 'short' }).formatToParts(ms);
     return parts.find(({ type }) => type === 'timeZoneName')?.value ?? '';
   });
   return names.find((name) => /^[A-Z]{2,5}$/.test(name) && name !== 'GMT') ?? names[0] ?? timeZone;
 }
 
-/** `2018-02-16 23:40:21 UTC`, for whoever compares with a log. */
+/** Formats a timestamp as `2018-02-16 23:40:21 UTC`, for comparison with logs. */
 export function formatUtc(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
-export interface Span {
+export interface RoundedDuration {
   readonly count: number;
   readonly unit: 's' | 'min' | 'h' | 'days';
 }
 
-/** In the largest unit of which there is at least one and a half, or exactly one: `80 s` is more than `1 min`. */
-export function spanOf(seconds: number): Span {
+/**
+ * Rounds a duration to the largest unit of which it has at least 1.5; 80 s stays `80 s`, but exactly 60 s is `1 min`.
+ */
+export function roundDuration(seconds: number): RoundedDuration {
   const s = Math.max(0, seconds);
   if (s < 90 && s !== 60) return { count: Math.floor(s), unit: 's' };
   if (s < 90 * 60) return { count: Math.round(s / 60), unit: 'min' };

@@ -1,8 +1,8 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoVoteReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
-import { JOINED } from '../format/measures.ts';
-import type { Span } from '../format/times.ts';
+import { NBSP } from '../format/measures.ts';
+import type { RoundedDuration } from '../format/times.ts';
 import { management } from './management/en.ts';
 import { notifications } from './notifications/en.ts';
 import { profile, signIn } from './account/en.ts';
@@ -12,7 +12,8 @@ import { sensorHealth } from './sensor-health/en.ts';
 import { security } from './security/en.ts';
 import { plural } from './plural.ts';
 
-const span = ({ count, unit }: Span): string => `${count}${JOINED}${unit === 'days' && count === 1 ? 'day' : unit}`;
+const span = ({ count, unit }: RoundedDuration): string =>
+  `${count}${NBSP}${unit === 'days' && count === 1 ? 'day' : unit}`;
 
 /** English UI strings. The type of this object defines the keys that every other language must provide. */
 export const en = {
@@ -27,7 +28,7 @@ export const en = {
   signIn,
   security,
   span,
-  ago: (since: Span) => (since.unit === 's' && since.count < 1 ? 'now' : `${span(since)} ago`),
+  ago: (since: RoundedDuration) => (since.unit === 's' && since.count < 1 ? 'now' : `${span(since)} ago`),
   and: (names: readonly string[]) =>
     names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`,
   more: (names: string, others: number) => (others === 0 ? names : `${names} and ${others} more`),
@@ -108,7 +109,7 @@ export const en = {
     strongest: (device: string, value: string) => `Peak at ${device}: ${value}.`,
     peaked: (peak: string, last: string) => `Value at peak severity: ${peak}. When resolved: ${last}.`,
     measured: (value: string) => `Value: ${value}.`,
-    in: (seconds: number) => `${seconds}${JOINED}s`,
+    in: (seconds: number) => `${seconds}${NBSP}s`,
     inLong: (seconds: number) => `in ${seconds} s`,
     raised: (severity: string, title: string) => `${severity} alert: ${title}`,
   },
@@ -257,7 +258,7 @@ export const en = {
     state: 'Status',
     device: 'Device',
     zone: 'Zone',
-    lately: (length: string) => (length === `1${JOINED}min` ? 'Last minute' : `Last ${length}`),
+    lately: (length: string) => (length === `1${NBSP}min` ? 'Last minute' : `Last ${length}`),
     value: 'Latest value',
     peak: (length: string) => `${length} peak`,
     clock: 'Clock',

@@ -1,8 +1,8 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoVoteReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
-import { JOINED } from '../format/measures.ts';
-import type { Span } from '../format/times.ts';
+import { NBSP } from '../format/measures.ts';
+import type { RoundedDuration } from '../format/times.ts';
 import type { Texts } from './en.ts';
 import { management } from './management/es.ts';
 import { notifications } from './notifications/es.ts';
@@ -13,8 +13,8 @@ import { sensorHealth } from './sensor-health/es.ts';
 import { security } from './security/es.ts';
 import { plural } from './plural.ts';
 
-const span = ({ count, unit }: Span): string =>
-  unit === 'days' ? `${count}${JOINED}${count === 1 ? 'día' : 'días'}` : `${count}${JOINED}${unit}`;
+const span = ({ count, unit }: RoundedDuration): string =>
+  unit === 'days' ? `${count}${NBSP}${count === 1 ? 'día' : 'días'}` : `${count}${NBSP}${unit}`;
 /** Spanish "y" becomes "e" before a word that starts with an "i" sound. */
 const and = (next: string): string => (/^h?i(?!e)/i.test(next) ? 'e' : 'y');
 
@@ -112,7 +112,7 @@ export const es: Texts = {
     strongest: (device, value) => `Pico en ${device}: ${value}.`,
     peaked: (peak, last) => `Valor en la gravedad máxima: ${peak}. Al resolverse: ${last}.`,
     measured: (value) => `Valor: ${value}.`,
-    in: (seconds) => `${seconds}${JOINED}s`,
+    in: (seconds) => `${seconds}${NBSP}s`,
     inLong: (seconds) => `en ${seconds} s`,
     raised: (severity, title) => `Alerta ${severity.toLowerCase()}: ${title}`,
   },
@@ -265,7 +265,7 @@ export const es: Texts = {
     state: 'Estado',
     device: 'Dispositivo',
     zone: 'Zona',
-    lately: (length) => (length === `1${JOINED}min` ? 'Último minuto' : `Últimos ${length}`),
+    lately: (length) => (length === `1${NBSP}min` ? 'Último minuto' : `Últimos ${length}`),
     value: 'Último valor',
     peak: (length) => `pico de ${length}`,
     clock: 'Reloj',

@@ -1,19 +1,19 @@
 import { signal } from '@preact/signals';
 import { healthSchema, type Health } from '../../contracts/api/health.ts';
-import { ask } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 import { language } from '../i18n/texts.ts';
 
-/** Polled by the frame of all pages. Undefined while it is unknown. */
+/** Pipeline health, polled by the status indicator; undefined while unknown. */
 export const health = signal<Health | undefined>(undefined);
 
 export async function loadHealth(abort: AbortSignal): Promise<void> {
   try {
-    health.value = await ask(healthSchema, `/v1/health?language=${language.value}`, { signal: abort });
+    health.value = await callApi(healthSchema, `/v1/health?language=${language.value}`, { signal: abort });
   } catch (error) {
     if (!abort.aborted) health.value = undefined;
     throw error;
   }
 }
 
-/** The API's texts are clauses. */
+/** Health findings from the API start in lower case. */
 export const capitalise = (clause: string): string => clause.charAt(0).toUpperCase() + clause.slice(1);

@@ -2,109 +2,109 @@ import { signal } from '@preact/signals';
 import { AlertClient, type AlertMessage } from '../../clients/js/src/index.ts';
 import { alertsTokenSchema } from '../../contracts/api/sessions.ts';
 import { evictOldest } from '../../core/memory/evict-oldest.ts';
-import { ask } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
-import { signedSocket } from './signed-socket.ts';
+import { createAuthenticatedWebSocket } from './authenticated-socket.ts';
 
-/** What the console hears, over `/ws/alerts` of its own origin. */
+/** The console's connection to the `/ws/alerts` stream. */
 
-export type Hearing =
+export type AlertStreamStatus =
   | { readonly state: 'connecting' }
   | { readonly state: 'live' }
-  /** No alert means nothing since then; null when nothing was heard yet. */
+  /** `since` is when the connection was lost; null if it was never established. */
   | { readonly state: 'deaf'; readonly since: number | null };
 
-export const hearing = signal<Hearing>({ state: 'connecting' });
+export const alertStreamStatus = signal<AlertStreamStatus>({ state: 'connecting' });
 
-/** Counts what may have changed alerts: lists of them are loaded anew. */
+/** Incremented whenever alerts may have changed; alert lists reload in response. */
 export const alertChanges = signal(0);
 
-/** The last transition, to be read out. */
-export const newest = signal<AlertMessage | undefined>(undefined);
+/** The latest alert transition, for screen reader announcements. */
+export const latestTransition = signal<AlertMessage | undefined>(undefined);
 
 /** The latest frame of each recent alert, for when the API cannot list alerts. It changes with `alertChanges`. */
 export const latestFrames = new Map<string, AlertMessage>();
 const MAX_FRAMES = 1000;
 
-const CHANGES_MS = 500;
+const CHANGE_THROTTLE_MS = 500;
 let client: AlertClient | undefined;
-/** Behind this many milliseconds without a connection the console calls itself deaf. */
-const PATIENCE_MS = 2500;
+/** The stream is reported as disconnected only after this long without a connection. */
+const DISCONNECT_GRACE_MS = 2500;
 
-export function listen(): void {
+export function connectAlertStream(): void {
   if (client !== undefined) return;
   const token = async (): Promise<string> =>
-    (await ask(alertsTokenSchema, '/v1/sessions/alerts-token', { method: 'POST' })).token;
+    (await callApi(alertsTokenSchema, '/v1/sessions/alerts-token', { method: 'POST' })).token;
   const url = new URL('/ws/alerts', location.href);
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
-  const listening = new AlertClient({
+  const stream = new AlertClient({
     url: url.href,
     filters: [{ status: ['Actual', 'Exercise', 'Test'] }],
     token,
-    WebSocket: signedSocket(token),
+    WebSocket: createAuthenticatedWebSocket(token),
   });
-  client = listening;
-  let isHeard = true;
+  client = stream;
+  let isReceiving = true;
   let timer: ReturnType<typeof setTimeout> | undefined;
   const update = (): void => {
-    if (listening.state === 'live' && isHeard) {
+    if (stream.state === 'live' && isReceiving) {
       clearTimeout(timer);
       timer = undefined;
-      hearing.value = { state: 'live' };
-    } else if (hearing.value.state !== 'deaf' && timer === undefined) {
-      const since = hearing.value.state === 'live' ? nowMs() : null;
+      alertStreamStatus.value = { state: 'live' };
+    } else if (alertStreamStatus.value.state !== 'deaf' && timer === undefined) {
+      const since = alertStreamStatus.value.state === 'live' ? nowMs() : null;
       timer = setTimeout(() => {
         timer = undefined;
-        if (client === listening) hearing.value = { state: 'deaf', since };
-      }, PATIENCE_MS);
+        if (client === stream) alertStreamStatus.value = { state: 'deaf', since };
+      }, DISCONNECT_GRACE_MS);
     }
   };
-  let toldAt = -Infinity;
-  let later: ReturnType<typeof setTimeout> | undefined;
-  /** At once, but in a storm of alerts twice a second: each time lists are loaded anew. */
-  const changed = (): void => {
-    const waitMs = toldAt + CHANGES_MS - performance.now();
+  let notifiedAt = -Infinity;
+  let throttleTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Throttled to twice a second, because every change reloads the alert lists. */
+  const notifyChange = (): void => {
+    const waitMs = notifiedAt + CHANGE_THROTTLE_MS - performance.now();
     if (waitMs > 0) {
-      later ??= setTimeout(() => {
-        later = undefined;
-        changed();
+      throttleTimer ??= setTimeout(() => {
+        throttleTimer = undefined;
+        notifyChange();
       }, waitMs);
       return;
     }
-    toldAt = performance.now();
+    notifiedAt = performance.now();
     alertChanges.value++;
   };
-  listening.on('state', (state) => {
+  stream.on('state', (state) => {
     update();
-    if (state === 'live') changed();
+    if (state === 'live') notifyChange();
   });
-  listening.on('hearing', (heard) => {
-    isHeard = heard;
+  stream.on('hearing', (heard) => {
+    isReceiving = heard;
     update();
-    if (heard) changed();
+    if (heard) notifyChange();
   });
-  listening.on('gap', () => {
+  stream.on('gap', () => {
     // An alert may have ended in the gap.
     latestFrames.clear();
-    changed();
+    notifyChange();
   });
-  listening.on('alert', (alert) => {
+  stream.on('alert', (alert) => {
     latestFrames.delete(alert.alert_id);
     evictOldest(latestFrames, MAX_FRAMES);
     latestFrames.set(alert.alert_id, alert);
-    newest.value = alert;
-    changed();
+    latestTransition.value = alert;
+    notifyChange();
   });
   update();
 }
 
-export function stopListening(): void {
+export function disconnectAlertStream(): void {
   client?.close();
   client = undefined;
   latestFrames.clear();
-  hearing.value = { state: 'connecting' };
+  alertStreamStatus.value = { state: 'connecting' };
 }
 
-export function listenNow(): void {
+export function reconnectAlertStream(): void {
   client?.reconnectNow();
 }

@@ -1,55 +1,55 @@
-/** What a phone measures, as a device signs it: section 2a of docs/protocol.md. */
+/** Signs a phone's accelerometer samples as specified in section 2a of docs/protocol.md. */
 
-/** The id of the only key that it has. */
-export const KEY_ID = '1';
+/** A phone has only one signing key. */
+export const PHONE_KEY_ID = '1';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const AXES = ['acc_x', 'acc_y', 'acc_z'] as const;
 
-/** A private key of WebCrypto. */
-export type Signer = Parameters<typeof crypto.subtle.sign>[1];
+/** A WebCrypto private key. */
+export type PhoneSigningKey = Parameters<typeof crypto.subtle.sign>[1];
 
-export interface Sample {
+export interface MotionSample {
   readonly atMs: number;
-  /** m/s², along x, y and z of the phone. */
+  /** Acceleration in m/s² along the phone's axes. */
   readonly values: readonly [x: number, y: number, z: number];
 }
 
 export interface PhoneKey {
-  /** Signs, and cannot be read by anybody. */
-  readonly signer: Signer;
-  /** The point in base64url. */
+  /** Non-extractable private key. */
+  readonly signer: PhoneSigningKey;
+  /** The uncompressed P-256 point in base64url. */
   readonly publicKey: string;
 }
 
-export async function makePhoneKey(): Promise<PhoneKey> {
+export async function generatePhoneKey(): Promise<PhoneKey> {
   const pair = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
   const point = await crypto.subtle.exportKey('raw', pair.publicKey);
   return { signer: pair.privateKey, publicKey: toBase64Url(new Uint8Array(point)) };
 }
 
-export interface SignedBy {
+export interface SigningOptions {
   readonly device: string;
-  readonly signer: Signer;
+  readonly signer: PhoneSigningKey;
   readonly nonce: number;
   readonly atMs: number;
 }
 
-/** An envelope that may be sent again as it is. */
+/** Signs samples as a JWS envelope, which can be resent unchanged. */
 export async function signSamples(
-  samples: readonly Sample[],
-  { device, signer, nonce, atMs }: SignedBy,
+  samples: readonly MotionSample[],
+  { device, signer, nonce, atMs }: SigningOptions,
 ): Promise<string> {
   const header = {
-    ...{ alg: 'ES256', kid: `${device}/${KEY_ID}`, created: Math.floor(atMs / 1000) },
+    ...{ alg: 'ES256', kid: `${device}/${PHONE_KEY_ID}`, created: Math.floor(atMs / 1000) },
     ...{ nonce: String(nonce), cty: 'application/senml+json', typ: 'telemetry' },
   };
   const text = new TextEncoder();
-  const input = [header, packOf(samples)].map((part) => toBase64Url(text.encode(JSON.stringify(part)))).join('.');
+  const input = [header, toSenmlPack(samples)].map((part) => toBase64Url(text.encode(JSON.stringify(part)))).join('.');
   const signature = await crypto.subtle.sign({ name: 'ECDSA', hash: 'SHA-256' }, signer, text.encode(input));
   return `${input}.${toBase64Url(new Uint8Array(signature))}`;
 }
 
-function packOf(samples: readonly Sample[]): readonly object[] {
+function toSenmlPack(samples: readonly MotionSample[]): readonly object[] {
   const records = samples.flatMap(({ atMs, values }) =>
     AXES.map((n, axis) => ({ n, t: atMs / 1000, v: Number((values[axis] ?? 0).toFixed(4)) })),
   );

@@ -1,97 +1,102 @@
 import { signal } from '@preact/signals';
 import { addedDeviceSchema } from '../../contracts/api/devices.ts';
 import { packResultSchema } from '../../contracts/api/packs.ts';
-import { ask } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
-import { findPhone, keepPhone, type KnownPhone } from './phone-keys.ts';
-import { KEY_ID, makePhoneKey, signSamples, type Sample } from './phone-packs.ts';
+import { findPhoneCredentials, savePhoneCredentials, type PhoneCredentials } from './phone-keys.ts';
+import { PHONE_KEY_ID, generatePhoneKey, signSamples, type MotionSample } from './phone-packs.ts';
 
-/** This browser as a device: it measures while the console is open. */
+/** Turns this browser into a device that sends accelerometer readings while the console is open. */
 
-export interface Measuring {
+export interface PhoneSensorStatus {
   readonly device: string;
-  /** Why the last pack was refused; null while all is well. */
+  /** Why ingest rejected the last message; null if it was accepted. */
   readonly refused: string | null;
 }
 
-export const measuring = signal<Measuring | undefined>(undefined);
+export const phoneSensorStatus = signal<PhoneSensorStatus | undefined>(undefined);
 
-/** Nothing here can be felt: no sensor, or the browser does not let the page have it. */
-export class NoMotion extends Error {}
+/** The device has no accelerometer, or the browser denies access to it. */
+export class MotionUnavailableError extends Error {}
 
 const SAMPLE_MS = 32;
 const PACK_MS = 1000;
-/** Signed ones that wait for ingest: a minute of them. */
-const MOST_KEPT = 60;
-const FELT_WITHIN_MS = 3000;
-/** Nonces of a second begin here: as section 3 of docs/protocol.md has it. */
+/** Maximum number of signed envelopes waiting to be sent: one minute of readings. */
+const MAX_QUEUED_ENVELOPES = 60;
+const MOTION_TIMEOUT_MS = 3000;
+/** The first nonce is the Unix time in seconds times this factor; see section 3 of docs/protocol.md. */
 const NONCES_PER_S = 2 ** 20;
 
 let stop: (() => void) | undefined;
 
-/** Registers this browser as a device when it is new, and begins. */
-export async function measureHere(device: string, at: { readonly lat: number; readonly lon: number }): Promise<void> {
-  await untilFelt();
-  const phone = (await findPhone(device)) ?? (await register(device, at));
-  stopMeasuring();
-  stop = begin(phone);
-  measuring.value = { device, refused: null };
+/** Starts sending readings, first registering this browser as a device if it is not yet one. */
+export async function startPhoneSensor(
+  device: string,
+  at: { readonly lat: number; readonly lon: number },
+): Promise<void> {
+  await waitForMotion();
+  const phone = (await findPhoneCredentials(device)) ?? (await register(device, at));
+  stopPhoneSensor();
+  stop = startSending(phone);
+  phoneSensorStatus.value = { device, refused: null };
 }
 
-export function stopMeasuring(): void {
+export function stopPhoneSensor(): void {
   stop?.();
   stop = undefined;
-  measuring.value = undefined;
+  phoneSensorStatus.value = undefined;
 }
 
-async function register(device: string, { lat, lon }: { lat: number; lon: number }): Promise<KnownPhone> {
-  const { signer, publicKey } = await makePhoneKey();
+async function register(device: string, { lat, lon }: { lat: number; lon: number }): Promise<PhoneCredentials> {
+  const { signer, publicKey } = await generatePhoneKey();
   const position = { type: 'Point', coordinates: [lon, lat] };
-  const body = { id: device, position, public_key: publicKey, key_id: KEY_ID };
-  const { api_key: apiKey } = await ask(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+  const body = { id: device, position, public_key: publicKey, key_id: PHONE_KEY_ID };
+  const { api_key: apiKey } = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
   const phone = { device, signer, apiKey: apiKey ?? '' };
-  await keepPhone(phone);
+  await savePhoneCredentials(phone);
   return phone;
 }
 
-/** Browsers of iPhones ask whoever holds it, and only after a tap. */
-interface Asking {
+/** iOS requires a permission request, which must follow a user gesture. */
+interface MotionPermissionApi {
   readonly requestPermission?: () => Promise<'granted' | 'denied'>;
 }
 
-async function untilFelt(): Promise<void> {
-  if (!('DeviceMotionEvent' in globalThis)) throw new NoMotion();
-  const asking = DeviceMotionEvent as unknown as Asking;
-  const answer = await asking.requestPermission?.();
-  if (answer === 'denied') throw new NoMotion();
+async function waitForMotion(): Promise<void> {
+  if (!('DeviceMotionEvent' in globalThis)) throw new MotionUnavailableError();
+  const motionApi = DeviceMotionEvent as unknown as MotionPermissionApi;
+  const permission = await motionApi.requestPermission?.();
+  if (permission === 'denied') throw new MotionUnavailableError();
   await new Promise<void>((resolve, reject) => {
     const end = (then: () => void): void => {
-      removeEventListener('devicemotion', feel);
+      removeEventListener('devicemotion', onMotion);
       clearTimeout(timer);
       then();
     };
-    // Computers without a sensor tell of one motion without any values.
-    const feel = (event: DeviceMotionEvent): void => {
+    // Computers without a sensor fire one motion event with null values.
+    const onMotion = (event: DeviceMotionEvent): void => {
       if (valuesOf(event) !== undefined) end(resolve);
     };
-    const timer = setTimeout(() => end(() => reject(new NoMotion())), FELT_WITHIN_MS);
-    addEventListener('devicemotion', feel);
+    const timer = setTimeout(() => end(() => reject(new MotionUnavailableError())), MOTION_TIMEOUT_MS);
+    addEventListener('devicemotion', onMotion);
   });
 }
 
-function valuesOf({ accelerationIncludingGravity: felt }: DeviceMotionEvent): Sample['values'] | undefined {
-  const { x, y, z } = felt ?? {};
+function valuesOf({
+  accelerationIncludingGravity: acceleration,
+}: DeviceMotionEvent): MotionSample['values'] | undefined {
+  const { x, y, z } = acceleration ?? {};
   return typeof x === 'number' && typeof y === 'number' && typeof z === 'number' ? [x, y, z] : undefined;
 }
 
-function begin({ device, signer, apiKey }: KnownPhone): () => void {
-  let samples: Sample[] = [];
+function startSending({ device, signer, apiKey }: PhoneCredentials): () => void {
+  let samples: MotionSample[] = [];
   let nonce = Math.floor(nowMs() / 1000) * NONCES_PER_S;
   let isSending = false;
-  const waiting: string[] = [];
-  const feel = (event: DeviceMotionEvent): void => {
+  const queue: string[] = [];
+  const onMotion = (event: DeviceMotionEvent): void => {
     const [values, atMs] = [valuesOf(event), nowMs()];
-    // A little early is better than a sample that is left out.
+    // Accept slightly early samples rather than dropping them.
     if (values === undefined || atMs - (samples.at(-1)?.atMs ?? 0) < SAMPLE_MS * 0.8) return;
     samples.push({ atMs, values });
   };
@@ -99,30 +104,31 @@ function begin({ device, signer, apiKey }: KnownPhone): () => void {
     if (samples.length > 0) {
       const taken = samples;
       samples = [];
-      waiting.push(await signSamples(taken, { device, signer, nonce: (nonce += 1), atMs: nowMs() }));
-      if (waiting.length > MOST_KEPT) waiting.shift();
+      queue.push(await signSamples(taken, { device, signer, nonce: (nonce += 1), atMs: nowMs() }));
+      if (queue.length > MAX_QUEUED_ENVELOPES) queue.shift();
     }
     if (isSending) return;
     isSending = true;
     try {
-      for (let [envelope] = waiting; envelope !== undefined; [envelope] = waiting) {
+      for (let [envelope] = queue; envelope !== undefined; [envelope] = queue) {
         const body = { api_key: apiKey, envelope };
-        const { refused } = await ask(packResultSchema, '/v1/packs', { method: 'POST', body });
-        if (measuring.value !== undefined) measuring.value = { device, refused: refused?.detail ?? null };
-        // Those are sent again, as they are.
+        const { refused } = await callApi(packResultSchema, '/v1/packs', { method: 'POST', body });
+        if (phoneSensorStatus.value !== undefined)
+          phoneSensorStatus.value = { device, refused: refused?.detail ?? null };
+        // Overload and rate limiting are temporary: keep the envelope for a retry.
         if (refused !== null && (refused.status === 503 || refused.status === 429)) break;
-        waiting.shift();
+        queue.shift();
       }
     } catch {
-      // It is sent with the next one.
+      // The envelope stays queued and is retried on the next tick.
     } finally {
       isSending = false;
     }
   };
-  addEventListener('devicemotion', feel);
+  addEventListener('devicemotion', onMotion);
   const timer = setInterval(() => void send(), PACK_MS);
   return () => {
     clearInterval(timer);
-    removeEventListener('devicemotion', feel);
+    removeEventListener('devicemotion', onMotion);
   };
 }

@@ -1,33 +1,33 @@
 import { addedPushSchema, ownPushSchema } from '../../contracts/api/notifications.ts';
-import { ask } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 
 /** Must not change between builds: browsers identify a service worker by its URL. */
 const WORKER = '/push-worker.js';
-/** Storage key, per account, of the endpoint that the server knows. */
-const endpointKey = (handle: string): string => `telltale-push:${handle}`;
+/** Per-account storage key of the push endpoint last registered with the server. */
+const endpointKey = (username: string): string => `telltale-push:${username}`;
 
-export const canPush = (): boolean => 'serviceWorker' in navigator && 'PushManager' in globalThis;
+export const isPushSupported = (): boolean => 'serviceWorker' in navigator && 'PushManager' in globalThis;
 
 /** iOS offers web push only to apps on the Home Screen. `standalone` exists only there, and is false in a browser tab. */
 export const needsHomeScreen = (): boolean =>
-  !canPush() && navigator.maxTouchPoints > 0 && Reflect.get(navigator, 'standalone') === false;
+  !isPushSupported() && navigator.maxTouchPoints > 0 && Reflect.get(navigator, 'standalone') === false;
 
 /** Call it directly from a click: WebKit shows the permission prompt only within the gesture. */
-export async function enablePush(handle: string): Promise<'on' | 'denied' | 'noChannel'> {
+export async function enablePush(username: string): Promise<'on' | 'denied' | 'noChannel'> {
   if ((await Notification.requestPermission()) !== 'granted') return 'denied';
-  return (await subscribe(handle)) ? 'on' : 'noChannel';
+  return (await subscribe(username)) ? 'on' : 'noChannel';
 }
 
 /** Registers again if the browser has replaced or dropped this account's subscription. Never prompts. */
-export async function renewPush(handle: string): Promise<void> {
-  const registered = localStorage.getItem(endpointKey(handle));
-  if (registered === null || !canPush() || Notification.permission !== 'granted') return;
+export async function renewPush(username: string): Promise<void> {
+  const registered = localStorage.getItem(endpointKey(username));
+  if (registered === null || !isPushSupported() || Notification.permission !== 'granted') return;
   const current = await (await navigator.serviceWorker.getRegistration(WORKER))?.pushManager.getSubscription();
-  if (current?.endpoint !== registered) await subscribe(handle);
+  if (current?.endpoint !== registered) await subscribe(username);
 }
 
-async function subscribe(handle: string): Promise<boolean> {
-  const [channel] = (await ask(ownPushSchema, '/v1/me/push')).channels;
+async function subscribe(username: string): Promise<boolean> {
+  const [channel] = (await callApi(ownPushSchema, '/v1/me/push')).channels;
   if (channel === undefined) return false;
   const { pushManager } = await navigator.serviceWorker.register(WORKER);
   await navigator.serviceWorker.ready;
@@ -37,7 +37,7 @@ async function subscribe(handle: string): Promise<boolean> {
   });
   const { endpoint, keys } = subscription.toJSON();
   const label = /\(([^;)]+)/.exec(navigator.userAgent)?.[1] ?? 'Browser';
-  await ask(addedPushSchema, '/v1/me/push', { method: 'POST', body: { endpoint, keys, label } });
-  localStorage.setItem(endpointKey(handle), subscription.endpoint);
+  await callApi(addedPushSchema, '/v1/me/push', { method: 'POST', body: { endpoint, keys, label } });
+  localStorage.setItem(endpointKey(username), subscription.endpoint);
   return true;
 }

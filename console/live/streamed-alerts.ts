@@ -4,17 +4,16 @@ import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import { choosePlaces } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema } from '../../core/seismology/shaking.ts';
-import { positionOf } from '../components/arrivals.ts';
+import { pointToPosition } from '../components/arrivals.ts';
 
-const toMoment = (us: number): string => new Date(us / 1000).toISOString();
+const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
 
 /**
- * The active alerts after applying the stream's latest frames to a list that may be out of date.
- *
- * @param nameOf a device's name, as far as the console knows it
- * @param places those that the console loaded earlier
+ * Applies the stream's latest frames to a possibly stale list, and returns the active alerts.
+ * @param nameOf looks up a device's display name
+ * @param places previously loaded places, for recomputing which are warned
  */
-export function applyFrames(
+export function applyAlertFrames(
   listed: readonly Alert[],
   frames: Iterable<AlertMessage>,
   nameOf: (device: string) => string,
@@ -29,8 +28,8 @@ export function applyFrames(
       alerts.delete(id);
       continue;
     }
-    const at = toMoment(frame.decided_us);
-    const until = frame.acknowledged_until_us === undefined ? null : toMoment(frame.acknowledged_until_us);
+    const at = toIsoTime(frame.decided_us);
+    const until = frame.acknowledged_until_us === undefined ? null : toIsoTime(frame.acknowledged_until_us);
     alerts.set(id, {
       ...(known ?? describeFrame(frame, nameOf)),
       ...{ version, severity, status, updated_at: at },
@@ -44,7 +43,9 @@ export function applyFrames(
   return [...alerts.values()];
 }
 
-/** P-wave over S-wave speed in a Poisson solid. A frame has only the latter, and the console shows neither. */
+/**
+ * Ratio of P-wave to S-wave speed in a Poisson solid. A frame has only the S-wave speed; the console displays neither.
+ */
 const SPEED_RATIO = Math.sqrt(3);
 
 /** Keeps magnitude, rings and countdowns current while the API is down. */
@@ -56,7 +57,7 @@ function describeEarthquake({ evidence }: AlertMessage, places: readonly Place[]
   const select = (isNamed: boolean) =>
     unique
       .filter(({ named = false }) => named === isNamed)
-      .map(({ id, name, position }) => ({ id, name, position: positionOf(position) }));
+      .map(({ id, name, position }) => ({ id, name, position: pointToPosition(position) }));
   return {
     shaking,
     places: choosePlaces({ origin, shaking }, { named: select(true), towns: select(false) }, MAX_WARNED_PLACES).map(
@@ -67,7 +68,7 @@ function describeEarthquake({ evidence }: AlertMessage, places: readonly Place[]
         ? null
         : {
             origin: { type: 'Point', coordinates: [origin.lon, origin.lat] },
-            at: toMoment(origin.time_us),
+            at: toIsoTime(origin.time_us),
             depth_m: origin.depth_m,
             error_m: origin.error_m,
             fast_m_s: shaking.s_wave_m_s * SPEED_RATIO,
@@ -86,8 +87,8 @@ function describeFrame(frame: AlertMessage, nameOf: (device: string) => string) 
     rule: { id: frame.rule, kind: frame.rule_kind, version: frame.evidence.rule_version },
     device: frame.rule_kind === 'quorum' ? null : { id: subject, name: nameOf(subject) },
     position: position && { type: 'Point', coordinates: [position.lon, position.lat] },
-    began_at: toMoment(frame.at_us),
-    raised_at: toMoment(frame.decided_us),
+    began_at: toIsoTime(frame.at_us),
+    raised_at: toIsoTime(frame.decided_us),
     ...{ near: null, zones: [], ended_at: null, cause: null, wave: null },
     // Only the public view repeats the id as its subject.
     ...(subject === frame.alert_id && { warned_only: true }),

@@ -1,8 +1,11 @@
 import type { FeatureCollection } from 'geojson';
 import type { ExpressionSpecification, FilterSpecification, GeoJSONSource, Map as MapLibre } from 'maplibre-gl';
-import { colourOf } from '../app/theme.ts';
+import { resolveColour } from '../app/theme.ts';
 
-/** Areas above the land, below all words. Each has a `shade` from 0 to 1, in the accent colour if `isAccent`. Lines are always drawn. */
+/**
+ * Draws polygons above the land and below all labels. Each has a `shade` (opacity, 0 to 1) and uses the accent colour
+ * if `isAccent`. Lines are always drawn.
+ */
 export class AreaLayer {
   readonly #map: MapLibre;
   readonly #outlined: boolean;
@@ -22,7 +25,7 @@ export class AreaLayer {
   paint(): void {
     if (this.#map.getLayer('areas') === undefined) return;
     this.#map.setPaintProperty('areas', 'fill-color', fillColour());
-    this.#map.setPaintProperty('area-lines', 'line-color', colourOf('accent'));
+    this.#map.setPaintProperty('area-lines', 'line-color', resolveColour('accent'));
   }
 
   #add(): void {
@@ -35,9 +38,14 @@ export class AreaLayer {
       paint: { 'fill-color': fillColour(), 'fill-opacity': ['get', 'shade'], 'fill-antialias': false },
     });
     const filter: FilterSpecification = this.#outlined || ['!', ['has', 'shade']];
-    const paint = { 'line-color': colourOf('accent'), 'line-width': 2 };
+    const paint = { 'line-color': resolveColour('accent'), 'line-width': 2 };
     this.#map.addLayer({ id: 'area-lines', source: 'areas', type: 'line', filter, paint });
   }
 }
 
-const fillColour = (): ExpressionSpecification => ['case', ['has', 'isAccent'], colourOf('accent'), colourOf('text')];
+const fillColour = (): ExpressionSpecification => [
+  'case',
+  ['has', 'isAccent'],
+  resolveColour('accent'),
+  resolveColour('text'),
+];

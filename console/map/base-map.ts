@@ -1,8 +1,8 @@
 import type { LayerSpecification, Map as MapLibre, VectorSourceSpecification } from 'maplibre-gl';
-import { colourOf } from '../app/theme.ts';
-import { MOST_ZOOM, type WorldLayer } from './world.ts';
+import { resolveColour } from '../app/theme.ts';
+import { MAX_TILE_ZOOM, type WorldLayer } from './world.ts';
 
-/** Land, coasts and borders, from files of the console itself. */
+/** The base map: land, coasts and borders from tiles bundled with the console. */
 
 type Paint = readonly [layer: string, property: 'fill-color' | 'line-color' | 'background-color', token: string];
 const COLOURS: readonly Paint[] = [
@@ -15,25 +15,25 @@ const COLOURS: readonly Paint[] = [
 export const worldSource = (): VectorSourceSpecification => ({
   type: 'vector',
   tiles: [`${location.origin}/map/{z}/{x}/{y}.pbf`],
-  maxzoom: MOST_ZOOM,
+  maxzoom: MAX_TILE_ZOOM,
 });
 
-/** In the order in which they are drawn. */
+/** The base map's layers in drawing order. */
 export function baseLayers(): LayerSpecification[] {
   const of = (layer: WorldLayer) => ({ id: layer, source: 'world', 'source-layer': layer });
   return [
-    { id: 'sea', type: 'background', paint: { 'background-color': colourOf('sea') } },
-    // Tiles lie side by side: smooth edges would let the sea shine through.
-    { ...of('land'), type: 'fill', paint: { 'fill-color': colourOf('land'), 'fill-antialias': false } },
+    { id: 'sea', type: 'background', paint: { 'background-color': resolveColour('sea') } },
+    // Antialiasing would show seams between adjacent tiles.
+    { ...of('land'), type: 'fill', paint: { 'fill-color': resolveColour('land'), 'fill-antialias': false } },
     {
       ...of('border'),
       type: 'line',
-      paint: { 'line-color': colourOf('border'), 'line-width': 1, 'line-dasharray': [4, 3] },
+      paint: { 'line-color': resolveColour('border'), 'line-width': 1, 'line-dasharray': [4, 3] },
     },
-    { ...of('coast'), type: 'line', paint: { 'line-color': colourOf('coast'), 'line-width': 1 } },
+    { ...of('coast'), type: 'line', paint: { 'line-color': resolveColour('coast'), 'line-width': 1 } },
   ];
 }
 
-export function paintBase(map: MapLibre): void {
-  for (const [layer, property, token] of COLOURS) map.setPaintProperty(layer, property, colourOf(token));
+export function applyBaseMapColours(map: MapLibre): void {
+  for (const [layer, property, token] of COLOURS) map.setPaintProperty(layer, property, resolveColour(token));
 }

@@ -1,9 +1,9 @@
 import type { Point } from '../../contracts/api/common.ts';
 import { distanceM } from '../../core/geo/position.ts';
-import { positionOf } from '../components/arrivals.ts';
+import { pointToPosition } from '../components/arrivals.ts';
 import type { Earthquake } from '../components/earthquake.ts';
 import { intensityAreas } from './intensity-rings.ts';
-import { pointAt } from './ring.ts';
+import { destinationPoint } from './ring.ts';
 
 type Bounds = readonly [west: number, south: number, east: number, north: number];
 
@@ -16,20 +16,20 @@ const RADIUS_STEP = 1.3;
 export function earthquakeBounds(alert: Earthquake & { readonly position?: Point | null }): Bounds | undefined {
   const discs = intensityAreas(alert.shaking)[0]?.discs ?? [];
   const point = alert.wave?.origin ?? alert.position;
-  const centre = alert.shaking?.anchor ?? (point ? positionOf(point) : discs[0]?.centre);
+  const centre = alert.shaking?.anchor ?? (point ? pointToPosition(point) : discs[0]?.centre);
   if (centre === undefined) return undefined;
   const reachM = Math.max(MIN_RADIUS_M, ...discs.map((disc) => distanceM(centre, disc.centre) + disc.radiusM));
   const radiusM = MIN_RADIUS_M * RADIUS_STEP ** Math.ceil(Math.log(reachM / MIN_RADIUS_M) / Math.log(RADIUS_STEP));
-  const edge = (quarter: number) => pointAt(centre, (quarter * Math.PI) / 2, radiusM);
+  const edge = (quarter: number) => destinationPoint(centre, (quarter * Math.PI) / 2, radiusM);
   return [edge(3)[0], Math.max(-85, edge(2)[1]), edge(1)[0], Math.min(85, edge(0)[1])];
 }
 
-/** The smallest box, also across the antimeridian. */
-export function boundsOf(points: readonly Point[]): Bounds | undefined {
+/** The smallest bounding box around the points, with a margin. It may cross the antimeridian. */
+export function boundingBox(points: readonly Point[]): Bounds | undefined {
   if (points.length === 0) return undefined;
   const lats = points.map(({ coordinates: [, lat] }) => lat);
   const lons = points.map(({ coordinates: [lon] }) => lon).sort((a, b) => a - b);
-  // The widest gap between neighbours is what the box leaves out.
+  // The box excludes the widest longitude gap between neighbouring points.
   let west = lons[0] ?? 0;
   let east = lons.at(-1) ?? 0;
   let widest = west + 360 - east;

@@ -1,32 +1,38 @@
 import type { PixelBox } from '../../core/geo/place-labels.ts';
-import { numeralOf } from '../components/earthquake.ts';
+import { intensityNumeral } from '../components/earthquake.ts';
 import { CLASS_OPACITY, labelledRings, type Disc, type IntensityArea } from './intensity-rings.ts';
-import { lineOf, type Spot, type View } from './ring-stroke.ts';
-import { pointAt, ringAround } from './ring.ts';
-import { add } from './svg.ts';
+import { polylinePath, type ScreenPoint, type ViewportSize } from './ring-stroke.ts';
+import { destinationPoint, geodesicCircle } from './ring.ts';
+import { appendSvg } from './svg.ts';
 
-type Project = (lonLat: readonly [number, number]) => Spot;
+type Project = (lonLat: readonly [number, number]) => ScreenPoint;
 
-/** Tried in turn for a ring's numeral, in radians from north. */
+/** Candidate bearings for a ring's numeral, in radians from north, in order of preference. */
 const BEARINGS = [180, 135, 225, 90, 270, 45, 315, 0].map((degrees) => (degrees / 180) * Math.PI);
 const NUMERAL = { w: 24, h: 14 };
 
 export function drawIntensityAreas(svg: SVGElement, areas: readonly IntensityArea[], project: Project): void {
-  const outlineOf = ({ centre, radiusM }: Disc): string => `${lineOf(ringAround(centre, radiusM).map(project))}Z`;
+  const outlineOf = ({ centre, radiusM }: Disc): string =>
+    `${polylinePath(geodesicCircle(centre, radiusM).map(project))}Z`;
   for (const { intensityClass, discs } of areas) {
     const outlines = discs.map(outlineOf);
     // One path fills overlapping discs once.
-    add(svg, 'path', { class: 'mmi', 'data-class': intensityClass, d: outlines.join(''), opacity: CLASS_OPACITY });
+    appendSvg(svg, 'path', {
+      class: 'mmi',
+      'data-class': intensityClass,
+      d: outlines.join(''),
+      opacity: CLASS_OPACITY,
+    });
   }
-  for (const ring of labelledRings(areas)) add(svg, 'path', { class: 'mmi-line', d: outlineOf(ring) });
+  for (const ring of labelledRings(areas)) appendSvg(svg, 'path', { class: 'mmi-line', d: outlineOf(ring) });
 }
 
-/** Writes each ring's numeral on it where there is room, and adds its box to `taken`. */
-export function drawNumerals(
+/** Labels each ring with its intensity numeral at the first position that overlaps no box in `taken`. */
+export function drawIntensityNumerals(
   svg: SVGElement,
   areas: readonly IntensityArea[],
   project: Project,
-  { width, height }: View,
+  { width, height }: ViewportSize,
   taken: PixelBox[],
 ): void {
   const isFree = ({ x, y, w, h }: PixelBox): boolean =>
@@ -36,12 +42,12 @@ export function drawNumerals(
     y + h < height &&
     !taken.some((other) => x < other.x + other.w && other.x < x + w && y < other.y + other.h && other.y < y + h);
   for (const { intensityClass, centre, radiusM } of labelledRings(areas)) {
-    const box = BEARINGS.map((bearing) => project(pointAt(centre, bearing, radiusM)))
+    const box = BEARINGS.map((bearing) => project(destinationPoint(centre, bearing, radiusM)))
       .map(({ x, y }) => ({ x: x - NUMERAL.w / 2, y: y - NUMERAL.h / 2, ...NUMERAL }))
       .find(isFree);
     if (box === undefined) continue;
     const at = { x: box.x + box.w / 2, y: box.y + 11 };
-    add(svg, 'text', { class: 'mmi-numeral', ...at, 'text-anchor': 'middle' }, numeralOf(intensityClass));
+    appendSvg(svg, 'text', { class: 'mmi-numeral', ...at, 'text-anchor': 'middle' }, intensityNumeral(intensityClass));
     taken.push(box);
   }
 }

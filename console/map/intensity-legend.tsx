@@ -1,5 +1,5 @@
 import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
-import { numeralOf } from '../components/earthquake.ts';
+import { intensityNumeral } from '../components/earthquake.ts';
 import { texts } from '../i18n/texts.ts';
 import { CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
 
@@ -13,7 +13,7 @@ export function IntensityLegend({ areas }: { readonly areas: readonly IntensityA
         {areas.map(({ intensityClass }) => (
           <li key={intensityClass}>
             <i style={{ '--opacity': 1 - (1 - CLASS_OPACITY) ** (intensityClass - WARNING_INTENSITY + 1) }} />
-            <b>{numeralOf(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
+            <b>{intensityNumeral(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
           </li>
         ))}
       </ul>

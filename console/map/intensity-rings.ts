@@ -7,7 +7,7 @@ export interface Disc {
   readonly radiusM: number;
 }
 
-/** Where an intensity class or more is expected: the union of the discs. */
+/** The area in which at least this intensity class is expected: the union of the discs. */
 export interface IntensityArea {
   readonly intensityClass: number;
   readonly discs: readonly Disc[];
@@ -19,7 +19,7 @@ const MAX_LABELLED_SITES = 8;
 /** Opacity of one class. Areas are stacked, so higher classes are darker. */
 export const CLASS_OPACITY = 0.085;
 
-/** From III upwards. Without a magnitude, the warned area around the shaking sites. */
+/** One area per intensity class from III upwards. Without a magnitude, the areas surround the triggered sites. */
 export function intensityAreas(shaking: Shaking | undefined): readonly IntensityArea[] {
   if (shaking === undefined) return [];
   const footprints = shaking.source === undefined ? shaking.warned : expectedFootprints(shaking);
@@ -34,8 +34,8 @@ export function intensityAreas(shaking: Shaking | undefined): readonly Intensity
 }
 
 /**
- * The circles that get a line and a numeral, each once, with its highest class. Beside an epicentre's ring, the discs of sites get
- * none: they would draw arcs inside the area.
+ * The circles that get an outline and a numeral, each once with its highest class. If there is an epicentre, site discs
+ * are omitted: they would draw arcs inside the area.
  */
 export function labelledRings(
   areas: readonly IntensityArea[],

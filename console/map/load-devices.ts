@@ -1,11 +1,14 @@
 import { mapDevicesSchema, type MapDevice } from '../../contracts/api/devices.ts';
-import { ask, withQuery } from '../api/api.ts';
+import { callApi, withQuery } from '../api/api.ts';
 import { untilIdle } from '../app/idle.ts';
 
-const PAGE = 2000;
+const PAGE_SIZE = 2000;
 
-/** Nothing has changed that a map shows. When a device was heard matters only of one that is silent, and does not change then. */
-export function areSame(before: readonly MapDevice[] | undefined, after: readonly MapDevice[]): boolean {
+/**
+ * Whether two device lists look the same on the map. The last-seen time is ignored: it is shown only for offline
+ * devices, for which it is constant.
+ */
+export function areMapDevicesEqual(before: readonly MapDevice[] | undefined, after: readonly MapDevice[]): boolean {
   return (
     before?.length === after.length &&
     after.every(({ id, name, state, position }, index) => {
@@ -22,21 +25,20 @@ export function areSame(before: readonly MapDevice[] | undefined, after: readonl
 }
 
 /**
- * All that are on the map, a page after the other.
- *
- * @param begin is given the first page, when there are more: with thousands of devices the others take a while
+ * Loads all pages of map devices.
+ * @param onFirstPage receives the first page if more follow, so that a large fleet starts to render early
  */
 export async function loadMapDevices(
   signal: AbortSignal,
-  begin?: (devices: readonly MapDevice[]) => void,
+  onFirstPage?: (devices: readonly MapDevice[]) => void,
 ): Promise<readonly MapDevice[]> {
   const devices: MapDevice[] = [];
   let after: string | undefined;
   do {
-    const page = await ask(mapDevicesSchema, withQuery('/v1/devices/map', { limit: PAGE, after }), { signal });
+    const page = await callApi(mapDevicesSchema, withQuery('/v1/devices/map', { limit: PAGE_SIZE, after }), { signal });
     devices.push(...page.items);
-    if (after === undefined && page.next !== null) begin?.([...devices]);
-    // Whoever looks at the first ones is not held up by all others.
+    if (after === undefined && page.next !== null) onFirstPage?.([...devices]);
+    // Yield between pages to keep the map responsive.
     if (page.next !== null) await untilIdle();
     after = page.next ?? undefined;
   } while (after !== undefined);

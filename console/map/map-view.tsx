@@ -5,23 +5,22 @@ import 'maplibre-gl/dist/maplibre-gl.css';
 import type { MapDevice } from '../../contracts/api/devices.ts';
 import { theme } from '../app/theme.ts';
 import { texts } from '../i18n/texts.ts';
-import { CROWD } from './crowd.ts';
-import { baseLayers, paintBase, worldSource } from './base-map.ts';
-import { CrowdLayer } from './crowd-layer.ts';
+import { MIN_DEVICES_TO_CLUSTER } from './clustering.ts';
+import { baseLayers, applyBaseMapColours, worldSource } from './base-map.ts';
+import { ClusterLayer } from './cluster-layer.ts';
 import { IntensityLegend } from './intensity-legend.tsx';
-import { Overlay } from './overlay.ts';
+import { MapOverlay } from './overlay.ts';
 import type { PixelBox } from '../../core/geo/place-labels.ts';
-import type { Scene } from './scene.ts';
+import type { MapScene } from './scene.ts';
 import './map.css';
 
 setWorkerUrl(workerUrl);
-// It starts while devices are on their way, and stays for the next map.
+// Start MapLibre's worker while the devices load, and keep it alive for later maps.
 prewarm();
 
-/** West, south, east, north. */
-export type Bounds = readonly [number, number, number, number];
+export type MapBounds = readonly [number, number, number, number];
 
-export interface Padding {
+export interface MapPadding {
   readonly top: number;
   readonly right: number;
   readonly bottom: number;
@@ -30,51 +29,51 @@ export interface Padding {
 
 interface MapViewProps {
   readonly devices: readonly MapDevice[];
-  readonly scene: Scene;
-  /** What is to be seen; when it changes the map goes there. */
-  readonly view: Bounds | undefined;
-  readonly padding: Padding;
+  readonly scene: MapScene;
+  /** The bounds to show; the map moves when they change. */
+  readonly view: MapBounds | undefined;
+  readonly padding: MapPadding;
   readonly label: string;
   readonly isStill?: boolean;
-  /** What is on it is on its way: land and coasts are there already. */
+  /** True while the map's data is loading; the base map is shown meanwhile. */
   readonly isWaiting?: boolean;
   readonly children?: preact.ComponentChildren;
   readonly onReady?: (map: MapLibre) => void;
 }
 
-const calm = matchMedia('(prefers-reduced-motion: reduce)');
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 export function MapView(props: MapViewProps) {
   const { devices, scene, view, padding, label, isStill = false, isWaiting = false, children, onReady } = props;
   const host = useRef<HTMLDivElement>(null);
-  const drawing = useRef<Drawing | undefined>(undefined);
-  const latest = useRef<Latest>({ devices, scene, view, padding, isWaiting });
+  const renderer = useRef<MapRenderer | undefined>(undefined);
+  const latest = useRef<LatestProps>({ devices, scene, view, padding, isWaiting });
   latest.current = { devices, scene, view, padding, isWaiting };
   const [state, setState] = useState<'drawing' | 'drawn' | 'failed'>('drawing');
 
   useEffect(() => {
     if (host.current === null) return undefined;
-    let made: Drawing;
+    let created: MapRenderer;
     try {
-      made = createDrawing(host.current, isStill, () => latest.current);
+      created = createRenderer(host.current, isStill, () => latest.current);
     } catch {
-      // Without WebGL there is none.
+      // Creating the map fails without WebGL.
       setState('failed');
       return undefined;
     }
-    made.untilDrawn(() => setState('drawn'));
-    drawing.current = made;
-    onReady?.(made.map);
+    created.untilDrawn(() => setState('drawn'));
+    renderer.current = created;
+    onReady?.(created.map);
     return () => {
-      drawing.current = undefined;
-      made.remove();
+      renderer.current = undefined;
+      created.remove();
     };
   }, []);
-  useEffect(() => drawing.current?.update(), [devices, scene, isWaiting, texts.value]);
-  const where = JSON.stringify([view, padding]);
-  useEffect(() => drawing.current?.look(where), [where]);
+  useEffect(() => renderer.current?.update(), [devices, scene, isWaiting, texts.value]);
+  const viewKey = JSON.stringify([view, padding]);
+  useEffect(() => renderer.current?.fitView(viewKey), [viewKey]);
   const colours = theme.value;
-  useEffect(() => drawing.current?.paint(), [colours]);
+  useEffect(() => renderer.current?.paint(), [colours]);
   return (
     <section class={scene.isExercise ? 'map is-exercise' : 'map'} aria-label={label} aria-busy={state === 'drawing'}>
       <div ref={host} class="canvas" />
@@ -85,20 +84,23 @@ export function MapView(props: MapViewProps) {
   );
 }
 
-interface Drawing {
+interface MapRenderer {
   readonly map: MapLibre;
   update(): void;
-  /** @param where names what is to be seen */
-  look(where: string): void;
+  /**
+   * Moves to the latest bounds.
+   * @param viewKey identifies the bounds and padding; a repeated key is ignored
+   */
+  fitView(viewKey: string): void;
   paint(): void;
-  /** Calls once, when the land and the devices are there. */
+  /** Calls back once, when the base map and the devices have rendered. */
   untilDrawn(then: () => void): void;
   remove(): void;
 }
 
-type Latest = Pick<MapViewProps, 'devices' | 'scene' | 'view' | 'padding'> & { readonly isWaiting: boolean };
+type LatestProps = Pick<MapViewProps, 'devices' | 'scene' | 'view' | 'padding'> & { readonly isWaiting: boolean };
 
-function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest): Drawing {
+function createRenderer(host: HTMLElement, isStill: boolean, latest: () => LatestProps): MapRenderer {
   const { view, padding } = latest();
   const map = new MapLibre({
     container: host,
@@ -118,7 +120,7 @@ function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest
     },
   });
   map.touchZoomRotate.disableRotation();
-  // The list beside it is the map for the keyboard.
+  // The list next to the map is its keyboard-accessible equivalent.
   map.getCanvas().tabIndex = -1;
   map.getCanvas().setAttribute('aria-hidden', 'true');
 
@@ -126,35 +128,35 @@ function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest
   svg.setAttribute('aria-hidden', 'true');
   svg.setAttribute('class', 'overlay');
   map.getCanvas().after(svg);
-  const overlay = new Overlay(svg, ([lon, lat]) => map.project([lon, lat]), latest().scene);
-  let crowd: CrowdLayer | undefined;
-  /** Once a frame, however much has changed. */
+  const overlay = new MapOverlay(svg, ([lon, lat]) => map.project([lon, lat]), latest().scene);
+  let clusters: ClusterLayer | undefined;
+  /** Coalesces changes into one redraw per animation frame. */
   let isDue = true;
 
   let isStyled = false;
   let isDrawn = false;
-  let seen = JSON.stringify([view, padding]);
+  let shownViewKey = JSON.stringify([view, padding]);
   let frame = 0;
   let pause: ReturnType<typeof setTimeout> | undefined;
-  /** While nothing moves no frame is asked for. */
-  const wake = (): void => {
+  /** Animation frames are requested only when there is something to draw. */
+  const requestFrame = (): void => {
     if (frame === 0) frame = requestAnimationFrame(tick);
   };
-  const goOn = (): void => {
+  const scheduleAnimation = (): void => {
     if (!overlay.isRunning) return;
     pause ??= setTimeout(
       () => {
         pause = undefined;
-        wake();
+        requestFrame();
       },
-      // With reduced motion the front steps once a second, with the countdown.
-      calm.matches ? 1000 : 40,
+      // With reduced motion, the wave front advances once a second, in step with the countdown.
+      reducedMotion.matches ? 1000 : 40,
     );
   };
   const draw = (): void => {
-    crowd?.draw();
+    clusters?.draw();
     overlay.show(latest().scene, obstaclesIn(host));
-    goOn();
+    scheduleAnimation();
   };
   const tick = (): void => {
     frame = 0;
@@ -163,22 +165,22 @@ function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest
       draw();
     } else {
       overlay.tick();
-      goOn();
+      scheduleAnimation();
     }
   };
-  wake();
+  requestFrame();
   map.on('move', draw);
   map.on('resize', draw);
 
-  const updateCrowd = (): void => {
+  const updateClusters = (): void => {
     const { devices, scene } = latest();
-    const isCrowded = devices.length >= CROWD;
-    if (isCrowded) crowd ??= new CrowdLayer(map);
-    crowd?.show(isCrowded ? devices : [], new Set(scene.votes.map(({ id }) => id)));
+    const isClustered = devices.length >= MIN_DEVICES_TO_CLUSTER;
+    if (isClustered) clusters ??= new ClusterLayer(map);
+    clusters?.show(isClustered ? devices : [], new Set(scene.votes.map(({ id }) => id)));
   };
-  updateCrowd();
+  updateClusters();
   const whenLoaded = (action: () => void): void => {
-    // Not `load`, which waits for all of the land.
+    // Use `style.load`: `load` would also wait for all tiles.
     if (isStyled) action();
     else map.once('style.load', action);
   };
@@ -188,37 +190,37 @@ function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest
   return {
     map,
     update: () => {
-      // Words and dots do not wait for the land.
+      // Draw labels and markers without waiting for the tiles.
       isDue = true;
-      wake();
-      updateCrowd();
-      // A still map tells nobody that it is drawn, and each repaint costs much.
+      requestFrame();
+      updateClusters();
+      // An idle map fires no `render` event for `untilDrawn`. Repaints are expensive, so force one only until then.
       if (!isDrawn) map.triggerRepaint();
     },
-    look: (where) => {
+    fitView: (viewKey) => {
       const { view: wanted, padding: around } = latest();
-      if (wanted === undefined || where === seen) return;
-      seen = where;
+      if (wanted === undefined || viewKey === shownViewKey) return;
+      shownViewKey = viewKey;
       const [west, south, east, north] = wanted;
       map.fitBounds([west, south, east, north], {
         padding: { ...around },
-        animate: isDrawn && !calm.matches && !isStill,
+        animate: isDrawn && !reducedMotion.matches && !isStill,
       });
     },
     paint: () =>
       whenLoaded(() => {
-        paintBase(map);
-        crowd?.paint();
+        applyBaseMapColours(map);
+        clusters?.paint();
         draw();
       }),
     untilDrawn: (then) => {
-      const look = (): void => {
+      const checkDrawn = (): void => {
         if (latest().isWaiting || !isStyled || !map.isSourceLoaded('world')) return;
-        map.off('render', look);
+        map.off('render', checkDrawn);
         isDrawn = true;
         then();
       };
-      map.on('render', look);
+      map.on('render', checkDrawn);
     },
     remove: () => {
       cancelAnimationFrame(frame);
@@ -228,7 +230,7 @@ function createDrawing(host: HTMLElement, isStill: boolean, latest: () => Latest
   };
 }
 
-/** What floats above the map. */
+/** Bounding boxes of the panels that float above the map, which labels must avoid. */
 function obstaclesIn(host: HTMLElement): readonly PixelBox[] {
   const own = host.getBoundingClientRect();
   return [...document.querySelectorAll('.over, .needs')].map((node) => {

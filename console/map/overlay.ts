@@ -1,16 +1,16 @@
 import { now, nowMs } from '../api/clock.ts';
-import { positionOf } from '../components/arrivals.ts';
-import { countdownOf, type ShakingPeriod } from '../components/earthquake.ts';
+import { pointToPosition } from '../components/arrivals.ts';
+import { formatCountdown, type ShakingPeriod } from '../components/earthquake.ts';
 import { BADGE_RADIUS, placeBadges } from './badges.ts';
-import { drawIntensityAreas, drawNumerals } from './draw-intensity.ts';
+import { drawIntensityAreas, drawIntensityNumerals } from './draw-intensity.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { texts } from '../i18n/texts.ts';
 import { placeLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
-import { repeatsName } from './repeated-name.ts';
-import { ringAround } from './ring.ts';
-import type { Scene, SceneAlert, SceneArea, Vote } from './scene.ts';
+import { isDuplicateLabel } from './duplicate-label.ts';
+import { geodesicCircle } from './ring.ts';
+import type { MapScene, SceneAlert, SceneArea, TriggeredStation } from './scene.ts';
 import { drawDevice } from './device-dot.ts';
-import { add } from './svg.ts';
+import { appendSvg } from './svg.ts';
 import { WaveFront } from './wave-front.ts';
 
 interface Point {
@@ -21,14 +21,14 @@ type Project = (lonLat: readonly [number, number]) => Point;
 
 const MARGIN = 10;
 const NARROW_PX = 520;
-/** Of what one drags an area by. */
-const GRIP_RADIUS = 8;
-/** The front is drawn at least this long, and until the last warned place has stopped shaking. */
-const RUNS_FOR_MS = 180_000;
+/** Radius in pixels of the marker that drags the subscription area. */
+const MARKER_RADIUS = 8;
+/** The wave front is animated at least this long, and until the last warned place has stopped shaking. */
+const MIN_ANIMATION_MS = 180_000;
 
 const measure = document.createElement('canvas').getContext('2d');
 
-/** Of texts that were measured: many are drawn again and again. */
+/** Cache of measured text widths: most labels are redrawn many times. */
 const widths = new Map<string, number>();
 const MOST_WIDTHS = 5000;
 
@@ -44,14 +44,14 @@ function widthOf(text: string): number {
 }
 
 /** Draws a scene into an SVG above the map: text stays sharp, and a wave costs no repaint of the map below. */
-export class Overlay {
+export class MapOverlay {
   readonly #svg: SVGElement;
   readonly #project: Project;
-  #scene: Scene;
+  #scene: MapScene;
   #front: WaveFront | undefined;
   #countdowns: readonly { readonly node: SVGElement; readonly period: ShakingPeriod }[] = [];
 
-  constructor(svg: SVGElement, project: Project, scene: Scene) {
+  constructor(svg: SVGElement, project: Project, scene: MapScene) {
     this.#svg = svg;
     this.#project = project;
     this.#scene = scene;
@@ -60,17 +60,20 @@ export class Overlay {
   get isRunning(): boolean {
     const { wave, places, isSmall } = this.#scene;
     if (wave === null || isSmall) return false;
-    const untilMs = Math.max(Date.parse(wave.at) + RUNS_FOR_MS, ...places.map(({ shaking }) => shaking?.untilMs ?? 0));
-    // One more tick, in which "now" becomes "passed".
+    const untilMs = Math.max(
+      Date.parse(wave.at) + MIN_ANIMATION_MS,
+      ...places.map(({ shaking }) => shaking?.untilMs ?? 0),
+    );
+    // Allow one more tick, in which the countdown changes from "now" to "passed".
     return nowMs() < untilMs + 2000;
   }
 
-  show(scene: Scene, obstacles: readonly PixelBox[]): void {
+  show(scene: MapScene, obstacles: readonly PixelBox[]): void {
     this.#scene = scene;
     this.draw(obstacles);
   }
 
-  /** What moves by itself: the wave front and the countdowns. */
+  /** Advances the wave front and the countdowns. */
   tick(): void {
     this.#front?.step(nowMs(), this.#project);
     for (const { node, period } of this.#countdowns) {
@@ -79,7 +82,7 @@ export class Overlay {
     }
   }
 
-  /** @param obstacles where no label may be */
+  /** @param obstacles boxes that labels must not overlap */
   draw(obstacles: readonly PixelBox[]): void {
     const { wave, intensity = [], votes, alerts, places, devices, isSmall, isExercise, area } = this.#scene;
     const svg = this.#svg;
@@ -90,18 +93,18 @@ export class Overlay {
     const at = ({ lat, lon }: Position): Point => this.#project([lon, lat]);
     const taken = [...obstacles];
     const labels: MapLabel[] = [];
-    const looks = new Map<string, readonly [name: string, second: string]>();
+    const labelClasses = new Map<string, readonly [name: string, second: string]>();
     const label = (look: readonly [string, string], item: MapLabel): void => {
       labels.push(item);
-      looks.set(item.id, look);
+      labelClasses.set(item.id, look);
     };
 
     drawIntensityAreas(svg, intensity, this.#project);
     if (area !== undefined) drawArea(svg, area, this.#project, taken);
     this.#front = wave !== null && this.isRunning ? new WaveFront(svg, wave, size) : undefined;
     if (this.#front !== undefined) taken.push(this.#front.draw(nowMs(), this.#project));
-    // Marks go into layers, so that labels can be ranked in another order than marks are stacked.
-    const [deviceLayer, placeLayer, voteLayer] = [add(svg, 'g'), add(svg, 'g'), add(svg, 'g')];
+    // Separate layers let the stacking order of markers differ from the priority of their labels.
+    const [deviceLayer, placeLayer, voteLayer] = [appendSvg(svg, 'g'), appendSvg(svg, 'g'), appendSvg(svg, 'g')];
     for (const alert of alerts) {
       const { x, y } = at(alert.position);
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
@@ -116,10 +119,14 @@ export class Overlay {
     for (const place of places) {
       if (isCramped && !place.isNamed && place.shaking === undefined) continue;
       const { x, y } = at(place.position);
-      const isMiddle = middle !== undefined && Math.hypot(middle.x - x, middle.y - y) < GRIP_RADIUS;
+      const isMiddle = middle !== undefined && Math.hypot(middle.x - x, middle.y - y) < MARKER_RADIUS;
       const half = place.isNamed ? 4 : 2.5;
       const square = { x: x - half, y: y - half, width: 2 * half, height: 2 * half };
-      add(placeLayer, 'rect', { ...square, fill: `var(--${place.isNamed ? 'text' : 'place'})`, stroke: 'var(--land)' });
+      appendSvg(placeLayer, 'rect', {
+        ...square,
+        fill: `var(--${place.isNamed ? 'text' : 'place'})`,
+        stroke: 'var(--land)',
+      });
       taken.push({ x: x - 3, y: y - 3, w: 6, h: 6 });
       const id = `place ${place.id}`;
       const period = isSmall ? undefined : place.shaking;
@@ -128,12 +135,12 @@ export class Overlay {
         id,
         x,
         y,
-        radius: isMiddle ? GRIP_RADIUS : half,
+        radius: isMiddle ? MARKER_RADIUS : half,
         lines: period === undefined ? [place.name] : [place.name, countdown(period)],
         isRequired: place.isNamed,
       });
     }
-    const epicentre = wave === null ? undefined : at(positionOf(wave.origin));
+    const epicentre = wave === null ? undefined : at(pointToPosition(wave.origin));
     for (const vote of votes) drawStation(voteLayer, vote, at(vote.position));
     const numbered = votes.filter(({ isNumbered }) => isNumbered).sort((a, b) => a.order - b.order);
     const badges = placeBadges(
@@ -156,17 +163,21 @@ export class Overlay {
       taken.push({ x: x - 5, y: y - 5, w: 10, h: 10 });
       if (name === undefined) continue;
       const item = { id: `device ${id}`, x, y, radius: 5, lines: note === undefined ? [name] : [name, note] };
-      if (!repeatsName(item, labels)) label(['', ''], item);
+      if (!isDuplicateLabel(item, labels)) label(['', ''], item);
     }
 
     const placed = placeLabels(labels, taken, size, widthOf, reserved);
-    drawNumerals(svg, intensity, this.#project, size, [...taken, ...reserved, ...placed.map(({ box }) => box)]);
+    drawIntensityNumerals(svg, intensity, this.#project, size, [
+      ...taken,
+      ...reserved,
+      ...placed.map(({ box }) => box),
+    ]);
     const running: { node: SVGElement; period: ShakingPeriod }[] = [];
     for (const { label: item, lines, anchor, x, y } of placed) {
-      const [first, second] = looks.get(item.id) ?? ['', ''];
-      add(svg, 'text', { class: first, x, y, 'text-anchor': anchor }, lines[0]);
+      const [first, second] = labelClasses.get(item.id) ?? ['', ''];
+      appendSvg(svg, 'text', { class: first, x, y, 'text-anchor': anchor }, lines[0]);
       if (lines[1] === undefined) continue;
-      const node = add(svg, 'text', { class: second, x, y: y + 14.5, 'text-anchor': anchor }, lines[1]);
+      const node = appendSvg(svg, 'text', { class: second, x, y: y + 14.5, 'text-anchor': anchor }, lines[1]);
       const period = periods.get(item.id);
       if (period !== undefined) running.push({ node, period });
     }
@@ -174,53 +185,53 @@ export class Overlay {
   }
 }
 
-const countdown = (period: ShakingPeriod): string => countdownOf(period, now.peek(), texts.value);
+const countdown = (period: ShakingPeriod): string => formatCountdown(period, now.peek(), texts.value);
 
 function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Project, taken: PixelBox[]): void {
-  const points = ringAround(position, radiusM).map(project);
-  add(svg, 'path', {
+  const points = geodesicCircle(position, radiusM).map(project);
+  appendSvg(svg, 'path', {
     class: 'area-ring',
     d: `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}Z`,
   });
   const text = texts.value.open.yourArea;
   const { x } = project([position.lon, position.lat]);
   const top = Math.min(...points.map(({ y }) => y)) - 8;
-  add(svg, 'text', { class: 'yours', x, y: top, 'text-anchor': 'middle' }, text);
+  appendSvg(svg, 'text', { class: 'yours', x, y: top, 'text-anchor': 'middle' }, text);
   const width = widthOf(text);
   taken.push({ x: x - width / 2, y: top - 12, w: width, h: 16 });
 }
 
 function drawOrigin(svg: SVGElement, { x, y }: Point): PixelBox {
-  const cross = add(svg, 'g', { class: 'epicentre', transform: `translate(${x} ${y})` });
+  const cross = appendSvg(svg, 'g', { class: 'epicentre', transform: `translate(${x} ${y})` });
   const d = 'M-7-7 7 7M7-7-7 7';
-  add(cross, 'path', { d, stroke: 'var(--land)', 'stroke-width': 6, 'stroke-linecap': 'round' });
-  add(cross, 'path', { d, stroke: 'var(--severe)', 'stroke-width': 3, 'stroke-linecap': 'round' });
+  appendSvg(cross, 'path', { d, stroke: 'var(--land)', 'stroke-width': 6, 'stroke-linecap': 'round' });
+  appendSvg(cross, 'path', { d, stroke: 'var(--severe)', 'stroke-width': 3, 'stroke-linecap': 'round' });
   return { x: x - 9, y: y - 9, w: 18, h: 18 };
 }
 
-function drawAlert(svg: SVGElement, { icon, look }: SceneAlert, x: number, y: number): void {
-  const mark = add(svg, 'g', { class: look });
-  add(mark, 'circle', { cx: x, cy: y, r: 11, fill: 'var(--land)' });
-  add(mark, 'use', { href: `#i-${icon}`, x: x - 8, y: y - 8, width: 16, height: 16 });
+function drawAlert(svg: SVGElement, { icon, className: look }: SceneAlert, x: number, y: number): void {
+  const mark = appendSvg(svg, 'g', { class: look });
+  appendSvg(mark, 'circle', { cx: x, cy: y, r: 11, fill: 'var(--land)' });
+  appendSvg(mark, 'use', { href: `#i-${icon}`, x: x - 8, y: y - 8, width: 16, height: 16 });
 }
 
-function drawStation(svg: SVGElement, { severity }: Vote, { x, y }: Point): void {
+function drawStation(svg: SVGElement, { severity }: TriggeredStation, { x, y }: Point): void {
   const fill = `var(--${severity.toLowerCase()}-fill)`;
-  add(svg, 'circle', { cx: x, cy: y, r: 4.5, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
+  appendSvg(svg, 'circle', { cx: x, cy: y, r: 4.5, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
 }
 
 function drawBadge(
   svg: SVGElement,
-  { order, severity }: Vote,
+  { order, severity }: TriggeredStation,
   station: Point,
   { x, y }: Point,
   taken: PixelBox[],
 ): void {
   const level = severity.toLowerCase();
   const fill = `var(--${level}-fill)`;
-  add(svg, 'path', { d: `M${station.x} ${station.y}L${x} ${y}`, stroke: fill, 'stroke-width': 1.5 });
-  const badge = add(svg, 'g', { transform: `translate(${x} ${y})` });
-  add(badge, 'circle', { r: BADGE_RADIUS, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
-  add(badge, 'text', { class: `order on-${level}`, y: 4, 'text-anchor': 'middle' }, String(order));
+  appendSvg(svg, 'path', { d: `M${station.x} ${station.y}L${x} ${y}`, stroke: fill, 'stroke-width': 1.5 });
+  const badge = appendSvg(svg, 'g', { transform: `translate(${x} ${y})` });
+  appendSvg(badge, 'circle', { r: BADGE_RADIUS, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
+  appendSvg(badge, 'text', { class: `order on-${level}`, y: 4, 'text-anchor': 'middle' }, String(order));
   taken.push({ x: x - BADGE_RADIUS, y: y - BADGE_RADIUS, w: 2 * BADGE_RADIUS, h: 2 * BADGE_RADIUS });
 }

@@ -4,8 +4,11 @@ const EARTH_RADIUS_M = 6_371_008.8;
 const RADIANS = Math.PI / 180;
 const POINTS = 120;
 
-/** Where one comes from a place, on a great circle. Longitudes go on beyond 180, so that a ring stays one. */
-export function pointAt(
+/**
+ * The destination reached along a great circle from a start, bearing and distance. Longitudes are not wrapped at 180°,
+ * so that rings stay continuous.
+ */
+export function destinationPoint(
   { lat, lon }: Position,
   bearing: number,
   distanceM: number,
@@ -21,7 +24,9 @@ export function pointAt(
   return [lon + along / RADIANS, to / RADIANS];
 }
 
-/** All places that are as far away. */
-export function ringAround(centre: Position, radiusM: number): readonly (readonly [lon: number, lat: number])[] {
-  return Array.from({ length: POINTS }, (_, index) => pointAt(centre, (index / POINTS) * 2 * Math.PI, radiusM));
+/** The vertices of a geodesic circle. */
+export function geodesicCircle(centre: Position, radiusM: number): readonly (readonly [lon: number, lat: number])[] {
+  return Array.from({ length: POINTS }, (_, index) =>
+    destinationPoint(centre, (index / POINTS) * 2 * Math.PI, radiusM),
+  );
 }

@@ -2,25 +2,25 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { IconName } from '../components/icon.tsx';
-import type { Wave } from '../components/arrivals.ts';
+import type { SeismicWave } from '../components/arrivals.ts';
 import type { ShakingPeriod } from '../components/earthquake.ts';
 import type { IntensityArea } from './intensity-rings.ts';
 
-/** What lies above the map in words and shapes; the list beside the map says the same. */
-export interface Scene {
-  /** The alert that it is about. */
-  readonly wave: Wave | null;
+/** Everything that the overlay draws above the base map. The list next to the map must convey the same information. */
+export interface MapScene {
+  /** The seismic wave of the focused alert. */
+  readonly wave: SeismicWave | null;
   readonly intensity?: readonly IntensityArea[];
   readonly isExercise: boolean;
-  readonly votes: readonly Vote[];
-  /** Others than the one that it is about. */
+  readonly votes: readonly TriggeredStation[];
+  /** Active alerts other than the focused one. */
   readonly alerts: readonly SceneAlert[];
   readonly places: readonly ScenePlace[];
-  /** Devices that have something to say, and perhaps a label. */
+  /** Devices that the overlay draws or labels. */
   readonly devices: readonly SceneDevice[];
-  /** Without words beside the votes: for a small map. */
+  /** Compact mode for small maps: no station labels, countdowns or wave front. */
   readonly isSmall: boolean;
-  /** About which somebody wants to hear. */
+  /** The subscription area selected on the public page. */
   readonly area?: SceneArea | undefined;
 }
 
@@ -29,12 +29,12 @@ export interface SceneArea {
   readonly radiusM: number;
 }
 
-export interface Vote {
+export interface TriggeredStation {
   readonly id: string;
   readonly position: Position;
   readonly name: string;
   readonly order: number;
-  /** One of the stations that completed the quorum. */
+  /** Whether the station is among those that completed the quorum, which get a numbered badge. */
   readonly isNumbered: boolean;
   readonly severity: Severity;
   readonly value: string;
@@ -45,8 +45,8 @@ export interface SceneAlert {
   readonly position: Position;
   readonly title: string;
   readonly icon: IconName;
-  /** Class of its colour. */
-  readonly look: string;
+  /** CSS class that sets the marker's colour. */
+  readonly className: string;
 }
 
 export interface ScenePlace {
@@ -54,16 +54,16 @@ export interface ScenePlace {
   readonly position: Position;
   readonly name: string;
   readonly isNamed: boolean;
-  /** For the countdown of a warned place. */
+  /** The shaking period of a warned place, for its countdown. */
   readonly shaking?: ShakingPeriod | undefined;
 }
 
 export interface SceneDevice {
   readonly id: string;
   readonly position: Position;
-  /** Undefined for one that is only in the way of labels. */
+  /** The label; undefined for an unlabelled device, which other labels still avoid. */
   readonly name: string | undefined;
   readonly note: string | undefined;
-  /** Undefined for one that is drawn below, in a large fleet. */
+  /** Undefined if the cluster layer draws the device's marker. */
   readonly state: DeviceState | undefined;
 }

@@ -1,7 +1,7 @@
-/** What the tiles of the world have in them; see build/world-files.ts. */
+/** The layers in the base map's tiles; see build/world-tiles.ts. */
 export type WorldLayer = 'land' | 'coast' | 'border';
 
-/** Closer views show a part of such a tile. */
-export const MOST_ZOOM = 4;
-/** Units along the edge of a tile. */
-export const EXTENT = 8192;
+/** The highest zoom level with its own tiles; closer views scale these up. */
+export const MAX_TILE_ZOOM = 4;
+/** Coordinate units along one edge of a vector tile. */
+export const TILE_EXTENT = 8192;

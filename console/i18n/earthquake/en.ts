@@ -1,4 +1,4 @@
-import { JOINED } from '../../format/measures.ts';
+import { NBSP } from '../../format/measures.ts';
 
 /** Shaking descriptions for MMI classes I to X. */
 const CLASSES = [
@@ -24,7 +24,7 @@ export const earthquake = {
   noOrigin: 'Shaking measured, epicentre unknown',
   expected: (intensityClass: number, place: string) => `${className(intensityClass)} shaking expected in ${place}.`,
   expectedIn: (intensityClass: number, place: string, seconds: number) =>
-    `${className(intensityClass)} shaking expected in ${place} in ${seconds}${JOINED}s.`,
+    `${className(intensityClass)} shaking expected in ${place} in ${seconds}${NBSP}s.`,
   expectedNow: (intensityClass: number, place: string) =>
     `${className(intensityClass)} shaking expected in ${place} now.`,
   wasExpected: (intensityClass: number, place: string) =>
@@ -102,7 +102,7 @@ export const coverage = {
   noneDetected: 'No countdown: too few stations to locate an earthquake within 400 km.',
   noPlaces: 'Name a place to see how much warning it would get.',
   managePlaces: 'Places',
-  range: (from: string, to: string, unit: string) => `${from} to ${to}${JOINED}${unit}`,
+  range: (from: string, to: string, unit: string) => `${from} to ${to}${NBSP}${unit}`,
   repairs: 'Repair priorities',
   gain: 'coverage gained',
   gainInZones: 'gained in your zones',

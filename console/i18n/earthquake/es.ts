@@ -1,4 +1,4 @@
-import { JOINED } from '../../format/measures.ts';
+import { NBSP } from '../../format/measures.ts';
 import type * as en from './en.ts';
 
 const CLASSES = [
@@ -36,7 +36,7 @@ export const earthquake: typeof en.earthquake = {
   noOrigin: 'Sacudida medida, epicentro desconocido',
   expected: (intensityClass, place) => `Se espera ${shaking(intensityClass)} en ${place}.`,
   expectedIn: (intensityClass, place, seconds) =>
-    `Se espera ${shaking(intensityClass)} en ${place} en ${seconds}${JOINED}s.`,
+    `Se espera ${shaking(intensityClass)} en ${place} en ${seconds}${NBSP}s.`,
   expectedNow: (intensityClass, place) => `Se espera ${shaking(intensityClass)} en ${place} ahora.`,
   wasExpected: (intensityClass, place) => `Se esperaba ${shaking(intensityClass)} en ${place}.`,
   littleExpected: (place) => `Se espera poca o ninguna sacudida en ${place}.`,
@@ -112,7 +112,7 @@ export const coverage: typeof en.coverage = {
   noneDetected: 'Sin cuenta atrás: faltan estaciones para localizar un terremoto a menos de 400 km.',
   noPlaces: 'Añada un lugar para ver cuánto aviso tendría.',
   managePlaces: 'Lugares',
-  range: (from, to, unit) => `${from} a ${to}${JOINED}${unit}`,
+  range: (from, to, unit) => `${from} a ${to}${NBSP}${unit}`,
   repairs: 'Reparaciones prioritarias',
   gain: 'cobertura ganada',
   gainInZones: 'ganada en sus zonas',

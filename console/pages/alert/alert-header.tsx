@@ -1,11 +1,11 @@
 import { useRef, useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
+import { currentUser } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
-import { agreementOf, strongestOf, titleOf } from '../../components/alert-words.ts';
-import { sizeOf, summaryOf } from '../../components/earthquake.ts';
-import { takeAlert } from '../../components/take-alert.ts';
+import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
+import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
+import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
 import { CancelAlertDialog } from './cancel-dialog.tsx';
@@ -24,16 +24,17 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
   const { locale } = reader.value;
   const length = useRef<HTMLSelectElement>(null);
   const [isCancelling, setCancelling] = useState(false);
-  const evidence = agreementOf(alert, t, locale) ?? strongestOf(alert, t, locale);
-  const summary = alert.state === 'active' ? summaryOf(alert, now.value, t, locale) : sizeOf(alert, t, locale);
+  const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
+  const summary =
+    alert.state === 'active' ? summariseEarthquake(alert, now.value, t, locale) : describeMagnitude(alert, t, locale);
   const [first, ...rest] = [summary, evidence, describeWarningTime(alert, t)].filter(Boolean);
-  const isViewer = me.value?.role === 'viewer';
+  const isViewer = currentUser.value?.role === 'viewer';
   const mayAct = alert.state === 'active' && !isViewer && !alert.warned_only;
   const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
   return (
     <header class="lead">
       <div>
-        <h1>{titleOf(alert, t)}</h1>
+        <h1>{formatAlertTitle(alert, t)}</h1>
         <p class="why">
           <b>{first}</b> {rest.join(' ')}
         </p>
@@ -49,7 +50,7 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
           <span class="take">
             <button
               class="btn main"
-              onClick={() => void takeAlert(alert, Number(length.current?.value) || undefined, show)}
+              onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, show)}
             >
               {t.alert.take}
             </button>

@@ -1,12 +1,12 @@
 import { useEffect } from 'preact/hooks';
 import { alertDetailsSchema, waveformsSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { alertChanges } from '../../live/live-alerts.ts';
-import { titleOf } from '../../components/alert-words.ts';
-import { Band } from '../../components/band.tsx';
-import { WaitingPage } from '../../components/loaded.tsx';
-import { loadPlaces } from '../../components/load-places.ts';
+import { formatAlertTitle } from '../../components/alert-text.ts';
+import { AlertBanner } from '../../components/alert-banner.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
+import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { useDeliveries } from '../../components/use-deliveries.ts';
 import { texts } from '../../i18n/texts.ts';
 import { CausePanel } from './cause-panel.tsx';
@@ -28,31 +28,31 @@ const WAVEFORMS_EVERY_MS = 10_000;
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const path = `/v1/alerts/${encodeURIComponent(id)}`;
-  const details = useResource(id, (signal) => ask(alertDetailsSchema, path, { signal }), 30_000);
+  const details = useResource(id, (signal) => callApi(alertDetailsSchema, path, { signal }), 30_000);
   const waveforms = useResource(
     `${id} waveforms`,
-    (signal) => ask(waveformsSchema, `${path}/waveforms`, { signal }),
+    (signal) => callApi(waveformsSchema, `${path}/waveforms`, { signal }),
     WAVEFORMS_EVERY_MS,
   );
-  const places = useResource('places', loadPlaces);
+  const places = useResource('places', loadLandmarks);
   const deliveries = useDeliveries(id);
   const changes = alertChanges.value;
   useEffect(() => {
     if (changes > 0) details.refresh();
   }, [changes]);
   const alert = details.data.value;
-  const title = alert && titleOf(alert, t);
+  const title = alert && formatAlertTitle(alert, t);
   useEffect(() => {
     document.title = `${title ?? t.frame.alerts} · Telltale`;
   }, [title, t]);
 
-  if (alert === undefined) return <WaitingPage error={details.error.value} reload={details.reload} />;
-  const show = (changed: Alert): void => details.change((known) => ({ ...known, ...changed }));
+  if (alert === undefined) return <LoadingPage error={details.error.value} reload={details.reload} />;
+  const show = (changed: Alert): void => details.mutate((known) => ({ ...known, ...changed }));
   const traces = waveforms.data.value;
   const known = places.data.value ?? [];
   return (
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
-      <Band alert={alert} says />
+      <AlertBanner alert={alert} alwaysShowState />
       <div class="page">
         <AlertHeader alert={alert} show={show} />
         <div class="cols">

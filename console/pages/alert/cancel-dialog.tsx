@@ -1,6 +1,6 @@
 import { alertSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import { ask } from '../../api/api.ts';
-import { textOf } from '../../format/text-of.ts';
+import { callApi } from '../../api/api.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -16,11 +16,18 @@ const MAX_REASON_LENGTH = 200;
 export function CancelAlertDialog({ alert, show, closed }: CancelDialogProps) {
   const t = texts.value.one;
   const cancel = async (given: FormData): Promise<void> => {
-    const body = { reason: textOf(given, 'reason') };
-    show(await ask(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
+    const body = { reason: getFormText(given, 'reason') };
+    show(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
   };
   return (
-    <Dialog title={t.cancelTitle} hint={t.cancelHint} action={t.cancelDo} keep={t.keep} run={cancel} closed={closed}>
+    <Dialog
+      title={t.cancelTitle}
+      hint={t.cancelHint}
+      submitLabel={t.cancelDo}
+      cancelLabel={t.keep}
+      onSubmit={cancel}
+      closed={closed}
+    >
       <label class="field">
         {t.cancelReason} <input class="input" name="reason" required maxLength={MAX_REASON_LENGTH} autofocus />
       </label>

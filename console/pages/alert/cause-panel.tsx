@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { alertSchema, type Alert, type AlertDetails } from '../../../contracts/api/alerts.ts';
-import { ask } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 const MAX_CAUSE_LENGTH = 100;
@@ -18,17 +18,17 @@ export function CausePanel({ alert, show }: CauseProps) {
   const { id, cause } = alert;
   const [text, setText] = useState<string | undefined>(undefined);
   const saved = cause?.text ?? '';
-  const mayWrite = me.value?.role !== 'viewer' && !alert.warned_only;
+  const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;
   if (!mayWrite && cause === null) return null;
   const save = async (): Promise<void> => {
     const trimmed = (text ?? saved).trim();
     try {
       const body = { text: trimmed === '' ? null : trimmed };
-      show(await ask(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
+      show(await callApi(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
       setText(undefined);
-      tell(t.causeSaved);
+      showToast(t.causeSaved);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   return (

@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
 import { commentSchema, type AlertDetails } from '../../../contracts/api/alerts.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { formatClock, formatMoment } from '../../format/times.ts';
+import { currentUser } from '../../api/session.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { formatClock, formatDateTime } from '../../format/times.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 const MAX_COMMENT_LENGTH = 2000;
@@ -18,20 +18,20 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
   const send = async (): Promise<void> => {
     setBusy(true);
     try {
-      await ask(commentSchema, `/v1/alerts/${alert.id}/comments`, { method: 'POST', body: { text } });
+      await callApi(commentSchema, `/v1/alerts/${alert.id}/comments`, { method: 'POST', body: { text } });
       setText('');
       reload();
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     } finally {
       setBusy(false);
     }
   };
   const clock = (at: string): string => {
     const ms = Date.parse(at);
-    return now.value - ms < DAY_MS ? formatClock(ms, reader.value) : formatMoment(ms, reader.value, now.value);
+    return now.value - ms < DAY_MS ? formatClock(ms, reader.value) : formatDateTime(ms, reader.value, now.value);
   };
-  const mayWrite = me.value?.role !== 'viewer' && !alert.warned_only;
+  const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;
   if (!mayWrite && alert.comments.length === 0) return null;
   return (
     <section class="panel" aria-labelledby="talk">

@@ -2,7 +2,12 @@ import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
-import { figuresOf, formatWait, isScheduled, wasMeant } from '../../components/use-deliveries.ts';
+import {
+  summariseDeliveries,
+  formatDelay,
+  isDeliveryScheduled,
+  isDeliveryDue,
+} from '../../components/use-deliveries.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 const MAX_LISTED_FAILURES = 10;
@@ -11,10 +16,10 @@ const MAX_LISTED_FAILURES = 10;
 export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: readonly Delivery[] | undefined }) {
   const t = texts.value.told;
   if (known === undefined) return null;
-  const all = known.filter(wasMeant);
-  const scheduled = known.filter(isScheduled).length;
+  const all = known.filter(isDeliveryDue);
+  const scheduled = known.filter(isDeliveryScheduled).length;
   const missed = known
-    .filter((delivery) => !isScheduled(delivery))
+    .filter((delivery) => !isDeliveryScheduled(delivery))
     .filter(
       ({ state, reason, attempts }) =>
         state === 'failed' ||
@@ -25,7 +30,7 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
   return (
     <section class="panel" aria-labelledby="told">
       <header>
-        <h2 id="told">{all.length === 0 ? t.none : t.title(figuresOf(all).arrived, all.length)}</h2>
+        <h2 id="told">{all.length === 0 ? t.none : t.title(summariseDeliveries(all).arrived, all.length)}</h2>
       </header>
       {known.length === 0 && (
         <p class="body small soft">
@@ -76,14 +81,14 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
       <tbody>
         {[...channels.values()].map((own) => {
           const channel = own[0]?.channel;
-          const { arrived, halfS } = figuresOf(own);
+          const { arrived, medianS: halfS } = summariseDeliveries(own);
           return (
             <tr key={channel?.id}>
               <td>
                 {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel?.name}
               </td>
               <td class="num">{t.told.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
-              <td class="num">{halfS === undefined ? '–' : formatWait(halfS, t, locale)}</td>
+              <td class="num">{halfS === undefined ? '–' : formatDelay(halfS, t, locale)}</td>
             </tr>
           );
         })}

@@ -3,12 +3,12 @@ import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { formatKm, formatPosition } from '../../format/measures.ts';
-import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
-import type { Scene } from '../../map/scene.ts';
-import { scenePlacesOf, votesOf } from '../../map/scene-of-alert.ts';
-import { positionOf } from '../../components/arrivals.ts';
+import type { MapScene } from '../../map/scene.ts';
+import { toScenePlaces, triggeredStationsOf } from '../../map/alert-scene.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
@@ -19,25 +19,25 @@ export function LocationPanel({ alert, places }: { readonly alert: AlertDetails;
   const { one: t, earthquake } = texts.value;
   const { locale } = reader.value;
   const { wave, position, status } = alert;
-  const scene = useMemo((): Scene => {
+  const scene = useMemo((): MapScene => {
     const real = alert.state === 'cancelled' ? undefined : alert;
     return {
       wave,
       intensity: intensityAreas(real?.shaking),
       isExercise: status !== 'Actual',
-      votes: votesOf(alert, locale),
+      votes: triggeredStationsOf(alert, locale),
       alerts: [],
-      places: scenePlacesOf(real, places),
+      places: toScenePlaces(real, places),
       devices: [],
       isSmall: true,
     };
   }, [alert.version, places, locale]);
   if (position === null) return null;
-  const { lat, lon } = positionOf(position);
-  const nearby = places.filter((place) => distanceM(positionOf(place.position), { lat, lon }) < AROUND_M);
+  const { lat, lon } = pointToPosition(position);
+  const nearby = places.filter((place) => distanceM(pointToPosition(place.position), { lat, lon }) < AROUND_M);
   const bounds =
     alert.shaking === undefined
-      ? boundsOf([
+      ? boundingBox([
           position,
           ...scene.votes.map(({ position: at }) => pointOf(at)),
           ...nearby.map((place) => place.position),

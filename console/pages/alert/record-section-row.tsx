@@ -1,5 +1,5 @@
 import { formatKm } from '../../format/measures.ts';
-import { outlineOf, strengthOf } from '../../components/trace.ts';
+import { minMaxPath, peakAmplitude } from '../../components/trace.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import type { StationRow } from './station-rows.ts';
 
@@ -108,12 +108,12 @@ const MIN_FULL_SCALE = 0.01;
 /** Each trace is normalised to its own peak: it shows the waveform's shape, not its amplitude. */
 function traceOf({ whole, unit }: StationRow, middle: number, { x, beganMs, endS }: RecordSectionScale): string {
   if (whole === null) return '';
-  const strongest = Math.max(strengthOf(whole.min, whole.max), unit === 'm/s2' ? MIN_FULL_SCALE : 0) || 1;
+  const strongest = Math.max(peakAmplitude(whole.min, whole.max), unit === 'm/s2' ? MIN_FULL_SCALE : 0) || 1;
   const fromS = (Date.parse(whole.from) - beganMs) / 1000;
   const stepS = whole.step_ms / 1000;
   const isInside = (index: number): boolean => fromS + index * stepS >= -5 && fromS + index * stepS <= endS;
   const cut = (values: readonly (number | null)[]) => values.map((value, index) => (isInside(index) ? value : null));
-  return outlineOf(
+  return minMaxPath(
     { min: cut(whole.min), max: cut(whole.max) },
     (index) => x(fromS + index * stepS),
     (value) => middle - (value / strongest) * (HALF - 3),

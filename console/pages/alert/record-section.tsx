@@ -1,6 +1,6 @@
 import type { AlertDetails, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { spanOf } from '../../format/times.ts';
+import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Plot } from '../../components/plot.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
@@ -93,7 +93,7 @@ function Delay({ delay }: { readonly delay: NonNullable<AlertDetails['delay']> }
     <p class="hint">
       <Icon name="silent" />
       <span>
-        {t.one.sooner(t.and(delay.devices.map(({ name }) => name)), t.span(spanOf(delay.s)))}{' '}
+        {t.one.sooner(t.and(delay.devices.map(({ name }) => name)), t.span(roundDuration(delay.s)))}{' '}
         <a href="/devices?state=silent">{t.now.seeDevices(delay.devices.length)}</a>
       </span>
     </p>
@@ -124,7 +124,7 @@ function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, 
   if (noVote === null) return '';
   const { reason, since, behind_ms: behindMs } = noVote;
   if (reason === 'clock' && behindMs !== null) {
-    return t.one.noVote(reason, t.off(t.span(spanOf(Math.abs(behindMs) / 1000)), behindMs > 0));
+    return t.one.noVote(reason, t.off(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0));
   }
-  return t.one.noVote(reason, since === null ? '' : t.span(spanOf((raisedMs - Date.parse(since)) / 1000)));
+  return t.one.noVote(reason, since === null ? '' : t.span(roundDuration((raisedMs - Date.parse(since)) / 1000)));
 }

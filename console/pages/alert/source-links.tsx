@@ -1,7 +1,7 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
-import { askText } from '../../api/ask-text.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { saveFile } from '../../components/save-file.ts';
+import { fetchApiText } from '../../api/fetch-text.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { downloadFile } from '../../components/files.ts';
 import { texts } from '../../i18n/texts.ts';
 
 /** Links to the rule that raised the alert, with JSON and CAP downloads. */
@@ -29,8 +29,8 @@ export function AlertSourceLinks({ alert }: { readonly alert: AlertDetails }) {
 /** A plain link would not send the access token. */
 async function save(path: string, name: string): Promise<void> {
   try {
-    saveFile(name, 'application/octet-stream', await askText(path));
+    downloadFile(name, 'application/octet-stream', await fetchApiText(path));
   } catch (error) {
-    tellFailure(error);
+    showErrorToast(error);
   }
 }

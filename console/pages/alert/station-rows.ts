@@ -1,5 +1,5 @@
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
-import { arrivalMs, positionOf } from '../../components/arrivals.ts';
+import { sWaveArrivalMs, pointToPosition } from '../../components/arrivals.ts';
 
 /** One device's row in the record section. Times are seconds after the origin time. */
 export interface StationRow {
@@ -31,7 +31,7 @@ export function buildStationRows(alert: AlertDetails, waveforms: Waveforms | und
   return shown.map((witness) => {
     const { whole = null, unit = null } = stored.get(witness.id ?? '') ?? {};
     const shakingMs =
-      wave === null || witness.position === null ? undefined : arrivalMs(wave, positionOf(witness.position));
+      wave === null || witness.position === null ? undefined : sWaveArrivalMs(wave, pointToPosition(witness.position));
     return {
       witness,
       whole,

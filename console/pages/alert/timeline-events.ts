@@ -1,5 +1,5 @@
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
-import { formatMeasure } from '../../format/measures.ts';
+import { formatQuantity } from '../../format/measures.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
 import type { Texts } from '../../i18n/en.ts';
 
@@ -54,7 +54,7 @@ export function buildTimeline(
     const isWorse = index > 0 && transition.kind === 'updated' && isKey && measure !== undefined && readings.length > 0;
     const strongest = Math.max(...readings.map(({ value }) => value));
     const more = isWorse
-      ? t.one.upTo(formatMeasure(strongest, unit ?? alert.strongest?.unit ?? null, locale))
+      ? t.one.upTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
     const foreign = index === 0 && foreignVotes > 0 ? t.one.foreignVotes(foreignVotes) : undefined;
     const at = alert.past === true ? transition.at : transition.decided_at;

@@ -1,7 +1,7 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
-import { formatClock, formatZone } from '../../format/times.ts';
-import { halfToldAt } from '../../components/use-deliveries.ts';
+import { formatClock, formatTimeZone } from '../../format/times.ts';
+import { medianNotifiedAt } from '../../components/use-deliveries.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import { buildTimeline } from './timeline-events.ts';
 
@@ -16,12 +16,12 @@ interface TimelineProps {
 export function AlertTimeline({ alert, deliveries }: TimelineProps) {
   const t = texts.value;
   const read = reader.value;
-  const events = buildTimeline({ alert, halfNotifiedMs: halfToldAt(deliveries) }, t, read.locale);
+  const events = buildTimeline({ alert, halfNotifiedMs: medianNotifiedAt(deliveries) }, t, read.locale);
   return (
     <section class="panel" aria-labelledby="line">
       <header>
         <h2 id="line">{t.one.happened}</h2>
-        <span class="end">{formatZone(Date.parse(alert.began_at), read)}</span>
+        <span class="end">{formatTimeZone(Date.parse(alert.began_at), read)}</span>
       </header>
       <ol class="line">
         {events.map(({ atMs, text, more, isKey }, index) => {

@@ -1,9 +1,9 @@
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
-import { formatKm, formatStrength, signOf } from '../../format/measures.ts';
+import { formatKm, formatAmplitude, unitSymbol } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
-import { votesOf } from '../../map/scene-of-alert.ts';
+import { triggeredStationsOf } from '../../map/alert-scene.ts';
 import { Plot } from '../../components/plot.tsx';
-import { lineThrough, strengthOf } from '../../components/trace.ts';
+import { linePath, peakAmplitude } from '../../components/trace.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 interface Props {
@@ -17,7 +17,7 @@ const MOST_SHOWN = 12;
 export function TriggeredStationsPanel({ alert, waveforms }: Props) {
   const t = texts.value.one;
   const { locale } = reader.value;
-  const all = [...votesOf(alert, locale)].sort((a, b) => a.order - b.order);
+  const all = [...triggeredStationsOf(alert, locale)].sort((a, b) => a.order - b.order);
   const votes = all.slice(0, MOST_SHOWN);
   if (votes.length === 0) return null;
   const traceOf = (id: string): Waveform | undefined => waveforms?.items.find(({ device }) => device === id);
@@ -64,7 +64,7 @@ function axisOf(metric: string): string {
 /** Describes the plotted axes: `x y z in m/s²`. */
 function axesOf({ near, unit }: Waveform): string {
   const axes = near?.traces.map(({ metric }) => axisOf(metric)).join(' ') ?? '';
-  return unit === null ? axes : `${axes} ${texts.value.one.inUnit(signOf(unit))}`;
+  return unit === null ? axes : `${axes} ${texts.value.one.inUnit(unitSymbol(unit))}`;
 }
 
 const LEFT = 12;
@@ -75,7 +75,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
   const t = texts.value.one;
   const read = reader.value;
   const { traces, step_ms: stepMs } = near;
-  const strongest = strengthOf(...traces.map(({ values }) => values));
+  const strongest = peakAmplitude(...traces.map(({ values }) => values));
   const fromMs = Date.parse(near.from);
   const triggerMs = witness.vote === null ? fromMs : Date.parse(witness.vote.at);
   const endMs = fromMs + lengthS(near) * 1000;
@@ -97,7 +97,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
                   <text x={0} y={middle + 4}>
                     {axisOf(metric)}
                   </text>
-                  <path class="trace" d={lineThrough(values, (each) => x(fromMs + each * stepMs), y)} />
+                  <path class="trace" d={linePath(values, (each) => x(fromMs + each * stepMs), y)} />
                 </g>
               );
             })}
@@ -112,7 +112,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
               {second(endMs - triggerMs)}
             </text>
             <text class="halo" x={width} y={14} text-anchor="end">
-              {t.upTo(formatStrength(strongest, read.locale))}
+              {t.upTo(formatAmplitude(strongest, read.locale))}
             </text>
           </>
         );

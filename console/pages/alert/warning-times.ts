@@ -1,7 +1,7 @@
 import type { AlertDetails, WarnedPlace } from '../../../contracts/api/alerts.ts';
 import { intensityClass, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
-import { positionOf } from '../../components/arrivals.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
 
 interface FirstWarning {
   /** Seconds from the warning to the S-wave arrival; negative if the wave arrived first. */
@@ -20,7 +20,7 @@ export function firstWarning(
 ): FirstWarning | undefined {
   if (place.arrives_at === null) return undefined;
   for (const { evidence, decided_at: decidedAt } of transitions) {
-    const intensity = intensityAt(evidence.shaking?.warned ?? [], positionOf(place.position));
+    const intensity = intensityAt(evidence.shaking?.warned ?? [], pointToPosition(place.position));
     if (intensity < WARNING_INTENSITY) continue;
     const firstClass = intensityClass(intensity);
     return {

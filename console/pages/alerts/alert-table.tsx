@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
-import { formatClock, formatDay, formatZone, spanOf } from '../../format/times.ts';
-import { proofOf, titleOf } from '../../components/alert-words.ts';
+import { formatClock, formatDay, formatTimeZone, roundDuration } from '../../format/times.ts';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
@@ -16,7 +16,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
     <table class="table cards past">
       <thead>
         <tr>
-          <th>{t.when(formatZone(now.value, reader.value))}</th>
+          <th>{t.when(formatTimeZone(now.value, reader.value))}</th>
           <th>{t.severity}</th>
           <th>{t.alert}</th>
           <th class="zone">{t.zone}</th>
@@ -62,9 +62,9 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
       </td>
       <td class="what">
         <a class="name" href={`/alerts/${alert.id}`}>
-          {titleOf({ ...alert, status: 'Actual' }, t)}
+          {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
-        <small>{alert.state === 'cancelled' ? t.alert.cancelled : proofOf(alert, t, read.locale)}</small>
+        <small>{alert.state === 'cancelled' ? t.alert.cancelled : describeEvidence(alert, t, read.locale)}</small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>
       <td class="by soft">{acknowledgedBy(alert, t)}</td>
@@ -77,5 +77,5 @@ function acknowledgedBy({ acknowledged, raised_at: raisedAt, state, warned_only:
   if (isWarnedOnly) return <span class="quiet">{t.alert.outsideZones}</span>;
   if (acknowledged === null) return state === 'active' ? <b>{t.alert.nobodyShort}</b> : <span class="quiet">–</span>;
   const afterS = (Date.parse(acknowledged.at) - Date.parse(raisedAt)) / 1000;
-  return t.alerts.by(acknowledged.by, t.span(spanOf(afterS)));
+  return t.alerts.by(acknowledged.by, t.span(roundDuration(afterS)));
 }

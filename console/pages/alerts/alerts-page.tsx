@@ -1,19 +1,19 @@
 import { useEffect } from 'preact/hooks';
 import { alertDaysSchema, alertsSchema, type Alert, type AlertDays } from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { nowMs } from '../../api/clock.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
-import { address, setQuery } from '../../app/router.ts';
-import { DAY_MS, dateOf, daysUntil, midnightOf } from '../../format/days.ts';
+import { currentUrl, setQuery } from '../../app/router.ts';
+import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
 import { formatLongDay } from '../../format/times.ts';
-import { alertChanges, hearing } from '../../live/live-alerts.ts';
-import { needsSomebody } from '../../components/band.tsx';
-import { Deaf } from '../../components/deaf.tsx';
+import { alertChanges, alertStreamStatus } from '../../live/live-alerts.ts';
+import { needsAcknowledgement } from '../../components/alert-banner.tsx';
+import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { RuleFilter } from '../../components/rule-filter.tsx';
-import { Search } from '../../components/search.tsx';
-import { Switch } from '../../components/switch.tsx';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { SearchFilter } from '../../components/search.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { AlertTable } from './alert-table.tsx';
@@ -32,16 +32,16 @@ const DATE = /^\d{4}-\d{2}-\d{2}$/;
 export function AlertsPage() {
   const t = texts.value.alerts;
   const { timeZone, locale } = reader.value;
-  const query = address.value.searchParams;
+  const query = currentUrl.value.searchParams;
   const param = (name: string): string | undefined => query.get(name) ?? undefined;
   const dateIn = (name: string): string | undefined => (DATE.test(param(name) ?? '') ? param(name) : undefined);
   const severity = severitySchema.safeParse(param('severity')).data;
   const isPractice = param('status') === 'practice';
   const pages = Number(param('pages') ?? 1);
-  const [today, day] = [dateOf(nowMs(), timeZone), dateIn('day')];
+  const [today, day] = [toLocalDate(nowMs(), timeZone), dateIn('day')];
   const last = dateIn('until') ?? today;
-  const days = daysUntil(last, DAYS);
-  const startOf = (date: string): string => new Date(midnightOf(Date.parse(date), timeZone)).toISOString();
+  const days = datesEndingAt(last, DAYS);
+  const startOf = (date: string): string => new Date(localMidnightMs(Date.parse(date), timeZone)).toISOString();
   const endOfDay = (date: string): string => startOf(new Date(Date.parse(date) + DAY_MS).toISOString().slice(0, 10));
   const choice = {
     ...{ text: param('text'), zone: param('zone'), rule: param('rule') },
@@ -52,15 +52,15 @@ export function AlertsPage() {
     ...{ ...choice, severity, limit: PAGE * pages },
     ...{ from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) },
   });
-  const past = useResource(path, (signal) => ask(alertsSchema, path, { signal }), EVERY_MS);
+  const past = useResource(path, (signal) => callApi(alertsSchema, path, { signal }), EVERY_MS);
   const daysPath = withQuery('/v1/alerts/days', {
     ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
   });
-  const counted = useResource(daysPath, (signal) => ask(alertDaysSchema, daysPath, { signal }), EVERY_MS);
+  const counted = useResource(daysPath, (signal) => callApi(alertDaysSchema, daysPath, { signal }), EVERY_MS);
   const activePath = withQuery('/v1/alerts', { state: 'active', limit: 200 });
   const active = useResource<readonly Alert[]>(
     activePath,
-    async (signal) => (await ask(alertsSchema, activePath, { signal })).items,
+    async (signal) => (await callApi(alertsSchema, activePath, { signal })).items,
     EVERY_MS,
   );
   const changes = alertChanges.value;
@@ -72,8 +72,8 @@ export function AlertsPage() {
     document.title = `${t.title} · Telltale`;
   }, [t]);
   const known = active.data.value;
-  const open = known?.filter(needsSomebody) ?? [];
-  const isDisconnected = hearing.value.state === 'deaf';
+  const open = known?.filter(needsAcknowledgement) ?? [];
+  const isDisconnected = alertStreamStatus.value.state === 'deaf';
   const found = past.data.value;
   const counts = countsOf(counted.data.value, day);
   const read = { locale, timeZone: 'UTC' };
@@ -93,15 +93,15 @@ export function AlertsPage() {
           </button>
         </div>
       </header>
-      {isDisconnected && <Deaf />}
+      {isDisconnected && <DisconnectedNotice />}
       {open.slice(0, MAX_CARDS).map((alert) => (
         <UnacknowledgedAlert key={alert.id} alert={alert} show={(changed) => replaceAlert(active, changed)} />
       ))}
       <div class="toolbar" role="search">
-        <Search text={param('text') ?? ''} label={t.search} hint={t.searchHint} />
-        <Switch
+        <SearchFilter text={param('text') ?? ''} label={t.search} hint={t.searchHint} />
+        <SegmentedControl
           label={t.severity}
-          look="levels"
+          className="levels"
           value={severity ?? 'all'}
           choices={[
             { value: 'all' as const, text: t.all, count: counts?.all },
@@ -109,7 +109,7 @@ export function AlertsPage() {
               (value) => ({ value, text: texts.value.severity[value], count: counts && (counts.of[value] ?? 0) }),
             ),
           ]}
-          choose={(value) => setQuery({ severity: value === 'all' ? undefined : value, pages: undefined })}
+          onChange={(value) => setQuery({ severity: value === 'all' ? undefined : value, pages: undefined })}
         />
         <ZoneFilter zone={param('zone')} />
         <RuleFilter rule={param('rule')} />
@@ -134,9 +134,9 @@ export function AlertsPage() {
           chosen={day}
           choose={(chosen) => setQuery({ day: chosen, pages: undefined })}
         />
-        <Listed from={past} empty={<NoAlerts isFiltered={query.size > 0} />}>
+        <AsyncList from={past} empty={<NoAlerts isFiltered={query.size > 0} />}>
           {(items) => <AlertTable alerts={items} />}
-        </Listed>
+        </AsyncList>
       </section>
       <div class="do">
         {typeof found?.next === 'string' && (
@@ -186,18 +186,18 @@ function countsOf(counted: AlertDays | undefined, day: string | undefined) {
 }
 
 function replaceAlert(active: Resource<readonly Alert[]>, changed: Alert): void {
-  active.change((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
+  active.mutate((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
 }
 
 function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
   const t = texts.value.alerts;
   return (
-    <Empty title={isFiltered ? t.noneFits : t.noneThen}>
+    <EmptyState title={isFiltered ? t.noneFits : t.noneThen}>
       {isFiltered && (
         <a class="btn" href="/alerts">
           {t.showAll}
         </a>
       )}
-    </Empty>
+    </EmptyState>
   );
 }

@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { formatCsv } from '../../format/csv.ts';
-import { saveFile } from '../../components/save-file.ts';
-import { proofOf, titleOf } from '../../components/alert-words.ts';
+import { downloadFile } from '../../components/files.ts';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import type { Texts } from '../../i18n/en.ts';
 
 const COLUMNS = ['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'];
@@ -13,12 +13,12 @@ export function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string)
     alert.ended_at ?? '',
     alert.severity,
     alert.status,
-    titleOf({ ...alert, status: 'Actual' }, t),
-    proofOf(alert, t, locale),
+    formatAlertTitle({ ...alert, status: 'Actual' }, t),
+    describeEvidence(alert, t, locale),
     alert.zones.map(({ name }) => name).join(', '),
     alert.acknowledged?.by ?? '',
     alert.cause?.text ?? '',
     alert.id,
   ]);
-  saveFile('telltale-alerts.csv', 'text/csv', formatCsv([COLUMNS, ...lines]));
+  downloadFile('telltale-alerts.csv', 'text/csv', formatCsv([COLUMNS, ...lines]));
 }

@@ -1,24 +1,24 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { proofOf, titleOf } from '../../components/alert-words.ts';
-import { Band } from '../../components/band.tsx';
-import { takeAlert } from '../../components/take-alert.ts';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { AlertBanner } from '../../components/alert-banner.tsx';
+import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 /** A prominent card for an unacknowledged alert. */
 export function UnacknowledgedAlert({ alert, show }: { readonly alert: Alert; readonly show: (alert: Alert) => void }) {
   const t = texts.value;
-  const title = titleOf(alert, t);
+  const title = formatAlertTitle(alert, t);
   return (
     <section class={`panel open${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-label={title}>
-      <Band alert={alert} says />
+      <AlertBanner alert={alert} alwaysShowState />
       <div class="inside">
         <h2>
           <a href={`/alerts/${alert.id}`}>{title}</a>
         </h2>
-        <p>{proofOf(alert, t, reader.value.locale)}</p>
+        <p>{describeEvidence(alert, t, reader.value.locale)}</p>
         <div class="do">
           {!alert.warned_only && (
-            <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
+            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
               {t.alert.take}
             </button>
           )}

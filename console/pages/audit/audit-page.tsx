@@ -1,11 +1,11 @@
 import { useEffect } from 'preact/hooks';
 import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { address, setQuery } from '../../app/router.ts';
-import { formatMoment } from '../../format/times.ts';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { currentUrl, setQuery } from '../../app/router.ts';
+import { formatDateTime } from '../../format/times.ts';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { diffFields, type FieldDifference } from '../rule/definition.ts';
 import './audit.css';
@@ -16,11 +16,11 @@ const FILTERS = ['actor', 'subject'] as const;
 /** The audit log: who changed what, with the old and new values. */
 export function AuditPage() {
   const t = texts.value.audit;
-  const query = address.value.searchParams;
+  const query = currentUrl.value.searchParams;
   const [actor, subject] = FILTERS.map((filter) => query.get(filter) ?? undefined);
   const before = query.get('before') ?? undefined;
   const path = withQuery('/v1/audit', { actor, subject, after: before, limit: PAGE });
-  const entries = useResource(path, (signal) => ask(auditSchema, path, { signal }));
+  const entries = useResource(path, (signal) => callApi(auditSchema, path, { signal }));
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
@@ -44,7 +44,7 @@ export function AuditPage() {
         ))}
       </div>
       <section class="panel" aria-label={t.title}>
-        <Listed from={entries} empty={<Empty title={t.none} />}>
+        <AsyncList from={entries} empty={<EmptyState title={t.none} />}>
           {(items) => (
             <ol>
               {items.map((entry) => (
@@ -52,7 +52,7 @@ export function AuditPage() {
               ))}
             </ol>
           )}
-        </Listed>
+        </AsyncList>
       </section>
       {typeof found?.next === 'string' && (
         <button class="btn" onClick={() => setQuery({ before: found.next ?? undefined })}>
@@ -68,7 +68,7 @@ function Entry({ entry }: { readonly entry: AuditEntry }) {
   const page = pageOf(subject);
   return (
     <li class="entry">
-      <time dateTime={at}>{formatMoment(Date.parse(at), reader.value, now.value)}</time>
+      <time dateTime={at}>{formatDateTime(Date.parse(at), reader.value, now.value)}</time>
       <b>{actor.replace(/^operator:/, '')}</b>
       <div>
         <span class="mono">{action}</span> {page === undefined ? subject : <a href={page}>{subject}</a>}

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { useState } from 'preact/hooks';
 import { channelSchema, newChannelReplySchema, type Channel } from '../../../contracts/api/notifications.ts';
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelFields } from './channel-fields.tsx';
@@ -27,16 +27,16 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
   const path = `/v1/channels/${encodeURIComponent(channel?.id ?? '')}`;
   const save = async (body: object): Promise<void> => {
     if (channel === null) {
-      saved((await ask(newChannelReplySchema, '/v1/channels', { method: 'POST', body })).secret);
+      saved((await callApi(newChannelReplySchema, '/v1/channels', { method: 'POST', body })).secret);
       return;
     }
-    await ask(channelSchema, path, { method: 'PATCH', body });
+    await callApi(channelSchema, path, { method: 'PATCH', body });
     saved(null);
   };
   const isMachine = channel !== null && isMachineChannel(channel);
   if (isDeleting && channel !== null) {
     const remove = async (): Promise<void> => {
-      await ask(z.unknown(), path, { method: 'DELETE' });
+      await callApi(z.unknown(), path, { method: 'DELETE' });
       saved(null);
     };
     return (
@@ -44,8 +44,8 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
         key="delete"
         title={t.deleteTitle(channel.name)}
         hint={isMachine ? `${t.deleteMachineHint} ${t.deleteHint}` : t.deleteHint}
-        action={t.delete}
-        run={remove}
+        submitLabel={t.delete}
+        onSubmit={remove}
         closed={closed}
       />
     );
@@ -53,14 +53,14 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
   return (
     <Dialog
       title={channel?.name ?? t.add}
-      action={t.save}
-      run={(given) => save(parseChannelForm(given, kind, channel?.settings))}
-      other={
+      submitLabel={t.save}
+      onSubmit={(given) => save(parseChannelForm(given, kind, channel?.settings))}
+      secondaryAction={
         channel === null
           ? undefined
           : {
               text: channel.disabled ? t.switchOn : t.switchOff,
-              run: () => save({ disabled: !channel.disabled }),
+              onSubmit: () => save({ disabled: !channel.disabled }),
             }
       }
       closed={closed}

@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
 import { deliverySchema, channelTestSchema, type Channel } from '../../../contracts/api/notifications.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -86,7 +86,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
 function LastDelivery({ channel }: { readonly channel: Channel }) {
   const t = texts.value.channels;
   const { state, last, failure, failing_since: since } = channel;
-  const clock = (at: string): string => formatMoment(Date.parse(at), reader.value, now.value);
+  const clock = (at: string): string => formatDateTime(Date.parse(at), reader.value, now.value);
   if (state === 'failing' && since !== null) {
     return (
       <>
@@ -134,11 +134,11 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
     setBusy(true);
     try {
       const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
-      const { delivery } = await ask(channelTestSchema, path, { method: 'POST' });
-      tell(t.trying);
-      tell(await waitForOutcome(delivery, channel));
+      const { delivery } = await callApi(channelTestSchema, path, { method: 'POST' });
+      showToast(t.trying);
+      showToast(await waitForOutcome(delivery, channel));
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     } finally {
       setBusy(false);
       reload();
@@ -154,7 +154,7 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
 async function waitForOutcome(id: string, { name, unconfirmed }: Channel): Promise<string> {
   const t = texts.value.channels;
   for (let poll = 0; poll < MAX_POLLS; poll += 1) {
-    const { state, reason } = await ask(deliverySchema, `/v1/deliveries/${id}`);
+    const { state, reason } = await callApi(deliverySchema, `/v1/deliveries/${id}`);
     if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.works(name);
     if (reason !== null) return t.fails(reason);
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));

@@ -2,13 +2,13 @@ import { useEffect, useState } from 'preact/hooks';
 import { channelsSchema, routesSchema, type Channel } from '../../../contracts/api/notifications.ts';
 import { accountsSchema } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
+import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { Command } from '../../components/command.tsx';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { ChannelTable } from './channel-table.tsx';
@@ -20,16 +20,16 @@ const EVERY_MS = 5000;
 /** Notification channels with their delivery health, and the notification routes. */
 export function ChannelsPage() {
   const t = texts.value.channels;
-  const isAdmin = me.value?.role === 'admin';
+  const isAdmin = currentUser.value?.role === 'admin';
   const channels = useResource(
     'channels',
-    (signal) => ask(channelsSchema, '/v1/channels?limit=2000', { signal }),
+    (signal) => callApi(channelsSchema, '/v1/channels?limit=2000', { signal }),
     EVERY_MS,
   );
-  const routes = useResource('routes', (signal) => ask(routesSchema, '/v1/routes?limit=2000', { signal }));
-  const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=2000', { signal }));
+  const routes = useResource('routes', (signal) => callApi(routesSchema, '/v1/routes?limit=2000', { signal }));
+  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=2000', { signal }));
   const people = useResource(isAdmin ? 'people' : undefined, (signal) =>
-    ask(accountsSchema, '/v1/accounts?limit=2000', { signal }),
+    callApi(accountsSchema, '/v1/accounts?limit=2000', { signal }),
   );
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
@@ -59,9 +59,9 @@ export function ChannelsPage() {
               </span>
             )}
           </header>
-          <Listed from={channels} empty={<Empty title={t.first} hint={t.firstHint} />}>
+          <AsyncList from={channels} empty={<EmptyState title={t.first} hint={t.firstHint} />}>
             {(all) => <ChannelTable channels={all} edit={isAdmin ? edit : undefined} reload={channels.reload} />}
-          </Listed>
+          </AsyncList>
         </section>
         {known !== undefined && known.length > 0 && (
           <RoutesPanel
@@ -82,8 +82,14 @@ export function ChannelsPage() {
         />
       )}
       {secret !== null && (
-        <Dialog title={t.secret} action={t.done} keep={null} run={() => undefined} closed={() => setSecret(null)}>
-          <Command text={secret} />
+        <Dialog
+          title={t.secret}
+          submitLabel={t.done}
+          cancelLabel={null}
+          onSubmit={() => undefined}
+          closed={() => setSecret(null)}
+        >
+          <CopyableCode text={secret} />
         </Dialog>
       )}
     </main>

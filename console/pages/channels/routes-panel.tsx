@@ -2,13 +2,13 @@ import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { listedRouteSchema, routePreviewSchema, type ListedRoute } from '../../../contracts/api/notifications.ts';
 import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
-import { ask } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
+import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { capitalise, health } from '../../live/health.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Empty } from '../../components/loaded.tsx';
+import { EmptyState } from '../../components/async-content.tsx';
 import { language, reader, texts } from '../../i18n/texts.ts';
 import { AllClearCheckbox } from './all-clear.tsx';
 import type { RouteChoices } from './route-choices.ts';
@@ -25,7 +25,7 @@ interface RoutesProps {
 /** Lists the notification routes, each as an editable sentence. */
 export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
   const t = texts.value.routes;
-  const isAdmin = me.value?.role === 'admin';
+  const isAdmin = currentUser.value?.role === 'admin';
   const [isAdding, setAdding] = useState(false);
   return (
     <section class="panel" aria-labelledby="routes">
@@ -40,7 +40,7 @@ export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
         )}
       </header>
       {isAdding && <DraftRow choices={choices} reload={reload} close={() => setAdding(false)} />}
-      {routes.length === 0 && !isAdding && <Empty title={t.none} hint={t.noneHint} />}
+      {routes.length === 0 && !isAdding && <EmptyState title={t.none} hint={t.noneHint} />}
       {routes.map((route) => (
         <RouteRow key={`${route.id} ${route.version}`} route={route} choices={choices} reload={reload} />
       ))}
@@ -76,11 +76,11 @@ function DraftRow({ choices, reload, close }: DraftProps) {
   const save = async (): Promise<void> => {
     setSaving(true);
     try {
-      await ask(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
+      await callApi(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
       reload();
       close();
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
       setSaving(false);
     }
   };
@@ -130,7 +130,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
     read_only: isShared,
     ...saved
   } = listed;
-  const mayChange = me.value?.role === 'admin' && !isShared;
+  const mayChange = currentUser.value?.role === 'admin' && !isShared;
   const [route, setRoute] = useState<Route>(saved);
   const isChanged =
     JSON.stringify(toRouteSentence(route)) !== JSON.stringify(toRouteSentence(saved)) ||
@@ -139,24 +139,24 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   const save = async (): Promise<void> => {
     try {
       const headers = { 'if-match': `"${version}"` };
-      await ask(listedRouteSchema, path, { method: 'PATCH', body: { route: routeSchema.parse(route) }, headers });
+      await callApi(listedRouteSchema, path, { method: 'PATCH', body: { route: routeSchema.parse(route) }, headers });
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
     reload();
   };
   const remove = async (): Promise<void> => {
     try {
-      await ask(z.unknown(), path, { method: 'DELETE' });
+      await callApi(z.unknown(), path, { method: 'DELETE' });
       const undo = (): void => {
-        void ask(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
-          .catch(tellFailure)
+        void callApi(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
+          .catch(showErrorToast)
           .finally(reload);
       };
       // The API creates routes enabled, so Undo would activate a disabled route.
-      tell(t.removed, isDisabled ? undefined : undo);
+      showToast(t.removed, isDisabled ? undefined : undo);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
     reload();
   };
@@ -214,7 +214,11 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
 function Preview({ route, before }: { readonly route: Route; readonly before?: number }) {
   const t = texts.value.routes;
   const preview = useResource(JSON.stringify(route), (signal) =>
-    ask(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, { method: 'POST', body: route, signal }),
+    callApi(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, {
+      method: 'POST',
+      body: route,
+      signal,
+    }),
   );
   const alerts = preview.data.value?.alerts;
   if (alerts === undefined) return <span />;

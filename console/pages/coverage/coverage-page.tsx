@@ -1,17 +1,17 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
-import { formatKm, formatNumber, formatPosition, JOINED } from '../../format/measures.ts';
+import { formatKm, formatNumber, formatPosition, NBSP } from '../../format/measures.ts';
 import { AreaLayer } from '../../map/area-layer.ts';
-import { boundsOf } from '../../map/bounds.ts';
+import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
-import type { Scene } from '../../map/scene.ts';
-import { scenePlacesOf } from '../../map/scene-of-alert.ts';
+import type { MapScene } from '../../map/scene.ts';
+import { toScenePlaces } from '../../map/alert-scene.ts';
 import { Icon } from '../../components/icon.tsx';
-import { WaitingPage } from '../../components/loaded.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { isCovered, coverageFeatures } from './coverage-shapes.ts';
 import { WarningTimes } from './warning-times.tsx';
@@ -23,16 +23,20 @@ const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 /** Where an event would be detected, how much warning named places get, and which repair helps most. */
 export function CoveragePage() {
   const t = texts.value.coverage;
-  const report = useResource('spots', (signal) => ask(coverageReportSchema, '/v1/blind-spots', { signal }), EVERY_MS);
+  const report = useResource(
+    'spots',
+    (signal) => callApi(coverageReportSchema, '/v1/blind-spots', { signal }),
+    EVERY_MS,
+  );
   const devices = useResource('map', async (signal) => {
-    return (await ask(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
+    return (await callApi(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
   });
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
   const found = report.data.value;
   if (found === undefined || devices.data.value === undefined)
-    return <WaitingPage error={report.error.value ?? devices.error.value} reload={report.reload} />;
+    return <LoadingPage error={report.error.value ?? devices.error.value} reload={report.reload} />;
   if (found.rule === null || found.cells.length === 0) {
     return (
       <main id="main" class="page" tabIndex={-1}>
@@ -70,7 +74,7 @@ function Summary({
   const area = report.coverage.area_km2;
   // Sum the rounded parts, so that the displayed numbers add up.
   const total = roundArea(area.soon) + roundArea(area.late);
-  const formatArea = (value: number): string => `${formatNumber(value, locale)}${JOINED}km²`;
+  const formatArea = (value: number): string => `${formatNumber(value, locale)}${NBSP}km²`;
   const km2 = (value: number): string => formatArea(roundArea(value));
   const gain = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): string =>
     noticed > 0 ? `+${km2(noticed)}` : t.sooner(km2(soon));
@@ -147,15 +151,15 @@ function CoverageMap({
   useEffect(() => layer.current?.show(cells), [cells]);
   const colours = theme.value;
   useEffect(() => layer.current?.paint(), [colours]);
-  const view = useMemo(() => boundsOf(cornersOf(report)), []);
-  const scene = useMemo((): Scene => {
+  const view = useMemo(() => boundingBox(cornersOf(report)), []);
+  const scene = useMemo((): MapScene => {
     const offline = new Set(report.repairs.map(({ id }) => id));
     const shown = devices.flatMap(({ id, name, position, state }) => {
       if (position === null) return [];
       const [lon, lat] = position.coordinates;
       return [{ id, position: { lat, lon }, name: offline.has(id) ? (name ?? id) : undefined, note: undefined, state }];
     });
-    const places = scenePlacesOf(undefined, report.places?.map((place) => ({ ...place, named: true })) ?? []);
+    const places = toScenePlaces(undefined, report.places?.map((place) => ({ ...place, named: true })) ?? []);
     return { wave: null, isExercise: false, votes: [], alerts: [], places, devices: shown, isSmall: false };
   }, [devices, report]);
   return (

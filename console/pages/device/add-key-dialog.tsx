@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { ask } from '../../api/api.ts';
-import { tell } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
+import { callApi } from '../../api/api.ts';
+import { showToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -19,18 +19,18 @@ const KEY_ID = '[A-Za-z0-9_\\-]{1,32}';
 export function AddKeyDialog({ device, reload, closed }: AddKeyDialogProps) {
   const t = texts.value.device;
   const add = async (given: FormData): Promise<void> => {
-    const overlap = textOf(given, 'overlap');
+    const overlap = getFormText(given, 'overlap');
     const body = {
-      key_id: textOf(given, 'id'),
-      public_key: textOf(given, 'key'),
+      key_id: getFormText(given, 'id'),
+      public_key: getFormText(given, 'key'),
       ...(overlap !== '' && { overlap_s: Number(overlap) }),
     };
-    await ask(z.unknown(), `/v1/devices/${encodeURIComponent(device.id)}/keys`, { method: 'POST', body });
-    tell(t.keyAdded);
+    await callApi(z.unknown(), `/v1/devices/${encodeURIComponent(device.id)}/keys`, { method: 'POST', body });
+    showToast(t.keyAdded);
     reload();
   };
   return (
-    <Dialog title={t.addKey} action={t.addKey} run={add} closed={closed}>
+    <Dialog title={t.addKey} submitLabel={t.addKey} onSubmit={add} closed={closed}>
       <label class="field">
         {t.keyId}{' '}
         <input class="input" name="id" required pattern={KEY_ID} defaultValue={nextId(device)} spellcheck={false} />

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { issuedApiKeySchema } from '../../../contracts/api/credentials.ts';
-import { ask } from '../../api/api.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
-import { Command } from '../../components/command.tsx';
+import { callApi } from '../../api/api.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { newestKeyFirst, KeyRow } from './key-row.tsx';
 import type { KeyPanelProps } from './signing-keys-panel.tsx';
@@ -17,12 +17,12 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
   const [newKey, setNewKey] = useState<string | undefined>(undefined);
   const rotate = async (given: FormData): Promise<void> => {
     const path = `/v1/devices/${encodeURIComponent(device.id)}/api-keys`;
-    const body = { overlap_s: Number(textOf(given, 'overlap')) };
+    const body = { overlap_s: Number(getFormText(given, 'overlap')) };
     try {
-      setNewKey((await ask(issuedApiKeySchema, path, { method: 'POST', body })).api_key);
+      setNewKey((await callApi(issuedApiKeySchema, path, { method: 'POST', body })).api_key);
       setRotating(false);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
     reload();
   };
@@ -63,7 +63,7 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
       {newKey !== undefined && (
         <div class="body field" role="status">
           {t.apiKeyOnce}
-          <Command text={newKey} />
+          <CopyableCode text={newKey} />
         </div>
       )}
       <ul>

@@ -1,10 +1,10 @@
 import { deviceClockSchema, type Clock } from '../../../contracts/api/devices.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { formatClock, spanOf } from '../../format/times.ts';
+import { formatClock, roundDuration } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
-import { lineThrough, strengthOf } from '../../components/trace.ts';
+import { linePath, peakAmplitude } from '../../components/trace.ts';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 10_000;
@@ -19,7 +19,7 @@ export function ClockPanel({ id }: { readonly id: string }) {
   const t = texts.value;
   const { locale } = reader.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/clock`;
-  const loaded = useResource(id, (signal) => ask(deviceClockSchema, path, { signal }), EVERY_MS);
+  const loaded = useResource(id, (signal) => callApi(deviceClockSchema, path, { signal }), EVERY_MS);
   const clock = loaded.data.value;
   if (clock === undefined) return null;
   const { behind_ms: behindMs, samples, tolerance_ms: toleranceMs } = clock;
@@ -46,7 +46,7 @@ function describeOffset(behindMs: number, t: Texts, locale: string): string {
 /** Formats a duration as `20 ms`, `1.2 s` or `32 min`. */
 function formatDuration(ms: number, t: Texts, locale: string): string {
   if (ms < 1000) return `${formatNumber(ms, locale)} ms`;
-  return ms < 90_000 ? `${formatNumber(ms / 1000, locale, 1)} s` : t.span(spanOf(ms / 1000));
+  return ms < 90_000 ? `${formatNumber(ms / 1000, locale, 1)} s` : t.span(roundDuration(ms / 1000));
 }
 
 /** Plots the device's clock offset over time against the tolerance of the quorum rules. */
@@ -54,7 +54,7 @@ function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonl
   const t = texts.value;
   const { locale } = reader.value;
   const ahead = samples.map(({ behind_ms: ms }) => -ms);
-  const fullScale = Math.max(strengthOf(ahead), toleranceMs ?? 0) * 1.2 || 1;
+  const fullScale = Math.max(peakAmplitude(ahead), toleranceMs ?? 0) * 1.2 || 1;
   const y = (ms: number): number => MIDDLE - (ms / fullScale) * HALF;
   const line = toleranceMs ?? fullScale / 1.2;
   const ends = [samples[0]?.at, samples.at(-1)?.at].map((at) =>
@@ -78,7 +78,7 @@ function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonl
                 </text>
               </g>
             ))}
-            <path class="trace" d={lineThrough(ahead, x, y)} />
+            <path class="trace" d={linePath(ahead, x, y)} />
             <text x={LEFT} y={HEIGHT - 1}>
               {ends[0]}
             </text>

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { formatMetrics, formatNumber, formatPosition, formatShare } from '../../format/measures.ts';
-import { spanOf } from '../../format/times.ts';
-import { positionOf } from '../../components/arrivals.ts';
+import { formatMetrics, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
+import { roundDuration } from '../../format/times.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 /** The device's properties; empty ones are omitted. */
@@ -32,7 +32,7 @@ export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
           </span>
         )),
     ],
-    [t.availability, availability === null ? '' : t.ofMonth(formatShare(availability, locale))],
+    [t.availability, availability === null ? '' : t.ofMonth(formatPercent(availability, locale))],
   ];
   return (
     <section class="panel facts-panel" aria-labelledby="facts">
@@ -55,11 +55,11 @@ export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
 
 function intervalOf({ report_interval_s: setS, learned_interval_s: learnedS }: Device): string {
   const t = texts.value;
-  if (typeof setS === 'number') return t.span(spanOf(setS));
-  return typeof learnedS === 'number' ? t.sensorHealth.automatic(t.span(spanOf(learnedS))) : '';
+  if (typeof setS === 'number') return t.span(roundDuration(setS));
+  return typeof learnedS === 'number' ? t.sensorHealth.automatic(t.span(roundDuration(learnedS))) : '';
 }
 
 function placeOf(position: NonNullable<Device['position']>, locale: string): string {
-  const { lat, lon } = positionOf(position);
+  const { lat, lon } = pointToPosition(position);
   return formatPosition(lat, lon, locale, 3);
 }

@@ -1,14 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
 import { deviceSchema } from '../../../contracts/api/devices.ts';
-import { ask, askTagged } from '../../api/api.ts';
+import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
-import { tell } from '../../app/toast.tsx';
-import { formatDay, spanOf } from '../../format/times.ts';
+import { showToast } from '../../app/toast.tsx';
+import { formatDay, roundDuration } from '../../format/times.ts';
 import { Dialog } from '../../components/dialog.tsx';
-import { State } from '../../components/state.tsx';
-import { WaitingPage } from '../../components/loaded.tsx';
+import { DeviceStateBadge } from '../../components/device-state-badge.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { DeviceDetailsPanel } from './details-panel.tsx';
 import { ApiKeysPanel } from './api-keys-panel.tsx';
@@ -28,7 +28,7 @@ export function DevicePage({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const loaded = useResource(
     id,
-    (signal) => askTagged(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }),
+    (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }),
     EVERY_MS,
   );
   const known = loaded.data.value;
@@ -36,9 +36,9 @@ export function DevicePage({ id }: { readonly id: string }) {
   useEffect(() => {
     document.title = `${name} · Telltale`;
   }, [name]);
-  if (known === undefined) return <WaitingPage error={loaded.error.value} reload={loaded.reload} />;
+  if (known === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const device = known.data;
-  const mayChange = me.value?.role !== 'viewer' && device.retired_at === null;
+  const mayChange = currentUser.value?.role !== 'viewer' && device.retired_at === null;
   const lastSeenMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
   return (
     <main id="main" class="page device" tabIndex={-1}>
@@ -46,15 +46,15 @@ export function DevicePage({ id }: { readonly id: string }) {
         <h1>
           {name} {device.name !== null && <span class="mono">{id}</span>}
         </h1>
-        <State state={device.state} />
+        <DeviceStateBadge state={device.state} />
         <span class="soft">
           {device.retired_at !== null
             ? t.retired(formatDay(Date.parse(device.retired_at), reader.value, now.value))
             : lastSeenMs === undefined
               ? t.neverHeard
-              : t.heard(texts.value.ago(spanOf((now.value - lastSeenMs) / 1000)))}
+              : t.heard(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
-        {me.value?.role !== 'viewer' && <Actions known={known} loaded={loaded} />}
+        {currentUser.value?.role !== 'viewer' && <Actions known={known} loaded={loaded} />}
       </header>
       <ReadingsPanel device={device} />
       <div class="cols">
@@ -85,8 +85,8 @@ function Actions({ known, loaded }: ActionsProps) {
   const { id, name: given, state, retired_at: retiredAt } = known.data;
   const name = given ?? id;
   const retire = async (): Promise<void> => {
-    await ask(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { method: 'DELETE' });
-    tell(t.isRetired(name));
+    await callApi(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { method: 'DELETE' });
+    showToast(t.isRetired(name));
     loaded.reload();
   };
   if (retiredAt !== null) {
@@ -120,13 +120,19 @@ function Actions({ known, loaded }: ActionsProps) {
         <Dialog
           title={t.disableTitle(name)}
           hint={t.disableHint}
-          action={t.disableDo}
-          run={() => void updateDevice(known, { disabled: true }, loaded)}
+          submitLabel={t.disableDo}
+          onSubmit={() => void updateDevice(known, { disabled: true }, loaded)}
           closed={close}
         />
       )}
       {dialog === 'retire' && (
-        <Dialog title={t.retireTitle(name)} hint={t.retireHint} action={t.retireDo} run={retire} closed={close} />
+        <Dialog
+          title={t.retireTitle(name)}
+          hint={t.retireHint}
+          submitLabel={t.retireDo}
+          onSubmit={retire}
+          closed={close}
+        />
       )}
     </div>
   );

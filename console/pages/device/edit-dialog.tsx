@@ -1,6 +1,6 @@
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import type { Resource } from '../../api/use-resource.ts';
-import { textOf } from '../../format/text-of.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { updateDevice, type DeviceResponse } from './update-device.ts';
@@ -21,15 +21,15 @@ export function EditDeviceDialog({ known, loaded, closed }: EditDialogProps) {
   const { id, name, tags, status, report_interval_s: intervalS } = known.data;
   const save = (given: FormData): void => {
     const change = {
-      name: textOf(given, 'name').trim() || null,
-      tags: textOf(given, 'tags').trim().split(/\s+/).filter(Boolean),
+      name: getFormText(given, 'name').trim() || null,
+      tags: getFormText(given, 'tags').trim().split(/\s+/).filter(Boolean),
       status: capStatusSchema.parse(given.get('status')),
-      report_interval_s: Number(textOf(given, 'interval')) || null,
+      report_interval_s: Number(getFormText(given, 'interval')) || null,
     };
     void updateDevice(known, change, loaded);
   };
   return (
-    <Dialog title={name ?? id} action={t.save} run={save} closed={closed}>
+    <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} closed={closed}>
       <label class="field">
         {t.name} <input class="input" name="name" maxLength={MAX_NAME_LENGTH} defaultValue={name ?? ''} autofocus />
       </label>

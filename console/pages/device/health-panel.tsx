@@ -2,7 +2,7 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sensor-health.ts';
 import { now } from '../../api/clock.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -71,7 +71,7 @@ function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonl
         <p class="fix">{fix}</p>
       </div>
       <span class="aside">
-        {t.device.times(formatNumber(count, read.locale), formatMoment(Date.parse(at), read, now.value))}
+        {t.device.times(formatNumber(count, read.locale), formatDateTime(Date.parse(at), read, now.value))}
       </span>
     </li>
   );

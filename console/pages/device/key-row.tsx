@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { tell } from '../../app/toast.tsx';
+import { showToast } from '../../app/toast.tsx';
 import { formatDay } from '../../format/times.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -30,8 +30,8 @@ export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   const end = item.revoked_at ?? item.not_after;
   const isRevocable = status === 'signs' || status === 'notYet';
   const revoke = async (): Promise<void> => {
-    await ask(z.unknown(), path ?? '', { method: 'DELETE' });
-    tell(t.keyRevoked(item.id));
+    await callApi(z.unknown(), path ?? '', { method: 'DELETE' });
+    showToast(t.keyRevoked(item.id));
     reload();
   };
   return (
@@ -54,8 +54,8 @@ export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
         <Dialog
           title={t.revokeTitle(item.id)}
           hint={t.revokeHint}
-          action={t.revoke}
-          run={revoke}
+          submitLabel={t.revoke}
+          onSubmit={revoke}
           closed={() => setRevoking(false)}
         />
       )}

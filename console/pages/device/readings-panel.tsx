@@ -1,15 +1,15 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import { readingsSchema, type Device, type Readings } from '../../../contracts/api/devices.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { nowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
-import { formatMeasure, formatStrength, signOf } from '../../format/measures.ts';
-import { formatClock, formatMoment } from '../../format/times.ts';
-import { titleOf } from '../../components/alert-words.ts';
-import { Switch } from '../../components/switch.tsx';
-import { Empty, Loaded } from '../../components/loaded.tsx';
+import { formatQuantity, formatAmplitude, unitSymbol } from '../../format/measures.ts';
+import { formatClock, formatDateTime } from '../../format/times.ts';
+import { formatAlertTitle } from '../../components/alert-text.ts';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { EmptyState, AsyncContent } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { toReadingsPlotData } from './lanes.ts';
 import { plotReadings } from './readings-plot.ts';
@@ -57,18 +57,18 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
               {t.device.zoomOut}
             </button>
           )}
-          <Switch
+          <SegmentedControl
             label={t.device.length}
             value={length}
             choices={(Object.keys(RANGE_MS) as RangeName[]).map((value) => ({ value, text: t.device.lengths[value] }))}
-            choose={(value) => {
+            onChange={(value) => {
               setZoom(undefined);
               setLength(value);
             }}
           />
         </span>
       </header>
-      <Loaded from={loaded}>
+      <AsyncContent from={loaded}>
         {(found) =>
           found.readings.series.every(({ at_ms: at }) => at.length === 0) ? (
             <NoReadings device={device} />
@@ -76,7 +76,7 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
             <ReadingsPlot {...found} zoom={(from, to) => setZoom([from, to])} point={point} />
           )
         }
-      </Loaded>
+      </AsyncContent>
     </section>
   );
 }
@@ -84,8 +84,8 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
 function NoReadings({ device }: { readonly device: Device }) {
   const t = texts.value.device;
   const newest = Math.max(...device.metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
-  const last = Number.isFinite(newest) ? t.lastReading(formatMoment(newest, reader.value, nowMs())) : undefined;
-  return <Empty title={t.noReadings} hint={last} />;
+  const last = Number.isFinite(newest) ? t.lastReading(formatDateTime(newest, reader.value, nowMs())) : undefined;
+  return <EmptyState title={t.noReadings} hint={last} />;
 }
 
 interface ReadingsPlotProps {
@@ -119,7 +119,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
     if (host.current === null || width === 0) return undefined;
     const marks = alerts.map((alert) => ({
       atMs: Date.parse(alert.raised_at),
-      text: `${t.severity[alert.severity]}: ${titleOf(alert, t)}`,
+      text: `${t.severity[alert.severity]}: ${formatAlertTitle(alert, t)}`,
       word: t.severity[alert.severity],
       colour: alert.status === 'Actual' ? alert.severity.toLowerCase() : 'exercise',
     }));
@@ -139,10 +139,10 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
       Math.min(...min.map((value) => value ?? Infinity)),
       Math.max(...max.map((value) => value ?? -Infinity)),
     ];
-    const [low = '', high = ''] = ends.map((value) => formatMeasure(value, unit, read.locale));
+    const [low = '', high = ''] = ends.map((value) => formatQuantity(value, unit, read.locale));
     return t.device.between(metric, low, high);
   });
-  const [from, to] = range.map((ms) => formatMoment(ms, read, range[1]));
+  const [from, to] = range.map((ms) => formatDateTime(ms, read, range[1]));
   return (
     <div
       ref={host}
@@ -155,7 +155,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
 
 /** The plot's subtitle: `acceleration, m/s²`, or just the units for other metrics. */
 function measuredIn({ series }: Readings): string {
-  const units = [...new Set(series.map(({ unit }) => signOf(unit)))].filter(Boolean).join(', ');
+  const units = [...new Set(series.map(({ unit }) => unitSymbol(unit)))].filter(Boolean).join(', ');
   const isMotion = series.length > 0 && series.every(({ metric }) => metric.startsWith('acc_'));
   return isMotion ? `${texts.value.device.acceleration}, ${units}` : units;
 }
@@ -168,7 +168,7 @@ function readOut({ from, series }: Readings, atMs: number): string {
     const next = at.findIndex((ms) => ms >= after);
     const [low, high] = [min[next], max[next]];
     if (typeof low !== 'number' || typeof high !== 'number') return `${metric} –`;
-    return `${metric} ${formatStrength(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
+    return `${metric} ${formatAmplitude(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
   });
   return [formatClock(atMs, reader.value), ...values].join('   ');
 }
@@ -176,9 +176,9 @@ function readOut({ from, series }: Readings, atMs: number): string {
 async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal): Promise<Readings> {
   const query = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
   const path = `/v1/devices/${encodeURIComponent(id)}/readings`;
-  let all = await ask(readingsSchema, withQuery(path, query), { signal });
+  let all = await callApi(readingsSchema, withQuery(path, query), { signal });
   for (let page = 1; page < MOST_PAGES && all.next !== null; page++) {
-    all = mergePages(all, await ask(readingsSchema, withQuery(path, { ...query, after: all.next }), { signal }));
+    all = mergePages(all, await callApi(readingsSchema, withQuery(path, { ...query, after: all.next }), { signal }));
   }
   return all;
 }
@@ -206,5 +206,5 @@ function mergePages(first: Readings, second: Readings): Readings {
 
 async function loadAlerts(device: string, [from, to]: Range, signal: AbortSignal): Promise<readonly Alert[]> {
   const query = { device, from: new Date(from).toISOString(), to: new Date(to).toISOString(), limit: 20 };
-  return (await ask(alertsSchema, withQuery('/v1/alerts', query), { signal })).items;
+  return (await callApi(alertsSchema, withQuery('/v1/alerts', query), { signal })).items;
 }

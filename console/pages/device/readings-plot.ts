@@ -1,8 +1,8 @@
 import UPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
-import { colourOf } from '../../app/theme.ts';
-import { formatStrength } from '../../format/measures.ts';
-import { formatClock, formatDay, type Reader } from '../../format/times.ts';
+import { resolveColour } from '../../app/theme.ts';
+import { formatAmplitude } from '../../format/measures.ts';
+import { formatClock, formatDay, type LocaleSettings } from '../../format/times.ts';
 import type { MetricLane, ReadingsPlotData } from './lanes.ts';
 
 /** An annotation on the readings plot, such as an alert. */
@@ -21,7 +21,7 @@ interface PlotOptions {
   /** The plotted time range in Unix milliseconds. */
   readonly range: readonly [from: number, to: number];
   readonly marks: readonly Mark[];
-  readonly reader: Reader;
+  readonly reader: LocaleSettings;
   /** Called when the user selects a time range by dragging. */
   readonly zoom: (from: number, to: number) => void;
   /** Called with the time under the pointer in Unix milliseconds, or undefined when the pointer leaves. */
@@ -38,7 +38,7 @@ const DAY_S = 86_400;
 export function plotReadings(host: HTMLElement, options: PlotOptions): UPlot {
   const { width, data, range, reader, marks } = options;
   const { lanes, times, lines } = data;
-  const [grid, text, trace] = ['grid', 'text-3', 'trace'].map(colourOf);
+  const [grid, text, trace] = ['grid', 'text-3', 'trace'].map(resolveColour);
   const font = `11px ${getComputedStyle(document.body).fontFamily}`;
   const isLong = (range[1] - range[0]) / 1000 > 2 * DAY_S;
   const plot = new UPlot(
@@ -134,16 +134,16 @@ function drawLanes({ ctx, bbox }: UPlot, lanes: readonly MetricLane[], locale: s
   lanes.forEach(({ metric, low, high }, index) => {
     const middle = bbox.top + height * (index + 0.5);
     ctx.font = scaled(`600 ${font}`, ratio);
-    ctx.fillStyle = colourOf('text');
+    ctx.fillStyle = resolveColour('text');
     ctx.textAlign = 'left';
     ctx.fillText(shortName(metric), 0, middle);
     ctx.font = scaled(font, ratio);
-    ctx.fillStyle = colourOf('text-3');
+    ctx.fillStyle = resolveColour('text-3');
     ctx.textAlign = 'right';
     const isFirst = index === 0 || lanes[index - 1]?.unit !== lanes[index]?.unit;
     if (!isFirst) return;
-    ctx.fillText(formatStrength(high, locale), bbox.left - 6 * ratio, middle - height * 0.4);
-    ctx.fillText(formatStrength(low, locale), bbox.left - 6 * ratio, middle + height * 0.4);
+    ctx.fillText(formatAmplitude(high, locale), bbox.left - 6 * ratio, middle - height * 0.4);
+    ctx.fillText(formatAmplitude(low, locale), bbox.left - 6 * ratio, middle + height * 0.4);
   });
   ctx.restore();
 }
@@ -163,7 +163,7 @@ function drawMarks(plot: UPlot, marks: readonly Mark[], font: string): void {
   for (const { atMs, text: fullText, word, colour } of marks) {
     const x = Math.round(plot.valToPos(atMs / 1000, 'x', true));
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
-    ctx.strokeStyle = ctx.fillStyle = colourOf(colour);
+    ctx.strokeStyle = ctx.fillStyle = resolveColour(colour);
     ctx.lineWidth = 1.5 * ratio;
     ctx.beginPath();
     ctx.moveTo(x, bbox.top);

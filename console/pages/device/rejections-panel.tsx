@@ -1,11 +1,11 @@
 import { deviceRejectionsSchema, type DeviceRejections } from '../../../contracts/api/devices.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon, type IconName } from '../../components/icon.tsx';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 15_000;
@@ -16,7 +16,7 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const { locale } = reader.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/refusals`;
-  const loaded = useResource(id, (signal) => ask(deviceRejectionsSchema, path, { signal }), EVERY_MS);
+  const loaded = useResource(id, (signal) => callApi(deviceRejectionsSchema, path, { signal }), EVERY_MS);
   const rejections = loaded.data.value;
   const rejected = rejections?.items.reduce((sum, { count }) => sum + count, 0) ?? 0;
   const packs = typeof rejections?.accepted === 'number' ? rejections.accepted + rejected : undefined;
@@ -28,7 +28,7 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
           <span class="end">{t.refusalsOf(formatNumber(rejected, locale), formatNumber(packs, locale))}</span>
         )}
       </header>
-      <Listed from={loaded} empty={<Empty title={t.noRefusal} hint={t.noRefusalHint} />}>
+      <AsyncList from={loaded} empty={<EmptyState title={t.noRefusal} hint={t.noRefusalHint} />}>
         {(items) => (
           <ul>
             {items.map((refusal) => (
@@ -36,7 +36,7 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
             ))}
           </ul>
         )}
-      </Listed>
+      </AsyncList>
     </section>
   );
 }
@@ -58,7 +58,7 @@ function RejectionRow({
         <span class="mono">{code}</span>
       </div>
       <span class="aside">
-        {t.device.times(formatNumber(count, read.locale), formatMoment(Date.parse(at), read, now.value))}
+        {t.device.times(formatNumber(count, read.locale), formatDateTime(Date.parse(at), read, now.value))}
       </span>
     </li>
   );

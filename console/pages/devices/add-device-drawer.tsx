@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { deviceIdSchema, devicesSchema, type ListedDevice } from '../../../contracts/api/devices.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { go } from '../../app/router.ts';
-import { Command } from '../../components/command.tsx';
+import { navigate } from '../../app/router.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { Switch } from '../../components/switch.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddWithEnrolmentToken } from './add-with-enrolment-token.tsx';
 import { setupCommands, firmwareSnippet, type SetupMethod } from './commands.ts';
@@ -26,7 +26,7 @@ export function AddDeviceDrawer() {
   useEffect(() => title.current?.focus(), []);
   const device = { id: name, lat: Number(lat), lon: Number(lon) };
   const isValidName = deviceIdSchema.safeParse(name).success;
-  const close = (): void => go(`${location.pathname}${location.search}`, 'replace');
+  const close = (): void => navigate(`${location.pathname}${location.search}`, 'replace');
   return (
     <aside
       class="drawer add"
@@ -44,7 +44,7 @@ export function AddDeviceDrawer() {
         </button>
       </header>
       <form class="steps" onSubmit={(event) => event.preventDefault()}>
-        <Switch
+        <SegmentedControl
           label={t.kind}
           value={kind}
           choices={[
@@ -54,7 +54,7 @@ export function AddDeviceDrawer() {
             { value: 'here', text: t.here },
             { value: 'phone', text: texts.value.phone.kind },
           ]}
-          choose={setKind}
+          onChange={setKind}
         />
         <label class="field">
           {t.name}{' '}
@@ -81,13 +81,13 @@ export function AddDeviceDrawer() {
             ) : (
               <div class="field">
                 {t.runHere}
-                <Command text={setupCommands(kind, device)} />
+                <CopyableCode text={setupCommands(kind, device)} />
               </div>
             )}
             {kind === 'esp32' && (
               <div class="field">
                 {t.inFirmware}
-                <Command text={firmwareSnippet({ id: name })} />
+                <CopyableCode text={firmwareSnippet({ id: name })} />
               </div>
             )}
             <FirstReading id={name} />
@@ -141,5 +141,5 @@ function FirstReading({ id }: { readonly id: string }) {
 /** Undefined until the device has been registered. */
 async function findDevice(id: string, signal: AbortSignal): Promise<ListedDevice | undefined> {
   const path = withQuery('/v1/devices', { text: id, limit: SEARCH_LIMIT });
-  return (await ask(devicesSchema, path, { signal })).items.find((device) => device.id === id);
+  return (await callApi(devicesSchema, path, { signal })).items.find((device) => device.id === id);
 }

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { addedDeviceSchema } from '../../../contracts/api/devices.ts';
-import { ask } from '../../api/api.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { Command } from '../../components/command.tsx';
+import { callApi } from '../../api/api.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { enrolmentCommands, type NewDevice } from './commands.ts';
@@ -17,10 +17,10 @@ export function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }
     const { id, lat, lon } = device;
     const body = { id, position: { type: 'Point', coordinates: [lon, lat] } };
     try {
-      const added = await ask(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+      const added = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
       setToken(added.enrolment_token ?? undefined);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   if (token === undefined) {
@@ -39,7 +39,7 @@ export function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }
       <EnrolmentLabels labels={[{ device: device.id, token }]} />
       <div class="field">
         {t.runHere}
-        <Command text={enrolmentCommands(device, token)} />
+        <CopyableCode text={enrolmentCommands(device, token)} />
       </div>
     </>
   );

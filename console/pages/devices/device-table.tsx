@@ -1,11 +1,11 @@
 import { activitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { spanOf } from '../../format/times.ts';
-import { Spark } from '../../components/spark.tsx';
-import { State } from '../../components/state.tsx';
+import { roundDuration } from '../../format/times.ts';
+import { Sparkline } from '../../components/sparkline.tsx';
+import { DeviceStateBadge } from '../../components/device-state-badge.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { ActiveAlertLink } from './active-alert-link.tsx';
 import { LatestValue } from './latest-value.tsx';
@@ -22,7 +22,7 @@ export function DeviceTable({ devices }: { readonly devices: readonly DeviceOver
     .slice(0, MOST_PLOTTED);
   const activity = useResource(
     ids.length === 0 ? undefined : ids.join(),
-    (signal) => ask(activitySchema, withQuery('/v1/devices/activity', { device: ids }), { signal }),
+    (signal) => callApi(activitySchema, withQuery('/v1/devices/activity', { device: ids }), { signal }),
     EVERY_MS,
   );
   const items = activity.data.value?.items ?? [];
@@ -36,7 +36,7 @@ export function DeviceTable({ devices }: { readonly devices: readonly DeviceOver
           <th>{t.device}</th>
           <th>{t.state}</th>
           <th class="zone">{t.zone}</th>
-          <th>{t.lately(texts.value.span(spanOf(length)))}</th>
+          <th>{t.lately(texts.value.span(roundDuration(length)))}</th>
           <th class="num">{t.value}</th>
           <th class="num">{t.clock}</th>
         </tr>
@@ -70,12 +70,12 @@ function DeviceRow({ device, activity }: DeviceRowProps) {
         </span>
       </td>
       <td>
-        <State state={device.state} />
+        <DeviceStateBadge state={device.state} />
         {stateDetail !== undefined && <span class="why">{stateDetail}</span>}
         {device.problems !== undefined && <span class="why bad">{labelsOf(device.problems, t)}</span>}
       </td>
       <td class="zone soft">{device.zones.map(({ name }) => name).join(', ')}</td>
-      <td class="trace-cell">{activity !== undefined && <Spark activity={activity} />}</td>
+      <td class="trace-cell">{activity !== undefined && <Sparkline activity={activity} />}</td>
       <td class="num value">
         <LatestValue latest={device.latest} activity={activity} />
       </td>
@@ -100,7 +100,7 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
   if (behindMs === null) return <span class="quiet">–</span>;
   const seconds = Math.abs(behindMs) / 1000;
   if (Math.abs(behindMs) > MAX_CLOCK_OFFSET_MS)
-    return <span class="bad">{t.off(t.span(spanOf(seconds)), behindMs > 0)}</span>;
+    return <span class="bad">{t.off(t.span(roundDuration(seconds)), behindMs > 0)}</span>;
   const sign = seconds < 0.005 ? '' : behindMs > 0 ? '−' : '+';
   return <>{`${sign}${formatNumber(seconds, reader.value.locale, 2)} s`}</>;
 }
@@ -108,8 +108,10 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
 /** Explains why a device is late or offline. */
 function describeState(device: DeviceOverview, nowMs: number, t: Texts): string | undefined {
   const { state, refused, heard_at: lastSeenAt, late_by_s: lateByS } = device;
-  if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(spanOf(lateByS)));
+  if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(roundDuration(lateByS)));
   if (state !== 'silent') return undefined;
   if (refused !== null) return t.devices.refused((t.refusal[refused]?.[0] ?? refused).toLowerCase());
-  return lastSeenAt === null ? t.devices.never : t.devices.for(t.span(spanOf((nowMs - Date.parse(lastSeenAt)) / 1000)));
+  return lastSeenAt === null
+    ? t.devices.never
+    : t.devices.for(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));
 }

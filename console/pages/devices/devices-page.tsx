@@ -1,13 +1,13 @@
 import { useEffect } from 'preact/hooks';
 import { devicesSchema, deviceStateSchema, type DeviceState, type Devices } from '../../../contracts/api/devices.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { me } from '../../api/session.ts';
-import { address, setQuery } from '../../app/router.ts';
+import { currentUser } from '../../api/session.ts';
+import { currentUrl, setQuery } from '../../app/router.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Search } from '../../components/search.tsx';
-import { Switch } from '../../components/switch.tsx';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { SearchFilter } from '../../components/search.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddDeviceDrawer } from './add-device-drawer.tsx';
 import { DeviceImportExport } from './import-export.tsx';
@@ -21,7 +21,7 @@ const PAGE = 100;
 /** The device list with filters by text, state and zone. */
 export function DevicesPage() {
   const t = texts.value.devices;
-  const { searchParams: query, hash } = address.value;
+  const { searchParams: query, hash } = currentUrl.value;
   const text = query.get('text') ?? undefined;
   const zone = query.get('zone') ?? undefined;
   const state = deviceStateSchema.safeParse(query.get('state')).data;
@@ -31,7 +31,7 @@ export function DevicesPage() {
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
-  const mayAdd = me.value?.role !== 'viewer';
+  const mayAdd = currentUser.value?.role !== 'viewer';
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
   return (
@@ -47,18 +47,18 @@ export function DevicesPage() {
           )}
         </header>
         <div class="toolbar">
-          <Search text={text ?? ''} label={t.search} hint={t.searchHint} />
+          <SearchFilter text={text ?? ''} label={t.search} hint={t.searchHint} />
           {found !== undefined && <StateFilter state={state} devices={found} />}
           <ZoneFilter zone={zone} />
           <DeviceImportExport />
         </div>
         <section class="panel" aria-label={t.title}>
-          <Listed
+          <AsyncList
             from={devices}
             empty={found && <NoDevices devices={found} isSearch={text !== undefined || zone !== undefined} />}
           >
             {(items) => <DeviceTable devices={items} />}
-          </Listed>
+          </AsyncList>
         </section>
         {typeof found?.next === 'string' && (
           <button class="btn" onClick={() => setQuery({ pages: String(pages + 1) })}>
@@ -75,7 +75,7 @@ type Filter = Readonly<Record<'text' | 'zone' | 'state', string | undefined>>;
 
 async function loadPages(filter: Filter, pages: number, signal: AbortSignal): Promise<Devices> {
   const load = (after: string | undefined): Promise<Devices> =>
-    ask(devicesSchema, withQuery('/v1/devices', { ...filter, limit: PAGE, after }), { signal });
+    callApi(devicesSchema, withQuery('/v1/devices', { ...filter, limit: PAGE, after }), { signal });
   let found = await load(undefined);
   for (let page = 1; page < pages && found.next !== null; page++) {
     const next = await load(found.next);
@@ -93,15 +93,15 @@ const ORDER: readonly DeviceState[] = ['silent', 'late', 'online', 'disabled'];
 function StateFilter({ state, devices }: { readonly state: DeviceState | undefined; readonly devices: Devices }) {
   const t = texts.value;
   return (
-    <Switch
+    <SegmentedControl
       label={t.devices.state}
-      look="states"
+      className="states"
       value={state ?? 'all'}
       choices={[
         { value: 'all' as const, text: t.devices.all, count: totalOf(devices) },
         ...ORDER.map((value) => ({ value, text: t.state[value], count: devices.counts[value] })),
       ]}
-      choose={(value) => setQuery({ state: value === 'all' ? undefined : value, pages: undefined })}
+      onChange={(value) => setQuery({ state: value === 'all' ? undefined : value, pages: undefined })}
     />
   );
 }
@@ -111,20 +111,20 @@ function NoDevices({ devices, isSearch }: { readonly devices: Devices; readonly 
   const total = totalOf(devices);
   if (total === 0 && !isSearch) {
     return (
-      <Empty title={t.first} hint={t.firstHint}>
-        {me.value?.role !== 'viewer' && (
+      <EmptyState title={t.first} hint={t.firstHint}>
+        {currentUser.value?.role !== 'viewer' && (
           <a class="btn main" href="/devices#add">
             {t.add}
           </a>
         )}
-      </Empty>
+      </EmptyState>
     );
   }
   return (
-    <Empty title={total === 0 ? t.none : t.noneInState} hint={total === 0 ? t.noneHint : undefined}>
+    <EmptyState title={total === 0 ? t.none : t.noneInState} hint={total === 0 ? t.noneHint : undefined}>
       <a class="btn" href="/devices">
         {t.showEvery}
       </a>
-    </Empty>
+    </EmptyState>
   );
 }

@@ -1,8 +1,8 @@
 import type { DeviceActivity, DeviceOverview } from '../../../contracts/api/devices.ts';
 import { now } from '../../api/clock.ts';
-import { formatMeasure, formatReading } from '../../format/measures.ts';
-import { spanOf } from '../../format/times.ts';
-import { strengthOf } from '../../components/trace.ts';
+import { formatQuantity, formatReading } from '../../format/measures.ts';
+import { roundDuration } from '../../format/times.ts';
+import { peakAmplitude } from '../../components/trace.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 interface LatestValueProps {
@@ -19,8 +19,8 @@ export function LatestValue({ latest, activity }: LatestValueProps) {
   if (activity?.unit === 'm/s2' && activity.peaks.some((peak) => peak !== null)) {
     return (
       <>
-        {formatMeasure(strengthOf(activity.peaks), activity.unit, locale)}
-        <span class="why">{t.devices.peak(t.span(spanOf(activity.peaks.length * activity.step_s)))}</span>
+        {formatQuantity(peakAmplitude(activity.peaks), activity.unit, locale)}
+        <span class="why">{t.devices.peak(t.span(roundDuration(activity.peaks.length * activity.step_s)))}</span>
       </>
     );
   }
@@ -29,7 +29,7 @@ export function LatestValue({ latest, activity }: LatestValueProps) {
     <>
       <span title={latest.metric}>{formatReading(latest.value, latest.unit, locale)}</span>
       <time class="why" dateTime={latest.at}>
-        {t.ago(spanOf((now.value - Date.parse(latest.at)) / 1000))}
+        {t.ago(roundDuration((now.value - Date.parse(latest.at)) / 1000))}
       </time>
     </>
   );

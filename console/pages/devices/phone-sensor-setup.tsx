@@ -1,6 +1,11 @@
 import { useState } from 'preact/hooks';
-import { explain } from '../../app/toast.tsx';
-import { measureHere, measuring, NoMotion, stopMeasuring } from '../../live/phone-sensor.ts';
+import { describeError } from '../../app/toast.tsx';
+import {
+  startPhoneSensor,
+  phoneSensorStatus,
+  MotionUnavailableError,
+  stopPhoneSensor,
+} from '../../live/phone-sensor.ts';
 import { QrCode } from '../../components/qr-code.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -15,23 +20,23 @@ export function PhoneSensorSetup({ id, lat, lon }: Props) {
   const t = texts.value.phone;
   const [state, setState] = useState<'idle' | 'starting' | 'still'>('idle');
   const [failure, setFailure] = useState<unknown>(undefined);
-  const current = measuring.value;
+  const current = phoneSensorStatus.value;
   const start = async (): Promise<void> => {
     setState('starting');
     setFailure(undefined);
     try {
-      await measureHere(id, { lat, lon });
+      await startPhoneSensor(id, { lat, lon });
       setState('idle');
     } catch (error) {
-      setState(error instanceof NoMotion ? 'still' : 'idle');
-      if (!(error instanceof NoMotion)) setFailure(error);
+      setState(error instanceof MotionUnavailableError ? 'still' : 'idle');
+      if (!(error instanceof MotionUnavailableError)) setFailure(error);
     }
   };
   if (current !== undefined) {
     return (
       <div class="field" role="status">
         <p>{current.refused === null ? t.measures(current.device) : t.refused(current.refused)}</p>
-        <button type="button" class="btn" onClick={stopMeasuring}>
+        <button type="button" class="btn" onClick={stopPhoneSensor}>
           {t.stop}
         </button>
       </div>
@@ -43,7 +48,7 @@ export function PhoneSensorSetup({ id, lat, lon }: Props) {
       <button type="button" class="btn main" disabled={state === 'starting'} onClick={() => void start()}>
         {t.start}
       </button>
-      {failure !== undefined && <p role="alert">{explain(failure)}</p>}
+      {failure !== undefined && <p role="alert">{describeError(failure)}</p>}
       {state === 'still' && <NoMotionSensor />}
     </div>
   );

@@ -1,14 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
 import { z } from 'zod';
 import { drillReportSchema, type DrillReport, type DrillParticipant } from '../../../contracts/api/drills.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { formatClock, formatLongDay, formatMoment, spanOf } from '../../format/times.ts';
+import { formatClock, formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { WaitingPage } from '../../components/loaded.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { ResponseTimePlot } from './response-time-plot.tsx';
 import { ResponseTables } from './response-tables.tsx';
@@ -24,14 +24,14 @@ export function DrillPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const report = useResource(
     id,
-    (signal) => ask(drillReportSchema, `/v1/drills/${encodeURIComponent(id)}`, { signal }),
+    (signal) => callApi(drillReportSchema, `/v1/drills/${encodeURIComponent(id)}`, { signal }),
     EVERY_MS,
   );
   const drill = report.data.value;
   useEffect(() => {
     document.title = `${drill?.name ?? t.drills.title} · Telltale`;
   }, [drill?.name, t]);
-  if (drill === undefined) return <WaitingPage error={report.error.value} reload={report.reload} />;
+  if (drill === undefined) return <LoadingPage error={report.error.value} reload={report.reload} />;
   const unanswered = drill.participants.filter(({ state }) => state !== 'answered');
   const unreached = unanswered.filter(({ state }) => state === 'unreached').length;
   const wasCancelled = isDrillCancelled(drill);
@@ -40,7 +40,7 @@ export function DrillPage({ id }: { readonly id: string }) {
     <main id="main" class="drill is-exercise" tabIndex={-1}>
       <div class="band band-exercise">
         <span class="status status-exercise">{t.drills.exercise}</span> {drill.name}
-        <time dateTime={drill.starts_at}>{formatMoment(Date.parse(drill.starts_at), reader.value, now.value)}</time>
+        <time dateTime={drill.starts_at}>{formatDateTime(Date.parse(drill.starts_at), reader.value, now.value)}</time>
       </div>
       <div class="page">
         <header class="lead">
@@ -116,7 +116,7 @@ export function DrillPage({ id }: { readonly id: string }) {
 function Summary({ drill }: { readonly drill: DrillReport }) {
   const t = texts.value;
   const { state, half_within_s: medianS, previous, ended_by: endedBy, starts_at: startsAt } = drill;
-  const time = (seconds: number): string => t.span(spanOf(seconds));
+  const time = (seconds: number): string => t.span(roundDuration(seconds));
   return (
     <p>
       {medianS !== null && <b>{t.drills.half(time(medianS))} </b>}
@@ -129,7 +129,7 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
         </>
       )}
       {state === 'running' && t.drills.running}
-      {state === 'planned' && t.drills.planned(formatMoment(Date.parse(startsAt), reader.value, now.value))}
+      {state === 'planned' && t.drills.planned(formatDateTime(Date.parse(startsAt), reader.value, now.value))}
       {endedBy !== null && (
         <>
           {t.drills.ended} <a href={`/alerts/${endedBy}`}>{t.drills.theAlert}</a>
@@ -146,7 +146,7 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
   const isPlanned = drill.state === 'planned';
   const action = isPlanned ? t.callOff : t.end;
   const end = async (): Promise<void> => {
-    await ask(z.unknown(), `/v1/drills/${drill.id}`, { method: 'DELETE' });
+    await callApi(z.unknown(), `/v1/drills/${drill.id}`, { method: 'DELETE' });
     reload();
   };
   return (
@@ -158,9 +158,9 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
         <Dialog
           title={isPlanned ? t.callOffTitle : t.endTitle}
           hint={isPlanned ? t.callOffHint : t.endHint}
-          action={action}
-          keep={t.keep}
-          run={end}
+          submitLabel={action}
+          cancelLabel={t.keep}
+          onSubmit={end}
           closed={() => setEnding(false)}
         />
       )}
@@ -214,7 +214,7 @@ function Responses({ participants }: { readonly participants: readonly DrillPart
             <tr key={person.handle}>
               <td>{person.name}</td>
               <td>{channel?.name}</td>
-              <td class="num">{t.span(spanOf(afterS ?? 0))}</td>
+              <td class="num">{t.span(roundDuration(afterS ?? 0))}</td>
             </tr>
           ))}
         </tbody>

@@ -1,14 +1,14 @@
 import { useEffect } from 'preact/hooks';
 import { drillReportSchema, drillsSchema, type Drill } from '../../../contracts/api/drills.ts';
 import { channelsSchema } from '../../../contracts/api/notifications.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { address, go } from '../../app/router.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { formatMoment } from '../../format/times.ts';
+import { currentUrl, navigate } from '../../app/router.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { isDrillCancelled } from './drill-cancelled.ts';
 import './drills.css';
@@ -18,7 +18,7 @@ const EVERY_MS = 10_000;
 /** Lists past and planned drills, with a form to start one. */
 export function DrillsPage() {
   const t = texts.value.drills;
-  const drills = useResource('drills', (signal) => ask(drillsSchema, '/v1/drills', { signal }), EVERY_MS);
+  const drills = useResource('drills', (signal) => callApi(drillsSchema, '/v1/drills', { signal }), EVERY_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
@@ -33,7 +33,7 @@ export function DrillsPage() {
             <header>
               <h2 id="all-drills">{t.list}</h2>
             </header>
-            <Listed from={drills} empty={<Empty title={t.none} hint={t.startHint} />}>
+            <AsyncList from={drills} empty={<EmptyState title={t.none} hint={t.startHint} />}>
               {(known) => (
                 <ul>
                   {known.map((drill) => (
@@ -46,13 +46,13 @@ export function DrillsPage() {
                         <p>{outcomeOf(drill, t)}</p>
                       </div>
                       <time dateTime={drill.starts_at}>
-                        {formatMoment(Date.parse(drill.starts_at), reader.value, now.value)}
+                        {formatDateTime(Date.parse(drill.starts_at), reader.value, now.value)}
                       </time>
                     </li>
                   ))}
                 </ul>
               )}
-            </Listed>
+            </AsyncList>
           </section>
           <StartDrill />
         </div>
@@ -68,7 +68,7 @@ function outcomeOf(drill: Drill, t: Texts['drills']): string {
 
 function StartDrill() {
   const t = texts.value.drills;
-  const channels = useResource('channels', (signal) => ask(channelsSchema, '/v1/channels?limit=2000', { signal }));
+  const channels = useResource('channels', (signal) => callApi(channelsSchema, '/v1/channels?limit=2000', { signal }));
   const start = async (form: HTMLFormElement): Promise<void> => {
     const given = new FormData(form);
     const text = (name: string): string => {
@@ -88,10 +88,10 @@ function StartDrill() {
       at_night: given.has('at_night'),
     };
     try {
-      const { id } = await ask(drillReportSchema, '/v1/drills', { method: 'POST', body });
-      go(`/drills/${id}`);
+      const { id } = await callApi(drillReportSchema, '/v1/drills', { method: 'POST', body });
+      navigate(`/drills/${id}`);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   return (
@@ -111,7 +111,8 @@ function StartDrill() {
           {t.name} <input class="input" name="name" required maxLength={100} defaultValue={t.monthly} />
         </label>
         <label class="field">
-          {t.people} <input class="input" name="people" defaultValue={address.value.searchParams.get('people') ?? ''} />
+          {t.people}{' '}
+          <input class="input" name="people" defaultValue={currentUrl.value.searchParams.get('people') ?? ''} />
           <small>{t.peopleHint}</small>
         </label>
         <label class="field">

@@ -1,6 +1,6 @@
 import type { DrillReport } from '../../../contracts/api/drills.ts';
 import { formatCsv } from '../../format/csv.ts';
-import { saveFile } from '../../components/save-file.ts';
+import { downloadFile } from '../../components/files.ts';
 
 const COLUMNS = ['handle', 'name', 'zones', 'state', 'channel', 'reached_at', 'after_s', 'reason'];
 
@@ -12,5 +12,5 @@ export function exportDrill({ participants, starts_at: startsAt }: DrillReport):
       ...[reachedAt ?? '', afterS === null ? '' : Math.round(afterS * 10) / 10, reason ?? ''],
     ],
   );
-  saveFile(`drill-${startsAt.slice(0, 10)}.csv`, 'text/csv', formatCsv([COLUMNS, ...lines]));
+  downloadFile(`drill-${startsAt.slice(0, 10)}.csv`, 'text/csv', formatCsv([COLUMNS, ...lines]));
 }

@@ -1,5 +1,5 @@
 import { now } from '../../api/clock.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { useDrills } from '../../components/use-drills.ts';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -18,7 +18,7 @@ export function NextDrillPanel() {
       <div class="row">
         <Icon name="clock" />
         <div>
-          <h3>{next === null ? t.noNext : formatMoment(Date.parse(next.starts_at), reader.value, now.value)}</h3>
+          <h3>{next === null ? t.noNext : formatDateTime(Date.parse(next.starts_at), reader.value, now.value)}</h3>
           {next !== null && <p>{t.by(next.people, next.channels)}</p>}
         </div>
         <a class="act" href={next === null ? '/drills#start' : `/drills/${next.id}`}>

@@ -1,6 +1,6 @@
 import type { DrillParticipant } from '../../../contracts/api/drills.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { spanOf } from '../../format/times.ts';
+import { roundDuration } from '../../format/times.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import { groupResponses, type ResponseGroup } from './response-groups.ts';
 
@@ -48,7 +48,7 @@ function Groups({ id, title, what, groups }: GroupsProps) {
               <td class={`num${answered < people ? ' missing' : ''}`}>
                 {t.told.of(formatNumber(answered, locale), formatNumber(people, locale))}
               </td>
-              <td class="num">{medianS === undefined ? '–' : t.span(spanOf(medianS))}</td>
+              <td class="num">{medianS === undefined ? '–' : t.span(roundDuration(medianS))}</td>
             </tr>
           ))}
         </tbody>

@@ -1,5 +1,5 @@
 import type { DrillReport, DrillParticipant } from '../../../contracts/api/drills.ts';
-import { spanOf } from '../../format/times.ts';
+import { roundDuration } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -44,7 +44,7 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
               <g key={s}>
                 <path class="grid" d={`M${x(s)} ${TOP_PX}V${foot}`} />
                 <text x={x(s)} y={height - 8} text-anchor="middle">
-                  {texts.value.span(spanOf(s))}
+                  {texts.value.span(roundDuration(s))}
                 </text>
               </g>
             ))}
@@ -108,7 +108,7 @@ function Lane({ name, people, x, left, end, base, isNarrow }: LaneProps) {
       </text>
       {answered.map(({ x: cx, row, person, afterS }) => (
         <circle key={person.handle} class="dot" cx={cx} cy={base - (row % 4) * DOT_SPACING_PX} r={DOT_PX}>
-          <title>{`${person.name}, ${t.span(spanOf(afterS))}`}</title>
+          <title>{`${person.name}, ${t.span(roundDuration(afterS))}`}</title>
         </circle>
       ))}
       {unanswered.map(({ person }, index) => (

@@ -2,12 +2,12 @@ import { useEffect, useState } from 'preact/hooks';
 import type { ImportResult } from '../../../contracts/api/device-files.ts';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { capitalise } from '../../live/health.ts';
 import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
-import { saveFile } from '../../components/save-file.ts';
-import { WaitingPage } from '../../components/loaded.tsx';
+import { downloadFile } from '../../components/files.ts';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 const EVERY_MS = 1000;
@@ -16,12 +16,12 @@ const EVERY_MS = 1000;
 export function JobPage({ id }: { readonly id: string }) {
   const t = texts.value.jobs;
   const path = `/v1/jobs/${encodeURIComponent(id)}`;
-  const loaded = useResource(id, (signal) => ask(jobDetailsSchema, path, { signal }), EVERY_MS);
+  const loaded = useResource(id, (signal) => callApi(jobDetailsSchema, path, { signal }), EVERY_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
   const job = loaded.data.value;
-  if (job === undefined) return <WaitingPage error={loaded.error.value} reload={loaded.reload} />;
+  if (job === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const { kind, about, state, progress, problem, result } = job;
   return (
     <main id="main" class="page job" tabIndex={-1}>
@@ -51,7 +51,7 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
   const [isPrinting, setPrinting] = useState(false);
   const saveTokens = (): void => {
     const rows = tokens.map(({ device, token }) => [device, token]);
-    saveFile('enrolment-tokens.csv', 'text/csv', `${formatCsv(['id', 'enrolment_token'], rows).join('\r\n')}\r\n`);
+    downloadFile('enrolment-tokens.csv', 'text/csv', `${formatCsv(['id', 'enrolment_token'], rows).join('\r\n')}\r\n`);
   };
   return (
     <section class="panel" aria-labelledby="report">

@@ -1,12 +1,12 @@
 import { useEffect } from 'preact/hooks';
 import { z } from 'zod';
 import { jobSchema, jobsSchema, type Job } from '../../../contracts/api/jobs.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { formatMoment } from '../../format/times.ts';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { showErrorToast } from '../../app/toast.tsx';
+import { formatDateTime } from '../../format/times.ts';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
@@ -14,19 +14,19 @@ const EVERY_MS = 2000;
 
 /** Opens the queue dashboard, which admits a browser only after an authenticated request has granted it access. */
 async function openQueues(): Promise<void> {
-  await ask(z.unknown(), '/v1/jobs/queues', { method: 'POST' });
+  await callApi(z.unknown(), '/v1/jobs/queues', { method: 'POST' });
   location.assign('/admin/jobs');
 }
 
 /** Lists background jobs, such as imports and backtests, with their state. */
 export function JobsPage() {
   const t = texts.value.jobs;
-  const jobs = useResource('jobs', (signal) => ask(jobsSchema, '/v1/jobs', { signal }), EVERY_MS);
+  const jobs = useResource('jobs', (signal) => callApi(jobsSchema, '/v1/jobs', { signal }), EVERY_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
   const stop = async ({ id }: Job): Promise<void> => {
-    await ask(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(tellFailure);
+    await callApi(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(showErrorToast);
     jobs.reload();
   };
   return (
@@ -34,13 +34,13 @@ export function JobsPage() {
       <header class="page-head">
         <h1>{t.title}</h1>
         {hasGlobalRole('admin') && (
-          <button class="btn end" onClick={() => void openQueues().catch(tellFailure)}>
+          <button class="btn end" onClick={() => void openQueues().catch(showErrorToast)}>
             {t.queues}
           </button>
         )}
       </header>
       <section class="panel" aria-label={t.title}>
-        <Listed from={jobs} empty={<Empty title={t.none} hint={t.noneHint} />}>
+        <AsyncList from={jobs} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
             <table class="table cards">
               <thead>
@@ -59,7 +59,7 @@ export function JobsPage() {
               </tbody>
             </table>
           )}
-        </Listed>
+        </AsyncList>
       </section>
     </main>
   );
@@ -77,7 +77,7 @@ function JobRow({ job, stop }: { readonly job: Job; readonly stop: () => void })
         </a>
       </td>
       <td>{by}</td>
-      <td>{formatMoment(Date.parse(createdAt), reader.value, now.value)}</td>
+      <td>{formatDateTime(Date.parse(createdAt), reader.value, now.value)}</td>
       <td>
         {t.states[state]} {state === 'running' && <progress aria-label={t.states.running} value={progress} />}
         {problem}

@@ -1,10 +1,10 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
-import { agreementOf, strongestOf, titleOf } from '../../components/alert-words.ts';
-import { summaryOf } from '../../components/earthquake.ts';
+import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
+import { summariseEarthquake } from '../../components/earthquake.ts';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
-import { Band } from '../../components/band.tsx';
-import { takeAlert } from '../../components/take-alert.ts';
+import { AlertBanner } from '../../components/alert-banner.tsx';
+import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import { DeliverySummary } from './delivery-summary.tsx';
 
@@ -23,20 +23,22 @@ export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
   const t = texts.value;
   const { locale } = reader.value;
   const id = `alarm-${alert.id}`;
-  const evidence = [agreementOf(alert, t, locale), strongestOf(alert, t, locale)].filter((each) => each !== undefined);
+  const evidence = [describeQuorum(alert, t, locale), describePeakReading(alert, t, locale)].filter(
+    (each) => each !== undefined,
+  );
   return (
     <article class={`alarm${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-labelledby={id}>
-      <Band alert={alert} />
+      <AlertBanner alert={alert} />
       <div class="inside">
         <h2 id={id}>
-          <a href={`/alerts/${alert.id}`}>{titleOf(alert, t)}</a>
+          <a href={`/alerts/${alert.id}`}>{formatAlertTitle(alert, t)}</a>
         </h2>
-        {alert.shaking !== undefined && <p class="summary">{summaryOf(alert, now.value, t, locale)}</p>}
+        {alert.shaking !== undefined && <p class="summary">{summariseEarthquake(alert, now.value, t, locale)}</p>}
         <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
         {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
         <div class="do">
           {!alert.warned_only && (
-            <button class="btn main" onClick={() => void takeAlert(alert, undefined, show)}>
+            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
               {t.alert.take}
             </button>
           )}

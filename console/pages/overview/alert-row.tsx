@@ -1,9 +1,9 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now, nowMs } from '../../api/clock.ts';
-import { formatMoment } from '../../format/times.ts';
-import { proofOf, titleOf } from '../../components/alert-words.ts';
-import { needsSomebody, whoIsOnIt } from '../../components/band.tsx';
-import { summaryOf } from '../../components/earthquake.ts';
+import { formatDateTime } from '../../format/times.ts';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
+import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -21,16 +21,16 @@ export function AlertRow({ alert }: { readonly alert: Alert }) {
       <div>
         <h3>
           {!isActual && <span class={`status status-${status}`}>{t.status[alert.status]}</span>}
-          <a href={`/alerts/${alert.id}`}>{titleOf({ ...alert, status: 'Actual' }, t)}</a>
+          <a href={`/alerts/${alert.id}`}>{formatAlertTitle({ ...alert, status: 'Actual' }, t)}</a>
         </h3>
-        {alert.shaking !== undefined && <p>{summaryOf(alert, now.value, t, locale)}</p>}
-        {!needsSomebody(alert) ? (
-          <p>{whoIsOnIt(alert, t, reader.value)}</p>
+        {alert.shaking !== undefined && <p>{summariseEarthquake(alert, now.value, t, locale)}</p>}
+        {!needsAcknowledgement(alert) ? (
+          <p>{describeAlertState(alert, t, reader.value)}</p>
         ) : (
-          alert.shaking === undefined && <p>{proofOf(alert, t, locale)}</p>
+          alert.shaking === undefined && <p>{describeEvidence(alert, t, locale)}</p>
         )}
       </div>
-      <time dateTime={alert.raised_at}>{formatMoment(Date.parse(alert.raised_at), reader.value, nowMs())}</time>
+      <time dateTime={alert.raised_at}>{formatDateTime(Date.parse(alert.raised_at), reader.value, nowMs())}</time>
     </li>
   );
 }

@@ -3,15 +3,15 @@ import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
 import { health } from '../../live/health.ts';
-import { hearing } from '../../live/live-alerts.ts';
-import { needsSomebody } from '../../components/band.tsx';
-import { LoadFailure } from '../../components/trouble.tsx';
+import { alertStreamStatus } from '../../live/live-alerts.ts';
+import { needsAcknowledgement } from '../../components/alert-banner.tsx';
+import { LoadFailure } from '../../components/load-failure.tsx';
 import { useDrills } from '../../components/use-drills.ts';
 import { healthTexts } from '../../i18n/health.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AlertCard } from './alert-card.tsx';
 import { AlertRow } from './alert-row.tsx';
-import { Deaf } from '../../components/deaf.tsx';
+import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { DemoRow } from './demo.tsx';
 import { FindingRow } from './finding-row.tsx';
@@ -39,19 +39,19 @@ const MAX_ROWS = 50;
 export function AttentionList({ alerts, platform, devices, error, isStale, reload, show }: Props) {
   const t = texts.value.now;
   const active = alerts ?? [];
-  const unacknowledged = active.filter(needsSomebody).sort(byUrgency);
+  const unacknowledged = active.filter(needsAcknowledgement).sort(byUrgency);
   const actual = unacknowledged.filter(({ status }) => status === 'Actual');
   const practice = unacknowledged.filter(({ status }) => status !== 'Actual');
   // Exercises and tests get full cards only if there is no actual alert.
   const [first, rest] = actual.length > 0 ? [actual, practice] : [practice, []];
-  const acknowledged = active.filter((alert) => !needsSomebody(alert));
+  const acknowledged = active.filter((alert) => !needsAcknowledgement(alert));
   const { running = [], next = null } = useDrills() ?? {};
-  const isDisconnected = hearing.value.state === 'deaf';
+  const isDisconnected = alertStreamStatus.value.state === 'deaf';
   const hasNoAlerts = alerts !== undefined && active.length === 0 && !isDisconnected && !isStale;
   return (
     <>
       <div class="list">
-        {isDisconnected && <Deaf />}
+        {isDisconnected && <DisconnectedNotice />}
         {alerts === undefined && error !== undefined && <LoadFailure error={error} reload={reload} />}
         {alerts !== undefined && isStale && !isDisconnected && (
           <p class="stale" role="status">

@@ -1,7 +1,7 @@
 import { demoQuakeSchema, type Platform } from '../../../contracts/api/platform.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { secondsLeft } from '../../components/arrivals.ts';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -47,10 +47,10 @@ export function DemoRow({ demo }: { readonly demo: NonNullable<Platform['demo']>
 
 async function startDemoQuake(): Promise<void> {
   try {
-    await ask(demoQuakeSchema, '/v1/demo/quakes', { method: 'POST' });
-    tell(texts.value.now.shaken);
+    await callApi(demoQuakeSchema, '/v1/demo/quakes', { method: 'POST' });
+    showToast(texts.value.now.shaken);
   } catch (error) {
-    tellFailure(error);
+    showErrorToast(error);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Drill } from '../../../contracts/api/drills.ts';
 import { now } from '../../api/clock.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -17,7 +17,7 @@ export function DrillRow({ drill }: { readonly drill: Drill }) {
         </h3>
         <p>{t.drills.answered(answered, people)}</p>
       </div>
-      <time dateTime={startsAt}>{formatMoment(Date.parse(startsAt), reader.value, now.value)}</time>
+      <time dateTime={startsAt}>{formatDateTime(Date.parse(startsAt), reader.value, now.value)}</time>
     </li>
   );
 }

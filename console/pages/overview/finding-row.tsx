@@ -1,7 +1,7 @@
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
-import { spanOf } from '../../format/times.ts';
+import { currentUser } from '../../api/session.ts';
+import { roundDuration } from '../../format/times.ts';
 import { capitalise } from '../../live/health.ts';
 import { Icon } from '../../components/icon.tsx';
 import { healthTexts } from '../../i18n/health.ts';
@@ -33,7 +33,7 @@ export function FindingRow({ finding }: { readonly finding: HealthFinding }) {
         </p>
       </div>
       {since !== null && (
-        <time dateTime={since}>{texts.value.span(spanOf((now.value - Date.parse(since)) / 1000))}</time>
+        <time dateTime={since}>{texts.value.span(roundDuration((now.value - Date.parse(since)) / 1000))}</time>
       )}
       {link !== undefined && (
         <a class="act" href={link.to}>
@@ -47,7 +47,7 @@ export function FindingRow({ finding }: { readonly finding: HealthFinding }) {
 function linkOf({ code, subject }: HealthFinding): { readonly to: string; readonly text: string } | undefined {
   const t = healthTexts.value.links;
   if (ROUTING_CODES.has(code) || subject?.type === 'route' || subject?.type === 'channel') {
-    return me.value?.role === 'viewer' ? undefined : { to: '/settings/channels', text: t.channels };
+    return currentUser.value?.role === 'viewer' ? undefined : { to: '/settings/channels', text: t.channels };
   }
   if (code === 'zone-offline') {
     return {

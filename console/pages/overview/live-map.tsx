@@ -4,14 +4,14 @@ import { alertDetailsSchema, type Alert } from '../../../contracts/api/alerts.ts
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
-import { mayAsk } from '../../api/session.ts';
+import { callApi } from '../../api/api.ts';
+import { hasAccessToken } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
-import { votesOf } from '../../map/scene-of-alert.ts';
+import { triggeredStationsOf } from '../../map/alert-scene.ts';
 import { Icon } from '../../components/icon.tsx';
-import { byImportance } from '../../components/earthquake.ts';
+import { compareByImportance } from '../../components/earthquake.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import { DemoBanner } from './demo.tsx';
 import { saveMapView, readSavedMapView } from './saved-map-view.ts';
@@ -37,7 +37,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   const map = useRef<MapLibre | undefined>(undefined);
   const focus = focusOf(alerts ?? []);
   const details = useResource(focus?.id, (signal) =>
-    ask(alertDetailsSchema, `/v1/alerts/${focus?.id ?? ''}`, { signal }),
+    callApi(alertDetailsSchema, `/v1/alerts/${focus?.id ?? ''}`, { signal }),
   );
   useEffect(() => {
     if (focus !== undefined) details.refresh();
@@ -45,7 +45,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   const known = details.data.value;
   const { locale } = reader.value;
   const votes = useMemo(
-    () => (known !== undefined && known.id === focus?.id ? votesOf(known, locale) : []),
+    () => (known !== undefined && known.id === focus?.id ? triggeredStationsOf(known, locale) : []),
     [known, focus?.id, locale],
   );
   const scene = useMemo(
@@ -58,13 +58,13 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   const savedView = useMemo(readSavedMapView, []);
   const view = useMemo(() => {
     if (!isLoaded) return savedView;
-    return (focus && earthquakeBounds(focus)) ?? boundsOf(devices.flatMap(({ position }) => position ?? []));
+    return (focus && earthquakeBounds(focus)) ?? boundingBox(devices.flatMap(({ position }) => position ?? []));
   }, [isLoaded, focus, devices]);
   useEffect(() => {
     if (isLoaded && focus === undefined) saveMapView(view);
   }, [isLoaded, focus, view]);
   // Starting the map blocks the main thread, so wait until the data requests have been sent.
-  if (!mayAsk.value || (!isLoaded && savedView === undefined))
+  if (!hasAccessToken.value || (!isLoaded && savedView === undefined))
     return <section class="map" aria-label={t.map} aria-busy="true" />;
   return (
     <MapView
@@ -92,7 +92,9 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
 
 /** The most important earthquake; an exercise only if there is no actual one. */
 function focusOf(alerts: readonly Alert[]): Alert | undefined {
-  const located = alerts.filter(({ wave, shaking }) => wave !== null || shaking !== undefined).sort(byImportance);
+  const located = alerts
+    .filter(({ wave, shaking }) => wave !== null || shaking !== undefined)
+    .sort(compareByImportance);
   return located.find(({ status }) => status === 'Actual') ?? located[0];
 }
 

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
 import { Icon } from '../../components/icon.tsx';
-import { State } from '../../components/state.tsx';
+import { DeviceStateBadge } from '../../components/device-state-badge.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 interface Props {
@@ -26,7 +26,7 @@ export function MapDeviceList({ devices = [], platform }: Props) {
           {devices.map(({ id, name, state }) => (
             <li key={id}>
               <a href={`/devices/${encodeURIComponent(id)}`}>{name ?? id}</a>
-              <State state={state} />
+              <DeviceStateBadge state={state} />
             </li>
           ))}
         </ul>

@@ -2,12 +2,12 @@ import type { ComponentChildren } from 'preact';
 import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import type { Drill } from '../../../contracts/api/drills.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { formatMoment, spanOf } from '../../format/times.ts';
+import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { health } from '../../live/health.ts';
-import { titleOf } from '../../components/alert-words.ts';
+import { formatAlertTitle } from '../../components/alert-text.ts';
 import { Icon, type IconName } from '../../components/icon.tsx';
 import { healthTexts } from '../../i18n/health.ts';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -58,7 +58,7 @@ function Verified() {
       icon="check"
       title={healthTexts.value.verified}
       at={at}
-      age={t.ago(spanOf((now.value - Date.parse(at)) / 1000))}
+      age={t.ago(roundDuration((now.value - Date.parse(at)) / 1000))}
     >
       {healthTexts.value.verifiedHint}
     </Fact>
@@ -67,12 +67,12 @@ function Verified() {
 
 function LastAlert() {
   const t = texts.value;
-  const past = useResource('last', (signal) => ask(alertsSchema, '/v1/alerts?limit=1', { signal })).data.value;
+  const past = useResource('last', (signal) => callApi(alertsSchema, '/v1/alerts?limit=1', { signal })).data.value;
   if (past === undefined) return null;
   const [last] = past.items;
   return (
     <Fact icon="wave" title={t.now.lastAlert} at={last?.raised_at}>
-      {last === undefined ? t.now.noAlertYet : <a href={`/alerts/${last.id}`}>{titleOf(last, t)}</a>}
+      {last === undefined ? t.now.noAlertYet : <a href={`/alerts/${last.id}`}>{formatAlertTitle(last, t)}</a>}
     </Fact>
   );
 }
@@ -103,7 +103,7 @@ function Fact({ icon, title, at, age, children }: FactProps) {
         <h3>{title}</h3>
         <p>{children}</p>
       </div>
-      {at !== undefined && <time dateTime={at}>{age ?? formatMoment(Date.parse(at), reader.value, now.value)}</time>}
+      {at !== undefined && <time dateTime={at}>{age ?? formatDateTime(Date.parse(at), reader.value, now.value)}</time>}
     </li>
   );
 }

@@ -5,12 +5,12 @@ import { minute } from '../../api/clock.ts';
 import { loadPlatform } from '../../api/load-platform.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
-import { address } from '../../app/router.ts';
+import { currentUrl } from '../../app/router.ts';
 import { health } from '../../live/health.ts';
-import { needsSomebody } from '../../components/band.tsx';
-import { CROWD } from '../../map/crowd.ts';
-import { areSame, loadMapDevices } from '../../map/load-devices.ts';
-import { loadPlaces } from '../../components/load-places.ts';
+import { needsAcknowledgement } from '../../components/alert-banner.tsx';
+import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
+import { areMapDevicesEqual, loadMapDevices } from '../../map/load-devices.ts';
+import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AttentionList } from './attention-list.tsx';
 import { deviceProblemNotes } from './device-notes.ts';
@@ -31,13 +31,13 @@ LiveMap.preload();
 
 /** Poll a large fleet less often: the response is several megabytes. */
 const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number =>
-  (devices?.length ?? 0) < CROWD ? 5000 : 15_000;
+  (devices?.length ?? 0) < MIN_DEVICES_TO_CLUSTER ? 5000 : 15_000;
 
 /** The home page: active alerts and problems next to the live map. */
 export function OverviewPage() {
   const t = texts.value.now;
   const platform = useResource('platform', loadPlatform, 5000);
-  const places = useResource('places', loadPlaces);
+  const places = useResource('places', loadLandmarks);
   const [first, setFirst] = useState<readonly MapDevice[] | undefined>(undefined);
   const devices: Resource<readonly MapDevice[]> = useResource(
     'devices',
@@ -45,20 +45,20 @@ export function OverviewPage() {
       const loaded = await loadMapDevices(signal, begin);
       const before = devices.data.peek();
       // Keep the previous array if nothing changed, to avoid redrawing thousands of devices.
-      return before !== undefined && areSame(before, loaded) ? before : loaded;
+      return before !== undefined && areMapDevicesEqual(before, loaded) ? before : loaded;
     },
     devicePollIntervalMs,
   );
   const begin = devices.data.peek() === undefined ? setFirst : undefined;
   const known = devices.data.value ?? first;
   const { alerts, isStale, error, reload, show } = useActiveAlerts(known, places.data.value);
-  const { hash } = address.value;
+  const { hash } = currentUrl.value;
   useEffect(() => {
     sheet.value = hash === '#map' ? 'no' : 'half';
   }, [hash]);
 
   const active = alerts ?? [];
-  const open = active.filter(needsSomebody).length;
+  const open = active.filter(needsAcknowledgement).length;
   useEffect(() => {
     document.title = `${open > 0 ? `(${open}) ` : ''}${texts.value.frame.now} · Telltale`;
   }, [open, t]);

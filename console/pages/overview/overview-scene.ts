@@ -2,18 +2,18 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { severityIcon } from '../../components/icon.tsx';
-import { CROWD } from '../../map/crowd.ts';
-import type { Scene, SceneAlert, Vote } from '../../map/scene.ts';
+import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
+import type { MapScene, SceneAlert, TriggeredStation } from '../../map/scene.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
-import { scenePlacesOf } from '../../map/scene-of-alert.ts';
-import { positionOf } from '../../components/arrivals.ts';
+import { toScenePlaces } from '../../map/alert-scene.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
 import { reader } from '../../i18n/texts.ts';
 
 interface SceneInput {
   readonly focus: Alert | undefined;
   readonly alerts: readonly Alert[];
-  readonly votes: readonly Vote[];
+  readonly votes: readonly TriggeredStation[];
   readonly places: readonly Place[];
   readonly devices: readonly MapDevice[];
   /** Problem descriptions by device id. */
@@ -25,10 +25,10 @@ const MAX_LABELS = 60;
 /** Maximum alert markers, taken from the top of the list. */
 const MOST_ALERTS = 50;
 
-export function buildOverviewScene({ focus, alerts, votes, places, devices, notes }: SceneInput): Scene {
+export function buildOverviewScene({ focus, alerts, votes, places, devices, notes }: SceneInput): MapScene {
   const wave = focus?.wave ?? null;
   const triggered = new Set(votes.map(({ id }) => id));
-  const isClustered = devices.length >= CROWD;
+  const isClustered = devices.length >= MIN_DEVICES_TO_CLUSTER;
   const areAllNamed = focus === undefined && devices.length <= MAX_LABELS;
   let named = 0;
   const markers = devices.flatMap(({ id, name, state, position }) => {
@@ -38,7 +38,7 @@ export function buildOverviewScene({ focus, alerts, votes, places, devices, note
     else if (isClustered) return [];
     return {
       id,
-      position: positionOf(position),
+      position: pointToPosition(position),
       name: isNamed ? (name ?? id) : undefined,
       note: isNamed && state === 'silent' ? notes.get(id) : undefined,
       state: isClustered ? undefined : state,
@@ -53,7 +53,7 @@ export function buildOverviewScene({ focus, alerts, votes, places, devices, note
       .filter(({ id }) => id !== focus?.id)
       .slice(0, MOST_ALERTS)
       .flatMap(markOf),
-    places: scenePlacesOf(focus, places),
+    places: toScenePlaces(focus, places),
     devices: markers,
     isSmall: false,
   };
@@ -65,5 +65,7 @@ function markOf({ id, position, severity, status, headline, device, shaking }: A
   const look = status === 'Actual' ? `sev-${severity.toLowerCase()}` : 'is-exercise sev-severe';
   const icon = severityIcon(severity, status);
   const size = shaking?.magnitude === undefined ? '' : ` ${formatMagnitude(shaking.magnitude, reader.value.locale)}`;
-  return [{ id, position: positionOf(position), title: device?.name ?? `${headline}${size}`, icon, look }];
+  return [
+    { id, position: pointToPosition(position), title: device?.name ?? `${headline}${size}`, icon, className: look },
+  ];
 }

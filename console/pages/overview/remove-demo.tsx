@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { demoRemovalSchema, type DemoRemoval } from '../../../contracts/api/demo.ts';
-import { ask } from '../../api/api.ts';
-import { tellFailure } from '../../app/toast.tsx';
+import { callApi } from '../../api/api.ts';
+import { showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { demoTexts } from '../../i18n/demo.ts';
@@ -13,7 +13,7 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
   const [isRequested, setRequested] = useState(false);
   const isRemoving = isRequested || state === 'removing';
   const remove = async (): Promise<void> => {
-    await ask(demoRemovalSchema, '/v1/demo', { method: 'DELETE' });
+    await callApi(demoRemovalSchema, '/v1/demo', { method: 'DELETE' });
     setRequested(true);
   };
   return (
@@ -24,14 +24,20 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
         {!isRemoving && (
           <button
             class="act link"
-            onClick={() => void ask(demoRemovalSchema, '/v1/demo').then(setPreview, tellFailure)}
+            onClick={() => void callApi(demoRemovalSchema, '/v1/demo').then(setPreview, showErrorToast)}
           >
             {t.remove}
           </button>
         )}
       </div>
       {preview !== undefined && (
-        <Dialog title={t.title} hint={t.hint} action={t.remove} run={remove} closed={() => setPreview(undefined)}>
+        <Dialog
+          title={t.title}
+          hint={t.hint}
+          submitLabel={t.remove}
+          onSubmit={remove}
+          closed={() => setPreview(undefined)}
+        >
           <Preview removal={preview} />
         </Dialog>
       )}

@@ -2,10 +2,10 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { alertChanges, latestFrames } from '../../live/live-alerts.ts';
-import { applyFrames } from '../../live/streamed-alerts.ts';
+import { applyAlertFrames } from '../../live/streamed-alerts.ts';
 
 const RELOAD_EVERY_MS = 30_000;
 /** If the alert list takes longer than this to reload after a change, it is treated as stale. */
@@ -15,7 +15,7 @@ const CATCH_UP_MS = 2 * RELOAD_EVERY_MS;
 
 async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
   const path = withQuery('/v1/alerts', { state: 'active', limit: 200 });
-  return (await ask(alertsSchema, path, { signal })).items;
+  return (await callApi(alertsSchema, path, { signal })).items;
 }
 
 /** Active alerts from the API, completed from the stream while the API fails or hangs. */
@@ -44,11 +44,11 @@ export function useActiveAlerts(devices: readonly MapDevice[] | undefined, place
   const alerts = useMemo(() => {
     if (!usesFrames) return listed;
     const nameOf = (id: string): string => devices?.find((device) => device.id === id)?.name ?? id;
-    const merged = applyFrames(listed ?? [], latestFrames.values(), nameOf, places);
+    const merged = applyAlertFrames(listed ?? [], latestFrames.values(), nameOf, places);
     return listed === undefined && merged.length === 0 ? undefined : merged;
   }, [usesFrames, listed, devices, places, changes]);
   const show = (changed: Alert): void =>
-    list.change((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
+    list.mutate((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
   return { alerts, isStale, error, reload: list.reload, show };
 }
 

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import { accountSchema, signInLinkSchema, type Account } from '../../../contracts/api/sessions.ts';
-import { ask } from '../../api/api.ts';
-import { explain } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
-import { Command } from '../../components/command.tsx';
+import { callApi } from '../../api/api.ts';
+import { describeError } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -12,18 +12,18 @@ export function AccountDialog({ account, closed }: { readonly account: Account; 
   const { people: t, signIn } = texts.value;
   const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;
   const save = async (data: FormData): Promise<void> => {
-    const email = textOf(data, 'email').trim() || null;
+    const email = getFormText(data, 'email').trim() || null;
     const body = {
-      name: textOf(data, 'name'),
+      name: getFormText(data, 'name'),
       // Sending an unchanged address would discard the pending one.
       ...(email !== account.email && { email }),
       ...(data.has('reset-factor') && { second_factor: false }),
       ...(data.has('unlink-sso') && { sso: false }),
     };
-    await ask(accountSchema, path, { method: 'PATCH', body });
+    await callApi(accountSchema, path, { method: 'PATCH', body });
   };
   return (
-    <Dialog title={t.editAccount(account.name)} action={t.save} run={save} closed={closed}>
+    <Dialog title={t.editAccount(account.name)} submitLabel={t.save} onSubmit={save} closed={closed}>
       <label class="field">
         {t.name} <input class="input" name="name" maxLength={100} required defaultValue={account.name} />
       </label>
@@ -54,9 +54,9 @@ function ResetLink({ accountPath }: { readonly accountPath: string }) {
   const [failure, setFailure] = useState<string>();
   const create = async (): Promise<void> => {
     try {
-      setCode((await ask(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
+      setCode((await callApi(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
     } catch (error) {
-      setFailure(explain(error));
+      setFailure(describeError(error));
     }
   };
   return code === undefined ? (
@@ -69,7 +69,7 @@ function ResetLink({ accountPath }: { readonly accountPath: string }) {
   ) : (
     <div class="field" role="status">
       {t.sendLink}
-      <Command text={`${location.origin}/#welcome=${code}`} />
+      <CopyableCode text={`${location.origin}/#welcome=${code}`} />
       <small>{t.resetLinkHint}</small>
     </div>
   );

@@ -1,14 +1,14 @@
 import { useState } from 'preact/hooks';
 import { accountSchema, roleSchema, type Account, type Role } from '../../../contracts/api/sessions.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
+import { currentUser } from '../../api/session.ts';
 import type { Resource } from '../../api/use-resource.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { spanOf } from '../../format/times.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Empty } from '../../components/loaded.tsx';
-import { Switch } from '../../components/switch.tsx';
+import { EmptyState } from '../../components/async-content.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AccountDialog } from './account-dialog.tsx';
 import { AccountZonesDialog } from './zones-dialog.tsx';
@@ -49,10 +49,10 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
             onInput={(event) => setText(event.currentTarget.value)}
           />
         </label>
-        <Switch
+        <SegmentedControl
           label={t.roleHead}
           value={role}
-          choose={setRole}
+          onChange={setRole}
           choices={[
             { value: 'all' as const, text: t.all, count: matching.length },
             ...ROLES.map((value) => {
@@ -63,7 +63,7 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
       </div>
       <section class="panel" aria-label={t.accounts}>
         {shown.length === 0 ? (
-          <Empty title={t.nobody} hint={t.nobodyHint}>
+          <EmptyState title={t.nobody} hint={t.nobodyHint}>
             <button
               class="btn"
               onClick={() => {
@@ -73,7 +73,7 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
             >
               {t.showAll}
             </button>
-          </Empty>
+          </EmptyState>
         ) : (
           <table class="table cards accounts">
             <thead>
@@ -110,19 +110,19 @@ export function formatZoneAccess(zones: Account['zones']): string {
 function AccountRow({ account, loaded }: { readonly account: Account; readonly loaded: Resource<Accounts> }) {
   const t = texts.value;
   const { name, handle, email, pending_email: pending, role, zones, disabled, last_seen_at: seenAt } = account;
-  const isOwn = handle === me.value?.handle;
+  const isOwn = handle === currentUser.value?.handle;
   const [isChoosing, setChoosing] = useState(false);
   const [isEditing, setEditing] = useState(false);
   const send = async (body: object): Promise<void> => {
     try {
-      await ask(accountSchema, `/v1/accounts/${encodeURIComponent(handle)}`, { method: 'PATCH', body });
+      await callApi(accountSchema, `/v1/accounts/${encodeURIComponent(handle)}`, { method: 'PATCH', body });
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
     loaded.reload();
   };
   const change = async (fields: { readonly role?: Role; readonly disabled?: boolean }): Promise<void> => {
-    loaded.change((accounts) => accounts.map((each) => (each.handle === handle ? { ...each, ...fields } : each)));
+    loaded.mutate((accounts) => accounts.map((each) => (each.handle === handle ? { ...each, ...fields } : each)));
     await send(fields);
   };
   return (
@@ -198,7 +198,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         )}
       </td>
       <td class="num seen">
-        {seenAt === null ? t.people.never : t.ago(spanOf((now.value - Date.parse(seenAt)) / 1000))}
+        {seenAt === null ? t.people.never : t.ago(roundDuration((now.value - Date.parse(seenAt)) / 1000))}
       </td>
     </tr>
   );

@@ -8,13 +8,13 @@ import {
   type Role,
 } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tellFailure } from '../../app/toast.tsx';
+import { showErrorToast } from '../../app/toast.tsx';
 import { formatLongDay } from '../../format/times.ts';
-import { Command } from '../../components/command.tsx';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { Switch } from '../../components/switch.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
@@ -25,10 +25,10 @@ export function InvitePanel() {
   const t = texts.value.people;
   const sent = useResource(
     'invitations',
-    (signal) => ask(invitationsSchema, '/v1/invitations?limit=100', { signal }),
+    (signal) => callApi(invitationsSchema, '/v1/invitations?limit=100', { signal }),
     EVERY_MS,
   );
-  const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=1000', { signal }));
+  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=1000', { signal }));
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
@@ -36,11 +36,11 @@ export function InvitePanel() {
     // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: zones.data.value?.items.length === 0 ? null : chosen };
     try {
-      const added = await ask(addedInvitationSchema, '/v1/invitations', { method: 'POST', body });
+      const added = await callApi(addedInvitationSchema, '/v1/invitations', { method: 'POST', body });
       setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
       sent.reload();
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   const choose = <T,>(set: (value: T) => void) => {
@@ -63,10 +63,10 @@ export function InvitePanel() {
       >
         <div class="field">
           {t.as}
-          <Switch
+          <SegmentedControl
             label={t.roleHead}
             value={role}
-            choose={choose(setRole)}
+            onChange={choose(setRole)}
             choices={roleSchema.options.map((value) => ({ value, text: t.role[value] }))}
           />
           <small>{t.may[role]}</small>
@@ -95,7 +95,7 @@ export function InvitePanel() {
         ) : (
           <div class="field" role="status">
             {t.sendLink}
-            <Command text={created.link} />
+            <CopyableCode text={created.link} />
             <small>{t.linkHint(formatLongDay(Date.parse(created.until), reader.value))}</small>
           </div>
         )}
@@ -115,7 +115,7 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
   const t = texts.value.people;
   const { id, role, zones, created_at: createdAt } = invitation;
   const revoke = async (): Promise<void> => {
-    await ask(z.unknown(), `/v1/invitations/${id}`, { method: 'DELETE' }).catch(tellFailure);
+    await callApi(z.unknown(), `/v1/invitations/${id}`, { method: 'DELETE' }).catch(showErrorToast);
     reload();
   };
   return (

@@ -1,9 +1,9 @@
 import { useEffect } from 'preact/hooks';
 import { accountsSchema, type Account } from '../../../contracts/api/sessions.ts';
-import { ask, withQuery } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
+import { callApi, withQuery } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { Loaded } from '../../components/loaded.tsx';
+import { AsyncContent } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AccountPanel } from './account-panel.tsx';
 import { InvitePanel } from './invite-panel.tsx';
@@ -16,7 +16,7 @@ const PAGE = 1000;
 /** Accounts, invitations and API tokens. Users other than admins see only their own tokens. */
 export function PeoplePage() {
   const t = texts.value.people;
-  const isAdmin = me.value?.role === 'admin';
+  const isAdmin = currentUser.value?.role === 'admin';
   const accounts = useResource(isAdmin ? 'accounts' : undefined, loadAccounts, EVERY_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
@@ -31,7 +31,9 @@ export function PeoplePage() {
       </header>
       <div class="cols">
         <div>
-          {isAdmin && <Loaded from={accounts}>{(all) => <AccountPanel accounts={all} loaded={accounts} />}</Loaded>}
+          {isAdmin && (
+            <AsyncContent from={accounts}>{(all) => <AccountPanel accounts={all} loaded={accounts} />}</AsyncContent>
+          )}
           <ApiTokenPanel />
         </div>
         <div>{isAdmin && <InvitePanel />}</div>
@@ -43,7 +45,7 @@ export function PeoplePage() {
 async function loadAccounts(signal: AbortSignal): Promise<readonly Account[]> {
   const accounts: Account[] = [];
   for (let after: string | undefined; ;) {
-    const page = await ask(accountsSchema, withQuery('/v1/accounts', { limit: PAGE, after }), { signal });
+    const page = await callApi(accountsSchema, withQuery('/v1/accounts', { limit: PAGE, after }), { signal });
     accounts.push(...page.items);
     if (page.next === null) return accounts;
     after = page.next;

@@ -1,16 +1,16 @@
-import { textOf } from '../../format/text-of.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { addedTokenSchema, tokensSchema, type Token } from '../../../contracts/api/tokens.ts';
 import { TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
-import { formatLongDay, spanOf } from '../../format/times.ts';
-import { Command } from '../../components/command.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { formatLongDay, roundDuration } from '../../format/times.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { Listed } from '../../components/loaded.tsx';
+import { AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
@@ -23,15 +23,19 @@ const LIFETIMES_DAYS = [30, 90, 365];
 /** Lists, creates and revokes API tokens. */
 export function ApiTokenPanel() {
   const t = texts.value.people;
-  const tokens = useResource('tokens', (signal) => ask(tokensSchema, '/v1/tokens?limit=1000', { signal }), EVERY_MS);
+  const tokens = useResource(
+    'tokens',
+    (signal) => callApi(tokensSchema, '/v1/tokens?limit=1000', { signal }),
+    EVERY_MS,
+  );
   const [isAdding, setAdding] = useState(false);
   const revoke = async ({ id, name }: Token): Promise<void> => {
-    tokens.change((data) => ({ ...data, items: data.items.filter((each) => each.id !== id) }));
+    tokens.mutate((data) => ({ ...data, items: data.items.filter((each) => each.id !== id) }));
     try {
-      await ask(z.unknown(), `/v1/tokens/${id}`, { method: 'DELETE' });
-      tell(t.revoked(name));
+      await callApi(z.unknown(), `/v1/tokens/${id}`, { method: 'DELETE' });
+      showToast(t.revoked(name));
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
     tokens.reload();
   };
@@ -53,7 +57,7 @@ export function ApiTokenPanel() {
           }}
         />
       )}
-      <Listed from={tokens} empty={!isAdding && <p class="body soft">{t.noTokens}</p>}>
+      <AsyncList from={tokens} empty={!isAdding && <p class="body soft">{t.noTokens}</p>}>
         {(items) => (
           <table class="table cards tokens">
             <thead>
@@ -71,7 +75,7 @@ export function ApiTokenPanel() {
             </tbody>
           </table>
         )}
-      </Listed>
+      </AsyncList>
     </section>
   );
 }
@@ -97,7 +101,7 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
       </td>
       <td class="num">
         <span class={idleMs > IDLE_WARNING_MS ? 'lacks' : undefined}>
-          {usedAt === null ? t.people.never : t.ago(spanOf(idleMs / 1000))}
+          {usedAt === null ? t.people.never : t.ago(roundDuration(idleMs / 1000))}
         </span>
         <br />
         <button class="link" onClick={revoke}>
@@ -115,21 +119,21 @@ function NewToken({ close }: { readonly close: () => void }) {
     const given = new FormData(form);
     const days = Number(given.get('days'));
     const body = {
-      name: textOf(given, 'name'),
-      scopes: [textOf(given, 'scope')],
+      name: getFormText(given, 'name'),
+      scopes: [getFormText(given, 'scope')],
       expires_at: days === 0 ? null : new Date(now.value + days * DAY_MS).toISOString(),
     };
     try {
-      setSecret((await ask(addedTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
+      setSecret((await callApi(addedTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   if (secret !== undefined) {
     return (
       <div class="form">
         <div class="field">
-          <Command text={secret} />
+          <CopyableCode text={secret} />
           <small>{t.secretOnce}</small>
         </div>
         <button class="btn main" onClick={close}>

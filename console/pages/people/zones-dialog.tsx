@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Account } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -17,14 +17,14 @@ interface ZonesDialogProps {
 /** Selects the zones that an account can access. */
 export function AccountZonesDialog({ account, change, closed }: ZonesDialogProps) {
   const t = texts.value.people;
-  const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=1000', { signal }));
+  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=1000', { signal }));
   const [chosen, setChosen] = useState(account.zones?.map(({ id }) => id) ?? null);
   const toggle = (id: string): void => {
     const known = chosen ?? [];
     setChosen(known.includes(id) ? known.filter((each) => each !== id) : [...known, id]);
   };
   return (
-    <Dialog title={t.zonesOf(account.name)} action={t.save} run={() => change(chosen)} closed={closed}>
+    <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={() => change(chosen)} closed={closed}>
       <div class="zones">
         {hasGlobalRole('admin') && (
           <label>

@@ -1,20 +1,20 @@
 import { useEffect, useState } from 'preact/hooks';
 import { placeSchema, placesSchema, type Place } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tell } from '../../app/toast.tsx';
+import { showToast } from '../../app/toast.tsx';
 import { formatPosition } from '../../format/measures.ts';
-import { textOf } from '../../format/text-of.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
 const PATH = '/v1/named-places';
 
 export function PlacesPage() {
   const t = texts.value.places;
-  const places = useResource('named-places', (signal) => ask(placesSchema, PATH, { signal }));
+  const places = useResource('named-places', (signal) => callApi(placesSchema, PATH, { signal }));
   const [editing, setEditing] = useState<Place | 'new'>();
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
@@ -34,7 +34,7 @@ export function PlacesPage() {
       </header>
       <p class="soft">{t.hint}</p>
       <section class="panel" aria-label={t.title}>
-        <Listed from={places} empty={<Empty title={t.none} hint={t.noneHint} />}>
+        <AsyncList from={places} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
             <table class="table">
               <thead>
@@ -64,7 +64,7 @@ export function PlacesPage() {
               </tbody>
             </table>
           )}
-        </Listed>
+        </AsyncList>
       </section>
       {editing !== undefined && (
         <PlaceDialog
@@ -94,13 +94,13 @@ function PlaceDialog({ place, changed, closed }: PlaceDialogProps) {
   const t = texts.value.places;
   const path = place === undefined ? PATH : `${PATH}/${place.id}`;
   const save = async (form: FormData): Promise<void> => {
-    const [lat, lon] = ['lat', 'lon'].map((field) => degreesOf(textOf(form, field)));
-    const body = { name: textOf(form, 'name'), lat, lon };
-    tell(t.saved((await ask(placeSchema, path, { method: place === undefined ? 'POST' : 'PUT', body })).name));
+    const [lat, lon] = ['lat', 'lon'].map((field) => degreesOf(getFormText(form, field)));
+    const body = { name: getFormText(form, 'name'), lat, lon };
+    showToast(t.saved((await callApi(placeSchema, path, { method: place === undefined ? 'POST' : 'PUT', body })).name));
     changed();
   };
   const remove = async (): Promise<void> => {
-    tell(t.deleted((await ask(placeSchema, path, { method: 'DELETE' })).name));
+    showToast(t.deleted((await callApi(placeSchema, path, { method: 'DELETE' })).name));
     changed();
   };
   const [lon, lat] = place?.position.coordinates ?? [];
@@ -108,9 +108,9 @@ function PlaceDialog({ place, changed, closed }: PlaceDialogProps) {
     <Dialog
       title={place === undefined ? t.add : t.editTitle(place.name)}
       hint={t.isPublic}
-      action={t.save}
-      other={place && { text: t.delete, run: remove }}
-      run={save}
+      submitLabel={t.save}
+      secondaryAction={place && { text: t.delete, onSubmit: remove }}
+      onSubmit={save}
       closed={closed}
     >
       <label class="field">

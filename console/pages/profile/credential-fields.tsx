@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { ask } from '../../api/api.ts';
-import { loadMe, me } from '../../api/session.ts';
-import { tell } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
+import { callApi } from '../../api/api.ts';
+import { loadCurrentUser, currentUser } from '../../api/session.ts';
+import { showToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 
 export function NewPasswordField({ label }: { readonly label: string }) {
@@ -18,8 +18,8 @@ export function NewPasswordField({ label }: { readonly label: string }) {
 /** Asks for the current password, or a new sign-in, if the session must reauthenticate before changing a credential. */
 export function ReauthenticationField() {
   const { people, profile } = texts.value;
-  if (me.value?.reauthentication === 'sign-in') return <p>{profile.signInAgain}</p>;
-  if (me.value?.reauthentication !== 'password') return null;
+  if (currentUser.value?.reauthentication === 'sign-in') return <p>{profile.signInAgain}</p>;
+  if (currentUser.value?.reauthentication !== 'password') return null;
   return (
     <label class="field">
       {people.passwordNow}{' '}
@@ -37,14 +37,17 @@ export async function changeCredential<Schema extends z.ZodType>(
   fields: object = {},
 ): Promise<z.output<Schema>> {
   try {
-    return await ask(schema, path, { method, body: { ...fields, current: textOf(data, 'current') || undefined } });
+    return await callApi(schema, path, {
+      method,
+      body: { ...fields, current: getFormText(data, 'current') || undefined },
+    });
   } finally {
     // Reload after a rejection too: the sign-in may no longer be recent, and the form must then ask for the password.
-    await loadMe().catch(() => undefined);
+    await loadCurrentUser().catch(() => undefined);
   }
 }
 
 export async function savePassword(data: FormData): Promise<void> {
-  await changeCredential(z.unknown(), 'PUT', '/v1/me/password', data, { password: textOf(data, 'password') });
-  tell(texts.value.people.passwordSet);
+  await changeCredential(z.unknown(), 'PUT', '/v1/me/password', data, { password: getFormText(data, 'password') });
+  showToast(texts.value.people.passwordSet);
 }

@@ -1,22 +1,22 @@
 import { useEffect } from 'preact/hooks';
-import { me, owed, type Owed } from '../../api/session.ts';
-import { start } from '../../app/start.ts';
+import { currentUser, missingCredential, type MissingCredential } from '../../api/session.ts';
+import { startSession } from '../../app/start.ts';
 import { texts } from '../../i18n/texts.ts';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
 import { PasswordPanel } from './password-panel.tsx';
 import '../people/people.css';
 
 /** Replaces every page until an admin has set up the required password or two-factor authentication. */
-export function CredentialSetupPage({ missing }: { readonly missing: Owed }) {
+export function CredentialSetupPage({ missing }: { readonly missing: MissingCredential }) {
   const t = texts.value.people;
   const isPassword = missing === 'password-missing';
-  const isSetUp = isPassword ? me.value?.has_password : me.value?.has_second_factor;
+  const isSetUp = isPassword ? currentUser.value?.has_password : currentUser.value?.has_second_factor;
   useEffect(() => {
     document.title = `${t.owedTitle} · Telltale`;
   }, [t]);
   const proceed = (): void => {
-    owed.value = undefined;
-    void start();
+    missingCredential.value = undefined;
+    void startSession();
   };
   return (
     <main id="main" class="page people owed" tabIndex={-1}>

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { changedEmailSchema, type Me } from '../../../contracts/api/sessions.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -9,7 +9,7 @@ import { changeCredential, ReauthenticationField } from './credential-fields.tsx
 
 async function saveEmail(email: string | null, data = new FormData()): Promise<void> {
   const saved = await changeCredential(changedEmailSchema, 'PUT', '/v1/me/email', data, { email });
-  if (saved.confirmation_sent) tell(texts.value.profile.confirmationSent);
+  if (saved.confirmation_sent) showToast(texts.value.profile.confirmationSent);
 }
 
 export function EmailPanel({ account, canSend }: { readonly account: Me; readonly canSend: boolean }) {
@@ -40,7 +40,7 @@ export function EmailPanel({ account, canSend }: { readonly account: Me; readonl
             <p>{canSend ? t.pendingHint : t.pendingNoChannel}</p>
           </div>
           {canSend && (
-            <button class="link act" onClick={() => void saveEmail(pending).catch(tellFailure)}>
+            <button class="link act" onClick={() => void saveEmail(pending).catch(showErrorToast)}>
               {t.resend}
             </button>
           )}
@@ -49,8 +49,8 @@ export function EmailPanel({ account, canSend }: { readonly account: Me; readonl
       {isEditing && (
         <Dialog
           title={action}
-          action={people.save}
-          run={(data) => saveEmail(textOf(data, 'email').trim() || null, data)}
+          submitLabel={people.save}
+          onSubmit={(data) => saveEmail(getFormText(data, 'email').trim() || null, data)}
           closed={() => setEditing(false)}
         >
           <label class="field">

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { me } from '../../api/session.ts';
-import { explain } from '../../app/toast.tsx';
+import { currentUser } from '../../api/session.ts';
+import { describeError } from '../../app/toast.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField, ReauthenticationField, savePassword } from './credential-fields.tsx';
@@ -10,12 +10,12 @@ export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean })
   const t = texts.value.people;
   const [isEditing, setEditing] = useState(isOpen);
   const [problem, setProblem] = useState<string | undefined>(undefined);
-  const hasPassword = me.value?.has_password === true;
+  const hasPassword = currentUser.value?.has_password === true;
   const send = async (given: FormData): Promise<void> => {
     try {
       await savePassword(given);
     } catch (error) {
-      setProblem(explain(error));
+      setProblem(describeError(error));
       return;
     }
     setProblem(undefined);

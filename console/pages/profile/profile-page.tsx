@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
-import { loadMe, me } from '../../api/session.ts';
+import { loadCurrentUser, currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { useSignInWays } from '../../api/use-sign-in-ways.ts';
+import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
 import { texts } from '../../i18n/texts.ts';
 import { EmailPanel } from './email-panel.tsx';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
@@ -15,12 +15,12 @@ const REFRESH_MS = 15_000;
 
 export function ProfilePage() {
   const t = texts.value.profile;
-  const methods = useSignInWays();
-  useResource('me', loadMe, REFRESH_MS);
+  const methods = useSignInMethods();
+  useResource('me', loadCurrentUser, REFRESH_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
-  const account = me.value;
+  const account = currentUser.value;
   return (
     <main id="main" class="page people" tabIndex={-1}>
       <header class="page-head">

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { me } from '../../api/session.ts';
-import { tell } from '../../app/toast.tsx';
+import { currentUser } from '../../api/session.ts';
+import { showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField, savePassword } from './credential-fields.tsx';
@@ -10,7 +10,7 @@ async function save(data: FormData): Promise<void> {
     await savePassword(data);
   } catch (error) {
     // An expired reset unmounts the dialog, together with its error message.
-    if (me.value?.is_resetting_password === false) tell(texts.value.signIn.linkUsed);
+    if (currentUser.value?.is_resetting_password === false) showToast(texts.value.signIn.linkUsed);
     throw error;
   }
 }
@@ -24,9 +24,9 @@ export function PasswordResetDialog({ username }: { readonly username: string })
     <Dialog
       title={t.resetTitle}
       hint={t.resetHint(username)}
-      action={people.passwordChoose}
-      keep={t.later}
-      run={save}
+      submitLabel={people.passwordChoose}
+      cancelLabel={t.later}
+      onSubmit={save}
       closed={() => setOpen(false)}
     >
       <input hidden readOnly autocomplete="username" value={username} />

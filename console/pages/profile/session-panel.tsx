@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { sessionsSchema } from '../../../contracts/api/sessions.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { signOut } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { spanOf } from '../../format/times.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -13,17 +13,17 @@ const EVERY_MS = 15_000;
 
 export function SessionPanel() {
   const t = texts.value;
-  const sessions = useResource('sessions', (signal) => ask(sessionsSchema, '/v1/sessions', { signal }), EVERY_MS);
+  const sessions = useResource('sessions', (signal) => callApi(sessionsSchema, '/v1/sessions', { signal }), EVERY_MS);
   const end = async (id: string): Promise<void> => {
-    await ask(z.unknown(), `/v1/sessions/${id}`, { method: 'DELETE' }).catch(tellFailure);
+    await callApi(z.unknown(), `/v1/sessions/${id}`, { method: 'DELETE' }).catch(showErrorToast);
     sessions.reload();
   };
   const endAll = async (): Promise<void> => {
     try {
-      await ask(z.unknown(), '/v1/sessions', { method: 'DELETE' });
+      await callApi(z.unknown(), '/v1/sessions', { method: 'DELETE' });
       await signOut();
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   return (
@@ -42,7 +42,9 @@ export function SessionPanel() {
             <Icon name={client === 'browser' ? 'device' : 'list'} />
             <div>
               <h3>{t.people[client]}</h3>
-              <p>{[address, t.ago(spanOf((now.value - Date.parse(usedAt)) / 1000))].filter(Boolean).join(', ')}</p>
+              <p>
+                {[address, t.ago(roundDuration((now.value - Date.parse(usedAt)) / 1000))].filter(Boolean).join(', ')}
+              </p>
             </div>
             {isCurrent ? (
               <span class="aside">{t.people.here}</span>

@@ -39,7 +39,7 @@ export function SsoPanel({ provider, isLinked }: { readonly provider: string; re
         </button>
       </div>
       {isConfirming && (
-        <Dialog title={action} action={people.goOn} run={run} closed={() => setConfirming(false)}>
+        <Dialog title={action} submitLabel={people.goOn} onSubmit={run} closed={() => setConfirming(false)}>
           <ReauthenticationField />
         </Dialog>
       )}

@@ -2,9 +2,9 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { totpSecretSchema, recoveryCodesSchema } from '../../../contracts/api/sessions.ts';
-import { ask } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
-import { tellFailure } from '../../app/toast.tsx';
+import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
+import { showErrorToast } from '../../app/toast.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -19,25 +19,28 @@ export function TwoFactorPanel() {
   const t = texts.value.people;
   const [pending, setPending] = useState<PendingAction | undefined>(undefined);
   const [codes, setCodes] = useState<readonly string[]>([]);
-  const isEnabled = me.value?.has_second_factor === true;
+  const isEnabled = currentUser.value?.has_second_factor === true;
   const begin = async (): Promise<void> => {
     try {
-      setPending({ what: 'enable', secret: await ask(totpSecretSchema, PATH, { method: 'POST' }) });
+      setPending({ what: 'enable', secret: await callApi(totpSecretSchema, PATH, { method: 'POST' }) });
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   const send = async (code: string): Promise<void> => {
     const body = { code };
     try {
-      if (pending?.what === 'remove') await ask(z.unknown(), PATH, { method: 'DELETE', body });
+      if (pending?.what === 'remove') await callApi(z.unknown(), PATH, { method: 'DELETE', body });
       else if (pending?.what === 'renew') {
-        setCodes((await ask(recoveryCodesSchema, '/v1/me/recovery-codes', { method: 'POST', body })).recovery_codes);
-      } else setCodes((await ask(recoveryCodesSchema, PATH, { method: 'PUT', body })).recovery_codes);
-      if (me.value) me.value = { ...me.value, has_second_factor: pending?.what !== 'remove' };
+        setCodes(
+          (await callApi(recoveryCodesSchema, '/v1/me/recovery-codes', { method: 'POST', body })).recovery_codes,
+        );
+      } else setCodes((await callApi(recoveryCodesSchema, PATH, { method: 'PUT', body })).recovery_codes);
+      if (currentUser.value)
+        currentUser.value = { ...currentUser.value, has_second_factor: pending?.what !== 'remove' };
       setPending(undefined);
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   return (

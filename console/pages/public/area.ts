@@ -6,8 +6,8 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { choosePlaces } from '../../../core/places/choose-places.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityBy } from '../../../core/seismology/shaking.ts';
-import { positionOf } from '../../components/arrivals.ts';
-import { evidenceOf } from '../../components/earthquake.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
+import { toShakingEvidence } from '../../components/earthquake.ts';
 
 /** The resident's selection: a town from the list, or a point on the map. */
 export interface AreaSelection {
@@ -40,9 +40,9 @@ export function resolveArea(
   const chosen = towns.find(({ id }) => id === townId) ?? towns[0];
   if (chosen === undefined) return undefined;
   if (spot === undefined) {
-    return { position: positionOf(chosen.position), name: chosen.name, townId: chosen.id, radiusKm };
+    return { position: pointToPosition(chosen.position), name: chosen.name, townId: chosen.id, radiusKm };
   }
-  const kmTo = ({ position }: Place): number => distanceM(positionOf(position), spot) / 1000;
+  const kmTo = ({ position }: Place): number => distanceM(pointToPosition(position), spot) / 1000;
   const nearest = towns.reduce((best, town) => (kmTo(town) < kmTo(best) ? town : best));
   const km = Math.round(kmTo(nearest));
   return km < IN_TOWN_KM
@@ -55,7 +55,7 @@ export function withOwnPlace(alert: PublicAlert, own: SubscriptionArea | undefin
   const places = alert.places ?? [];
   if (own === undefined) return places;
   const place = { id: own.townId ?? 'own', name: own.name, position: own.position };
-  const first = choosePlaces(evidenceOf(alert), { own: place, named: [], towns: [] }, 1).map(toWarnedPlace);
+  const first = choosePlaces(toShakingEvidence(alert), { own: place, named: [], towns: [] }, 1).map(toWarnedPlace);
   return [...first, ...places.filter(({ id }) => id !== place.id)];
 }
 

@@ -3,9 +3,9 @@ import type { z } from 'zod';
 import { answeredDrillSchema } from '../../../contracts/api/drills.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
-import { address } from '../../app/router.ts';
-import { explain } from '../../app/toast.tsx';
-import { spanOf } from '../../format/times.ts';
+import { currentUrl } from '../../app/router.ts';
+import { describeError } from '../../app/toast.tsx';
+import { roundDuration } from '../../format/times.ts';
 import { texts } from '../../i18n/texts.ts';
 import './link-page.css';
 
@@ -15,7 +15,7 @@ import './link-page.css';
  */
 export function DrillResponsePage() {
   const t = texts.value;
-  const receipt = address.value.hash.slice('#got='.length);
+  const receipt = currentUrl.value.hash.slice('#got='.length);
   const [answer, setAnswer] = useState<z.output<typeof answeredDrillSchema>>();
   const [failure, setFailure] = useState<string>();
   useEffect(() => {
@@ -26,7 +26,7 @@ export function DrillResponsePage() {
       setAnswer((await request(answeredDrillSchema, '/v1/drills/answers', { method: 'POST', body: { receipt } })).data);
     } catch (error) {
       const status = error instanceof ApiError ? error.status : undefined;
-      setFailure(status === 404 ? t.got.wrong : status === 409 ? t.got.over : explain(error));
+      setFailure(status === 404 ? t.got.wrong : status === 409 ? t.got.over : describeError(error));
     }
   };
   return (
@@ -35,7 +35,7 @@ export function DrillResponsePage() {
       {answer !== undefined ? (
         <div role="status">
           <h1>{t.got.thanks(answer.person)}</h1>
-          <p>{t.got.after(t.span(spanOf(answer.after_s)))}</p>
+          <p>{t.got.after(t.span(roundDuration(answer.after_s)))}</p>
         </div>
       ) : (
         <div>

@@ -1,7 +1,7 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { now } from '../../api/clock.ts';
-import { formatClock, spanOf } from '../../format/times.ts';
-import { summaryOf } from '../../components/earthquake.ts';
+import { formatClock, roundDuration } from '../../format/times.ts';
+import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -24,13 +24,13 @@ export function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
   const read = reader.value;
   const beganMs = Date.parse(leading.began_at);
   const summarise = (alert: PublicAlert): string =>
-    summaryOf(alert, now.value, t, read.locale, own && withOwnPlace(alert, own)[0]);
+    summariseEarthquake(alert, now.value, t, read.locale, own && withOwnPlace(alert, own)[0]);
   return (
     <>
       <div class={`band band-${leading.severity.toLowerCase()}`}>
         <Icon name={severityIcon(leading.severity)} /> {t.severity[leading.severity]}{' '}
         <time dateTime={leading.began_at} aria-live="off">
-          {t.earthquake.beganAt} {formatClock(beganMs, read)}, {t.ago(spanOf((now.value - beganMs) / 1000))}
+          {t.earthquake.beganAt} {formatClock(beganMs, read)}, {t.ago(roundDuration((now.value - beganMs) / 1000))}
         </time>
       </div>
       <div class="state">

@@ -3,21 +3,21 @@ import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { PublicAlert, PublicPage as Page } from '../../../contracts/api/public.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { now } from '../../api/clock.ts';
-import { Flag } from '../../app/flag.tsx';
-import { switchTheme } from '../../app/theme.ts';
-import { formatClock, formatMoment, formatZone } from '../../format/times.ts';
-import { boundsOf, earthquakeBounds } from '../../map/bounds.ts';
+import { Logo } from '../../app/logo.tsx';
+import { toggleTheme } from '../../app/theme.ts';
+import { formatClock, formatDateTime, formatTimeZone } from '../../format/times.ts';
+import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
-import { scenePlacesOf } from '../../map/scene-of-alert.ts';
-import { Grip } from '../../map/grip.ts';
+import { toScenePlaces } from '../../map/alert-scene.ts';
+import { DraggableMarker } from '../../map/draggable-marker.ts';
 import { MapView } from '../../map/map-view.tsx';
-import type { Scene } from '../../map/scene.ts';
-import { agreementOf } from '../../components/alert-words.ts';
-import { sizeOf } from '../../components/earthquake.ts';
-import { knownPlaces } from '../../components/known-places.ts';
-import { Command } from '../../components/command.tsx';
+import type { MapScene } from '../../map/scene.ts';
+import { describeQuorum } from '../../components/alert-text.ts';
+import { describeMagnitude } from '../../components/earthquake.ts';
+import { selectLandmarks } from '../../components/landmarks.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon, severityIcon } from '../../components/icon.tsx';
-import { PlaceCredit } from '../../components/place-credit.tsx';
+import { PlaceAttribution } from '../../components/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../../i18n/texts.ts';
 import { resolveArea, type SubscriptionArea, type AreaSelection } from './area.ts';
 import { ActiveEarthquakes } from './earthquakes.tsx';
@@ -62,11 +62,11 @@ export function PublicPage() {
     <>
       <header class="top">
         <span class="brand">
-          <Flag /> Telltale
+          <Logo /> Telltale
         </span>
         <div class="top-end">
           <time class="clock">
-            {formatClock(now.value, reader.value)} <span>{formatZone(now.value, reader.value)}</span>
+            {formatClock(now.value, reader.value)} <span>{formatTimeZone(now.value, reader.value)}</span>
           </time>
           {languages
             .filter(({ id }) => id !== language.value)
@@ -75,7 +75,7 @@ export function PublicPage() {
                 {name}
               </button>
             ))}
-          <button class="btn bare square theme" aria-label={t.frame.theme} onClick={switchTheme}>
+          <button class="btn bare square theme" aria-label={t.frame.theme} onClick={toggleTheme}>
             <Icon name="theme" />
           </button>
         </div>
@@ -129,11 +129,11 @@ export function PublicPage() {
             </header>
             <div class="body embed">
               <PublicStatusLine status={status} />
-              <Command text={EMBED} />
+              <CopyableCode text={EMBED} />
             </div>
           </section>
         </div>
-        <PlaceCredit />
+        <PlaceAttribution />
       </main>
     </>
   );
@@ -161,14 +161,14 @@ function AreaMap({ alert, page, area, townId, move }: AreaMapProps) {
   const t = texts.value;
   const wave = alert?.wave ?? null;
   const middle = page.places.find(({ id }) => id === townId);
-  const places = [...new Set([...(middle === undefined ? [] : [middle]), ...knownPlaces(page.places)])];
-  const scene: Scene = {
+  const places = [...new Set([...(middle === undefined ? [] : [middle]), ...selectLandmarks(page.places)])];
+  const scene: MapScene = {
     wave,
     intensity: intensityAreas(alert?.shaking),
     isExercise: false,
     votes: [],
     alerts: [],
-    places: scenePlacesOf(alert, places),
+    places: toScenePlaces(alert, places),
     devices: [],
     isSmall: false,
     area: area && { position: area.position, radiusM: area.radiusKm * 1000 },
@@ -176,8 +176,8 @@ function AreaMap({ alert, page, area, townId, move }: AreaMapProps) {
   // Keep a selected town in view, because the resident can drag its area.
   const view =
     (townId === undefined && alert && earthquakeBounds(alert)) ||
-    boundsOf([...places.map(({ position }) => position), ...(wave === null ? [] : [wave.origin])]);
-  const marker = useRef<Grip | undefined>(undefined);
+    boundingBox([...places.map(({ position }) => position), ...(wave === null ? [] : [wave.origin])]);
+  const marker = useRef<DraggableMarker | undefined>(undefined);
   useEffect(() => {
     if (area !== undefined) marker.current?.show(area.position, t.open.middle(area.name));
   }, [area?.position.lat, area?.position.lon, area?.name, t]);
@@ -190,7 +190,7 @@ function AreaMap({ alert, page, area, townId, move }: AreaMapProps) {
       label={t.open.map}
       onReady={(map) => {
         if (area === undefined) return;
-        marker.current = new Grip(map, area.position, move);
+        marker.current = new DraggableMarker(map, area.position, move);
         marker.current.show(area.position, t.open.middle(area.name));
       }}
     />
@@ -227,7 +227,7 @@ function AlertHistory({
           <tbody>
             {alerts.map((alert) => (
               <tr key={alert.id}>
-                <td>{formatMoment(Date.parse(alert.began_at), reader.value, now.value)}</td>
+                <td>{formatDateTime(Date.parse(alert.began_at), reader.value, now.value)}</td>
                 <td>
                   <span class={`sev sev-${alert.severity.toLowerCase()}`}>
                     <Icon name={severityIcon(alert.severity)} /> {t.severity[alert.severity]}
@@ -236,7 +236,7 @@ function AlertHistory({
                 <td>
                   {formatPublicAlertTitle(alert, t)}
                   <small>
-                    {sizeOf(alert, t, reader.value.locale)} {agreementOf(alert, t, reader.value.locale)}
+                    {describeMagnitude(alert, t, reader.value.locale)} {describeQuorum(alert, t, reader.value.locale)}
                   </small>
                 </td>
                 <td>

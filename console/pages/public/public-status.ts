@@ -1,5 +1,5 @@
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
-import { byImportance } from '../../components/earthquake.ts';
+import { compareByImportance } from '../../components/earthquake.ts';
 
 /** Older data is treated as unavailable: a request is hanging, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;
@@ -18,7 +18,7 @@ export interface PublicStatus {
 
 /** @param ageMs time since the data was requested or, without data, since the page was opened */
 export function derivePublicStatus(page: PublicPage | undefined, ageMs: number, hasFailed: boolean): PublicStatus {
-  const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(byImportance)[0];
+  const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(compareByImportance)[0];
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
   return { network: page.stations_online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };

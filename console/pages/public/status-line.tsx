@@ -1,5 +1,5 @@
 import { now } from '../../api/clock.ts';
-import { spanOf } from '../../format/times.ts';
+import { roundDuration } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { formatMagnitude } from '../../components/earthquake.ts';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -28,7 +28,7 @@ export function PublicStatusLine({ status: { network, earthquake } }: { readonly
         {formatPublicAlertTitle(earthquake, t)}
       </span>
       <time dateTime={beganAt}>
-        {network === 'unavailable' ? t.open.stale : t.span(spanOf((now.value - Date.parse(beganAt)) / 1000))}
+        {network === 'unavailable' ? t.open.stale : t.span(roundDuration((now.value - Date.parse(beganAt)) / 1000))}
       </time>
     </a>
   );

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { request } from '../../api/request.ts';
-import { explain } from '../../app/toast.tsx';
+import { describeError } from '../../app/toast.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 import { language, reader, texts } from '../../i18n/texts.ts';
 import { countWarnings, sortPlacesForMenu, type SubscriptionArea, type AreaSelection } from './area.ts';
@@ -38,7 +38,7 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
       await request(z.unknown(), '/v1/public/subscriptions', { method: 'POST', body });
       setMessage(t.sent);
     } catch (error) {
-      setMessage(explain(error));
+      setMessage(describeError(error));
     }
   };
   return (

@@ -4,7 +4,7 @@ import { confirmedSubscriptionSchema } from '../../../contracts/api/public.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
-import { explain } from '../../app/toast.tsx';
+import { describeError } from '../../app/toast.tsx';
 import { texts } from '../../i18n/texts.ts';
 import './link-page.css';
 
@@ -24,7 +24,7 @@ function Step({ title, text, button, act }: StepProps) {
     try {
       setMessage(await act());
     } catch (error) {
-      setMessage(error instanceof ApiError && error.status === 404 ? t.expired : explain(error));
+      setMessage(error instanceof ApiError && error.status === 404 ? t.expired : describeError(error));
     }
   };
   return (

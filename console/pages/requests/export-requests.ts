@@ -1,8 +1,8 @@
-import { askText } from '../../api/ask-text.ts';
+import { fetchApiText } from '../../api/fetch-text.ts';
 import { withQuery } from '../../api/api.ts';
-import { saveFile } from '../../components/save-file.ts';
+import { downloadFile } from '../../components/files.ts';
 
 /** Downloads the request log as CSV, with the given filters. */
 export async function exportRequests(query: Readonly<Record<string, string | undefined>>): Promise<void> {
-  saveFile('requests.csv', 'text/csv', await askText(withQuery('/v1/requests/export', query)));
+  downloadFile('requests.csv', 'text/csv', await fetchApiText(withQuery('/v1/requests/export', query)));
 }

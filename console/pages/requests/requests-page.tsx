@@ -1,14 +1,14 @@
 import { useEffect } from 'preact/hooks';
 import { loggedRequestsSchema, type LoggedRequest } from '../../../contracts/api/security.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { address, setQuery } from '../../app/router.ts';
-import { tellFailure } from '../../app/toast.tsx';
+import { currentUrl, setQuery } from '../../app/router.ts';
+import { showErrorToast } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatMoment } from '../../format/times.ts';
-import { Switch } from '../../components/switch.tsx';
-import { LoadFailure } from '../../components/trouble.tsx';
+import { formatDateTime } from '../../format/times.ts';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { LoadFailure } from '../../components/load-failure.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { formatCountry } from '../security/describe-anomaly.ts';
 import { exportRequests } from './export-requests.ts';
@@ -21,14 +21,14 @@ const ONLY = ['all', 'refused', 'failed-sign-ins'] as const;
 /** The API request log, with filters by address, user, route and country. */
 export function RequestsPage() {
   const t = texts.value.security;
-  const query = address.value.searchParams;
+  const query = currentUrl.value.searchParams;
   const only = ONLY.find((each) => each === query.get('only')) ?? 'all';
   const choice = {
     ...Object.fromEntries(FILTERS.map((name) => [name, query.get(name) ?? undefined])),
     only: only === 'all' ? undefined : only,
   };
   const path = withQuery('/v1/requests', { ...choice, after: query.get('after') ?? undefined, limit: PAGE });
-  const loaded = useResource(path, (signal) => ask(loggedRequestsSchema, path, { signal }));
+  const loaded = useResource(path, (signal) => callApi(loggedRequestsSchema, path, { signal }));
   useEffect(() => {
     document.title = `${t.requests} · Telltale`;
   }, [t]);
@@ -39,7 +39,7 @@ export function RequestsPage() {
         <h1>{t.requests}</h1>
         <span class="soft">{t.requestsHint}</span>
         <div class="end">
-          <button class="btn" onClick={() => void exportRequests(choice).catch(tellFailure)}>
+          <button class="btn" onClick={() => void exportRequests(choice).catch(showErrorToast)}>
             {t.export}
           </button>
         </div>
@@ -55,11 +55,11 @@ export function RequestsPage() {
             onChange={(event) => setQuery({ [name]: event.currentTarget.value.trim(), after: undefined })}
           />
         ))}
-        <Switch
+        <SegmentedControl
           label={t.refused}
           value={only}
           choices={ONLY.map((value) => ({ value, text: t.only[value] }))}
-          choose={(value) => setQuery({ only: value === 'all' ? undefined : value, after: undefined })}
+          onChange={(value) => setQuery({ only: value === 'all' ? undefined : value, after: undefined })}
         />
       </div>
       <section class="panel" aria-label={t.requests}>
@@ -106,7 +106,7 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
   return (
     <tr>
       <td>
-        <time dateTime={at}>{formatMoment(Date.parse(at), read, now.value)}</time>
+        <time dateTime={at}>{formatDateTime(Date.parse(at), read, now.value)}</time>
       </td>
       <td>
         <span class="mono">{from ?? t.unknownPlace}</span> <small>{place}</small>

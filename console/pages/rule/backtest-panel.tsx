@@ -1,9 +1,9 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
 import { now } from '../../api/clock.ts';
-import { explain } from '../../app/toast.tsx';
-import { formatMeasure } from '../../format/measures.ts';
-import { formatMoment, spanOf } from '../../format/times.ts';
-import { Switch } from '../../components/switch.tsx';
+import { describeError } from '../../app/toast.tsx';
+import { formatQuantity } from '../../format/measures.ts';
+import { formatDateTime, roundDuration } from '../../format/times.ts';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { getField, withField, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
@@ -39,17 +39,17 @@ export function BacktestPanel({
         <h2>{t.wouldHave}</h2>
         <span class="end">
           {progress !== undefined && <progress aria-label={t.looking} value={progress} />}
-          <Switch
+          <SegmentedControl
             label={t.length}
             value={period}
             choices={PERIODS.map((value) => ({ value, text: t.periods[value] }))}
-            choose={setPeriod}
+            onChange={setPeriod}
           />
         </span>
       </header>
       {result === undefined ? (
         <p class="verdict" role="status">
-          {error !== undefined ? explain(error) : isInvalid ? t.mendFirst : t.looking}
+          {error !== undefined ? describeError(error) : isInvalid ? t.mendFirst : t.looking}
         </p>
       ) : (
         <>
@@ -93,7 +93,7 @@ function withClear(definition: RuleDraft, limit: number): RuleDraft {
 function Verdict({ result }: { readonly result: BacktestResult }) {
   const t = texts.value.rule;
   const { count, count_in_force: before, version_in_force: version } = result;
-  const length = texts.value.span(spanOf((Date.parse(result.to) - Date.parse(result.from)) / 1000));
+  const length = texts.value.span(roundDuration((Date.parse(result.to) - Date.parse(result.from)) / 1000));
   return (
     <p class="verdict" role="status">
       <b>{t.alertsIn(count, length)}</b>
@@ -133,12 +133,12 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
         {alerts.slice(0, MOST_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
           <tr key={`${at}${device ?? ''}`}>
             <td>
-              {formatMoment(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
+              {formatDateTime(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
               <span class="quiet">{texts.value.severity[severity]}</span>
             </td>
             <td class="num">
               {magnitude === undefined
-                ? strongest !== null && formatMeasure(strongest, unit, read.locale)
+                ? strongest !== null && formatQuantity(strongest, unit, read.locale)
                 : t.magnitude(magnitude.toFixed(1))}
             </td>
             <td>{cause ?? <span class="quiet">{t.nobodyKnows}</span>}</td>

@@ -1,5 +1,5 @@
 import type { BacktestResult } from '../../../contracts/api/jobs.ts';
-import { formatMeasure, formatStrength } from '../../format/measures.ts';
+import { formatQuantity, formatAmplitude } from '../../format/measures.ts';
 import { formatClock, formatDay } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -97,7 +97,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
                   <g key={tick}>
                     <path class="grid" d={`M${left} ${scale.yOf(tick)}H${width - RIGHT}`} />
                     <text x={left - 8} y={scale.yOf(tick) + 4} text-anchor="end">
-                      {formatStrength(tick, read.locale)}
+                      {formatAmplitude(tick, read.locale)}
                     </text>
                   </g>
                 ))}
@@ -127,7 +127,7 @@ function LimitLine({ limit, scale, left, right }: LimitLineProps) {
   const t = texts.value.rule;
   const { locale } = reader.value;
   const y = scale.yOf(limit.value);
-  const text = formatMeasure(limit.value, limit.unit, locale);
+  const text = formatQuantity(limit.value, limit.unit, locale);
   const activeY = limit.activeValue === undefined ? undefined : scale.yOf(limit.activeValue);
   const drag = (event: PointerEvent): void => {
     const svg = (event.currentTarget as SVGGElement).ownerSVGElement;

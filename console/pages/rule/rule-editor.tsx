@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
 import { deletedRuleSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
-import { go } from '../../app/router.ts';
-import { tell } from '../../app/toast.tsx';
+import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
+import { navigate } from '../../app/router.ts';
+import { showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 import type { RuleDraft } from './definition.ts';
@@ -20,16 +20,16 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
   const draft = useRuleDraft(loaded);
   const { known, definition, isChanged, isSaving, conflict } = draft;
   const [period, setPeriod] = useState<BacktestPeriod>('day');
-  const mayChange = me.value?.role !== 'viewer';
+  const mayChange = currentUser.value?.role !== 'viewer';
   const check = useRuleValidation(definition);
   const errors = check?.errors ?? [];
   const isValid = check !== undefined && errors.length === 0;
   const backtest = useBacktest(isValid && mayChange ? definition : undefined, period);
   const [isDeleting, setDeleting] = useState(false);
   const remove = async (): Promise<void> => {
-    await ask(deletedRuleSchema, `/v1/rules/${encodeURIComponent(known.id)}`, { method: 'DELETE' });
-    go('/rules');
-    tell(t.deleted(known.headline));
+    await callApi(deletedRuleSchema, `/v1/rules/${encodeURIComponent(known.id)}`, { method: 'DELETE' });
+    navigate('/rules');
+    showToast(t.deleted(known.headline));
   };
   return (
     <main id="main" class="page rule" tabIndex={-1}>
@@ -79,9 +79,9 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
               <Dialog
                 title={t.deleteTitle(known.headline)}
                 hint={t.deleteHint}
-                action={t.deleteDo}
-                keep={t.keep}
-                run={remove}
+                submitLabel={t.deleteDo}
+                cancelLabel={t.keep}
+                onSubmit={remove}
                 closed={() => setDeleting(false)}
               />
             )}

@@ -1,7 +1,7 @@
 import { capStatusSchema, severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { signOf } from '../../format/measures.ts';
+import { unitSymbol } from '../../format/measures.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
-import { Switch } from '../../components/switch.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { isJsonEqual, getField, withField, type RuleDraft } from './definition.ts';
 import { EarthquakeFields } from './earthquake-fields.tsx';
@@ -64,11 +64,11 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
         {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields {...{ draft, errorAt, row, change }} />}
         <div class="field">
           {t.alertsAre}
-          <Switch
+          <SegmentedControl
             label={t.alertsAre}
             value={status}
             choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
-            choose={(value) => change(withField(draft, 'status', value))}
+            onChange={(value) => change(withField(draft, 'status', value))}
           />
         </div>
       </div>
@@ -88,7 +88,7 @@ function LabelledField({ field, draft, isChanged, mistake: error, change }: Labe
   const t = texts.value.rule;
   const { path, label, input, after, choices, isHalf = false } = field;
   const value = getField(draft, path);
-  const sign = after === 'unit' ? signOf(formatFieldText(draft['unit']) || null) : after;
+  const sign = after === 'unit' ? unitSymbol(formatFieldText(draft['unit']) || null) : after;
   const className = `field${isHalf ? ' half' : ''}${isChanged ? ' changed' : ''}`;
   const set = (text: string): void => {
     const typed = parseFieldText(field, text);

@@ -1,20 +1,20 @@
 import { useEffect } from 'preact/hooks';
 import { ruleResourceSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { askTagged } from '../../api/api.ts';
+import { callApiWithEtag } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { WaitingPage } from '../../components/loaded.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { RuleEditor } from './rule-editor.tsx';
 import './rule.css';
 
 /** Loads a rule and shows its editor with a backtest. */
 export function RulePage({ id }: { readonly id: string }) {
   const path = `/v1/rules/${encodeURIComponent(id)}`;
-  const loaded = useResource(id, (signal) => askTagged(ruleResourceSchema, path, { signal }));
+  const loaded = useResource(id, (signal) => callApiWithEtag(ruleResourceSchema, path, { signal }));
   const known = loaded.data.value;
   const title = known?.data.headline ?? id;
   useEffect(() => {
     document.title = `${title} · Telltale`;
   }, [title]);
   if (known !== undefined) return <RuleEditor key={id} known={known} />;
-  return <WaitingPage error={loaded.error.value} reload={loaded.reload} />;
+  return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
 }

@@ -6,7 +6,7 @@ import {
   type BacktestResult,
   type JobDetails,
 } from '../../../contracts/api/jobs.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import type { RuleDraft } from './definition.ts';
 
 export interface BacktestState {
@@ -62,13 +62,13 @@ async function runBacktestJob(
   signal: AbortSignal,
   update: (progress: number) => void,
 ): Promise<JobDetails | undefined> {
-  const { id } = await ask(jobSchema, '/v1/rules/backtests', { method: 'POST', body: { rule, period } });
+  const { id } = await callApi(jobSchema, '/v1/rules/backtests', { method: 'POST', body: { rule, period } });
   while (!signal.aborted) {
-    const job = await ask(jobDetailsSchema, `/v1/jobs/${id}`);
+    const job = await callApi(jobDetailsSchema, `/v1/jobs/${id}`);
     if (ENDED.has(job.state)) return job;
     update(job.progress);
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
-  await ask(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(() => undefined);
+  await callApi(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(() => undefined);
   return undefined;
 }

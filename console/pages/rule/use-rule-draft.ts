@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks';
 import { ruleResourceSchema, savedRuleSchema, type RuleResource } from '../../../contracts/api/zones-and-rules.ts';
-import { askTagged } from '../../api/api.ts';
+import { callApiWithEtag } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
-import type { Answer } from '../../api/request.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import type { ApiResponse } from '../../api/request.ts';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { diffFields, mergeChanges, type RuleDraft, type FieldDifference } from './definition.ts';
 
-export type RuleResponse = Answer<RuleResource>;
+export type RuleResponse = ApiResponse<RuleResource>;
 
 /** The changes that another user saved while this draft was being edited. */
 export interface EditConflict {
@@ -38,7 +38,7 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
   const path = `/v1/rules/${encodeURIComponent(loaded.data.id)}`;
 
   const mergeLatestVersion = async (): Promise<void> => {
-    const theirs = await askTagged(ruleResourceSchema, path);
+    const theirs = await callApiWithEtag(ruleResourceSchema, path);
     const before = known.data.definition;
     setConflict({
       version: theirs.data.version,
@@ -55,7 +55,7 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
     setSaving(true);
     try {
       const headers = known.etag === null ? {} : { 'if-match': known.etag };
-      const saved = await askTagged(savedRuleSchema, path, {
+      const saved = await callApiWithEtag(savedRuleSchema, path, {
         method: 'PUT',
         body: { ...definition, enabled },
         headers,
@@ -63,10 +63,10 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
       setKnown(saved);
       setDefinition(saved.data.definition);
       setConflict(undefined);
-      tell(t.saved(saved.data.version));
+      showToast(t.saved(saved.data.version));
     } catch (error) {
-      if (error instanceof ApiError && error.status === 412) await mergeLatestVersion().catch(tellFailure);
-      else tellFailure(error);
+      if (error instanceof ApiError && error.status === 412) await mergeLatestVersion().catch(showErrorToast);
+      else showErrorToast(error);
     } finally {
       setSaving(false);
     }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { ruleCheckSchema, type RuleCheck } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import type { RuleDraft } from './definition.ts';
 
 const DEBOUNCE_MS = 250;
@@ -13,7 +13,7 @@ export function useRuleValidation(rule: RuleDraft): RuleCheck | undefined {
     const abort = new AbortController();
     const check = async (): Promise<void> => {
       const options = { method: 'POST', body: rule, signal: abort.signal } as const;
-      const result = await ask(ruleCheckSchema, '/v1/rules/checks', options);
+      const result = await callApi(ruleCheckSchema, '/v1/rules/checks', options);
       setChecked({ key, check: result });
     };
     const timer = setTimeout(() => void check().catch(() => undefined), DEBOUNCE_MS);

@@ -1,13 +1,13 @@
 import { useEffect } from 'preact/hooks';
 import { rulesSchema, type RuleResource } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { me } from '../../api/session.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { address } from '../../app/router.ts';
+import { currentUrl } from '../../app/router.ts';
 import { formatDay } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
-import { Listed } from '../../components/loaded.tsx';
+import { AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { RuleTemplatePicker } from './template-picker.tsx';
 import './rules.css';
@@ -17,13 +17,13 @@ const EVERY_MS = 30_000;
 /** Lists all rules and offers templates for new ones. */
 export function RulesPage() {
   const t = texts.value.rules;
-  const rules = useResource('rules', (signal) => ask(rulesSchema, '/v1/rules?limit=1000', { signal }), EVERY_MS);
+  const rules = useResource('rules', (signal) => callApi(rulesSchema, '/v1/rules?limit=1000', { signal }), EVERY_MS);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
   const found = rules.data.value?.items;
-  const mayChange = me.value?.role !== 'viewer';
-  const isAdding = mayChange && (address.value.hash === '#add' || found?.length === 0);
+  const mayChange = currentUser.value?.role !== 'viewer';
+  const isAdding = mayChange && (currentUrl.value.hash === '#add' || found?.length === 0);
   return (
     <main id="main" class="page rules" tabIndex={-1}>
       <header class="page-head">
@@ -36,9 +36,9 @@ export function RulesPage() {
         )}
       </header>
       {isAdding && <RuleTemplatePicker known={found ?? []} />}
-      <Listed from={rules} empty={null}>
+      <AsyncList from={rules} empty={null}>
         {(all) => <RuleTable rules={all} />}
-      </Listed>
+      </AsyncList>
     </main>
   );
 }

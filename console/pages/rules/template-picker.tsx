@@ -5,12 +5,12 @@ import {
   type RuleResource,
   type RuleTemplate,
 } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
-import { me } from '../../api/session.ts';
+import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { go } from '../../app/router.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
-import { Loaded } from '../../components/loaded.tsx';
+import { navigate } from '../../app/router.ts';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { AsyncContent } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { withUniqueRuleIds } from './unique-ids.ts';
 import { restrictTemplatesToZones } from './restrict-templates.ts';
@@ -21,21 +21,26 @@ const isTriggerRule = ({ emits }: Readonly<Record<string, unknown>>): boolean =>
 /** Creates rules from a template. Rules that raise alerts start disabled, so that they can be backtested first. */
 export function RuleTemplatePicker({ known }: { readonly known: readonly RuleResource[] }) {
   const t = texts.value.rules;
-  const templates = useResource('templates', (signal) => ask(ruleTemplatesSchema, '/v1/rule-templates', { signal }));
+  const templates = useResource('templates', (signal) =>
+    callApi(ruleTemplatesSchema, '/v1/rule-templates', { signal }),
+  );
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const add = async ({ id, rules }: RuleTemplate): Promise<void> => {
     setChosen(id);
     try {
       const added = withUniqueRuleIds(rules, new Set(known.map((rule) => rule.id)));
       for (const rule of added) {
-        await ask(savedRuleSchema, '/v1/rules', { method: 'POST', body: { ...rule, enabled: isTriggerRule(rule) } });
+        await callApi(savedRuleSchema, '/v1/rules', {
+          method: 'POST',
+          body: { ...rule, enabled: isTriggerRule(rule) },
+        });
       }
-      go(`/rules/${String(added.at(-1)?.['id'])}`);
+      navigate(`/rules/${String(added.at(-1)?.['id'])}`);
       const others = added.slice(0, -1).filter((rule) => !isTriggerRule(rule));
-      if (others.length > 0) tell(t.alsoAdded(texts.value.and(others.map(({ headline }) => String(headline)))));
+      if (others.length > 0) showToast(t.alsoAdded(texts.value.and(others.map(({ headline }) => String(headline)))));
     } catch (error) {
       setChosen(undefined);
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   return (
@@ -43,12 +48,12 @@ export function RuleTemplatePicker({ known }: { readonly known: readonly RuleRes
       <header>
         <h2>{t.beginWith}</h2>
       </header>
-      <Loaded from={templates}>
+      <AsyncContent from={templates}>
         {({ items }) => (
           <ul class="templates">
             {restrictTemplatesToZones(
               items.filter(({ superseded_by: successor }) => successor === undefined),
-              me.value?.zones?.map(({ id }) => id),
+              currentUser.value?.zones?.map(({ id }) => id),
             ).map((template) => (
               <li key={template.id}>
                 <button class="template" disabled={chosen !== undefined} onClick={() => void add(template)}>
@@ -59,7 +64,7 @@ export function RuleTemplatePicker({ known }: { readonly known: readonly RuleRes
             ))}
           </ul>
         )}
-      </Loaded>
+      </AsyncContent>
     </section>
   );
 }

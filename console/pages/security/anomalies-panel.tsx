@@ -1,9 +1,9 @@
 import type { Anomaly } from '../../../contracts/api/security.ts';
 import { endedSessionsSchema } from '../../../contracts/api/security.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
-import { formatMoment } from '../../format/times.ts';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { describeAnomaly } from './describe-anomaly.ts';
@@ -40,7 +40,7 @@ function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
         <h3>{title}</h3>
         <p>{means}</p>
       </div>
-      <time dateTime={anomaly.at}>{formatMoment(Date.parse(anomaly.at), reader.value, now.value)}</time>
+      <time dateTime={anomaly.at}>{formatDateTime(Date.parse(anomaly.at), reader.value, now.value)}</time>
       {signOut !== undefined && (
         <button class="link act" onClick={() => void signOutEverywhere(signOut)}>
           {t.security.signOut(signOut)}
@@ -58,9 +58,9 @@ function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
 export async function signOutEverywhere(handle: string): Promise<void> {
   try {
     const path = `/v1/accounts/${encodeURIComponent(handle)}/sessions`;
-    const { ended } = await ask(endedSessionsSchema, path, { method: 'DELETE' });
-    tell(texts.value.security.signedOut(handle, ended));
+    const { ended } = await callApi(endedSessionsSchema, path, { method: 'DELETE' });
+    showToast(texts.value.security.signedOut(handle, ended));
   } catch (error) {
-    tellFailure(error);
+    showErrorToast(error);
   }
 }

@@ -1,7 +1,7 @@
 import { clientBlockSchema } from '../../../contracts/api/security.ts';
-import { ask } from '../../api/api.ts';
-import { tell } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
+import { callApi } from '../../api/api.ts';
+import { showToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -16,15 +16,15 @@ interface BlockDialogProps {
 export function BlockClientDialog({ reload, closed }: BlockDialogProps) {
   const t = texts.value.security;
   const block = async (given: FormData): Promise<void> => {
-    const [whom = '', reason = ''] = ['whom', 'reason'].map((name) => textOf(given, name).trim());
-    const forS = Number(textOf(given, 'for_s'));
+    const [whom = '', reason = ''] = ['whom', 'reason'].map((name) => getFormText(given, name).trim());
+    const forS = Number(getFormText(given, 'for_s'));
     const body = { whom, reason: reason === '' ? null : reason, for_s: forS === 0 ? null : forS };
-    await ask(clientBlockSchema, '/v1/blocks', { method: 'POST', body });
-    tell(t.blocked(whom));
+    await callApi(clientBlockSchema, '/v1/blocks', { method: 'POST', body });
+    showToast(t.blocked(whom));
     reload();
   };
   return (
-    <Dialog title={t.blockTitle} hint={t.blockHint} action={t.blockDo} run={block} closed={closed}>
+    <Dialog title={t.blockTitle} hint={t.blockHint} submitLabel={t.blockDo} onSubmit={block} closed={closed}>
       <label class="field">
         {t.whom} <input class="input mono" name="whom" required maxLength={50} autofocus />
       </label>

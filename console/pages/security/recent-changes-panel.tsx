@@ -1,10 +1,10 @@
 import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
 import type { AuditIntegrity } from '../../../contracts/api/security.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { diffFields } from '../rule/definition.ts';
@@ -18,7 +18,7 @@ const MAX_FIELDS = 4;
 export function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }) {
   const t = texts.value.security;
   const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
-  const entries = useResource('changes', (signal) => ask(auditSchema, path, { signal })).data.value;
+  const entries = useResource('changes', (signal) => callApi(auditSchema, path, { signal })).data.value;
   return (
     <section class="panel" aria-labelledby="changes">
       <header>
@@ -46,7 +46,7 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
   const page = auditSubjectPath(subject);
   return (
     <li class="change">
-      <time dateTime={at}>{formatMoment(Date.parse(at), reader.value, now.value)}</time>
+      <time dateTime={at}>{formatDateTime(Date.parse(at), reader.value, now.value)}</time>
       <span class="who">{actor.replace(/^operator:/, '')}</span>
       <div>
         {formatAuditSubject(subject, t.things)}
@@ -72,7 +72,7 @@ const hasValue = (value: unknown): boolean => value !== undefined && value !== n
 /** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
 function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditIntegrity }) {
   const t = texts.value.security;
-  const at = formatMoment(Date.parse(verifiedAt), reader.value, now.value);
+  const at = formatDateTime(Date.parse(verifiedAt), reader.value, now.value);
   const count = formatNumber(entries, reader.value.locale);
   return (
     <p class={broken === null ? 'chain' : 'chain broken'}>

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { securitySummarySchema, type Anomaly, type SecuritySummary } from '../../../contracts/api/security.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tellFailure } from '../../app/toast.tsx';
-import { LoadFailure } from '../../components/trouble.tsx';
+import { showErrorToast } from '../../app/toast.tsx';
+import { LoadFailure } from '../../components/load-failure.tsx';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import { exportRequests } from '../requests/export-requests.ts';
 import { AnomaliesPanel } from './anomalies-panel.tsx';
@@ -18,7 +18,11 @@ const EVERY_MS = 15_000;
 export function SecurityPage() {
   const t = texts.value.security;
   const [isBlocking, setBlocking] = useState(false);
-  const loaded = useResource('security', (signal) => ask(securitySummarySchema, '/v1/security', { signal }), EVERY_MS);
+  const loaded = useResource(
+    'security',
+    (signal) => callApi(securitySummarySchema, '/v1/security', { signal }),
+    EVERY_MS,
+  );
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
@@ -31,7 +35,7 @@ export function SecurityPage() {
           <button class="btn" onClick={() => setBlocking(true)}>
             {t.block}
           </button>{' '}
-          <button class="btn" onClick={() => void exportRequests({}).catch(tellFailure)}>
+          <button class="btn" onClick={() => void exportRequests({}).catch(showErrorToast)}>
             {t.export}
           </button>
         </div>

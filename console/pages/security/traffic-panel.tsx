@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatMoment } from '../../format/times.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { formatCountry } from './describe-anomaly.ts';
@@ -84,17 +84,17 @@ export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly bl
       <Icon name="stop" />
       {expiresAt === null
         ? t.blockedForGood
-        : t.blockedUntil(formatMoment(Date.parse(expiresAt), reader.value, now.value))}
+        : t.blockedUntil(formatDateTime(Date.parse(expiresAt), reader.value, now.value))}
     </span>
   );
 }
 
 export async function unblock({ id, address, country }: ClientBlock): Promise<void> {
   try {
-    await ask(z.unknown(), `/v1/blocks/${id}`, { method: 'DELETE' });
-    tell(texts.value.security.unblocked(address ?? country ?? ''));
+    await callApi(z.unknown(), `/v1/blocks/${id}`, { method: 'DELETE' });
+    showToast(texts.value.security.unblocked(address ?? country ?? ''));
   } catch (error) {
-    tellFailure(error);
+    showErrorToast(error);
   }
 }
 

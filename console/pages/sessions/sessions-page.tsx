@@ -1,10 +1,10 @@
 import { useEffect } from 'preact/hooks';
 import { openSessionsSchema } from '../../../contracts/api/security.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { formatMoment } from '../../format/times.ts';
-import { LoadFailure } from '../../components/trouble.tsx';
+import { formatDateTime } from '../../format/times.ts';
+import { LoadFailure } from '../../components/load-failure.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { signOutEverywhere } from '../security/anomalies-panel.tsx';
 import { formatCountry } from '../security/describe-anomaly.ts';
@@ -17,7 +17,7 @@ export function SessionsPage() {
   const read = reader.value;
   const loaded = useResource(
     'open-sessions',
-    (signal) => ask(openSessionsSchema, '/v1/security/sessions', { signal }),
+    (signal) => callApi(openSessionsSchema, '/v1/security/sessions', { signal }),
     EVERY_MS,
   );
   useEffect(() => {
@@ -53,8 +53,8 @@ export function SessionsPage() {
                     <span class="mono small">{address ?? t.unknownPlace}</span>{' '}
                     {country !== null && formatCountry(country, read.locale)}
                   </td>
-                  <td>{formatMoment(Date.parse(createdAt), read, now.value)}</td>
-                  <td>{formatMoment(Date.parse(usedAt), read, now.value)}</td>
+                  <td>{formatDateTime(Date.parse(createdAt), read, now.value)}</td>
+                  <td>{formatDateTime(Date.parse(usedAt), read, now.value)}</td>
                   <td class="num">
                     <button class="btn" onClick={() => void signOutEverywhere(handle).then(loaded.reload)}>
                       {t.out}

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { request } from '../../api/request.ts';
-import { textOf } from '../../format/text-of.ts';
-import { Command } from '../../components/command.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
 
@@ -12,7 +12,7 @@ export function ForgotPasswordForm({ canSend }: { readonly canSend: boolean }) {
   const t = texts.value.signIn;
   const [sentTo, setSentTo] = useState<string>();
   const submit = async (data: FormData): Promise<void> => {
-    const email = textOf(data, 'email');
+    const email = getFormText(data, 'email');
     await request(z.unknown(), '/v1/recoveries', { method: 'POST', body: { email } });
     setSentTo(email);
   };
@@ -32,7 +32,7 @@ export function ForgotPasswordForm({ canSend }: { readonly canSend: boolean }) {
         <p>
           {canSend && <b>{t.noEmail}</b>} {t.askAdmin}
         </p>
-        <Command text={RESET_COMMAND} />
+        <CopyableCode text={RESET_COMMAND} />
         <p>{t.firstAdmin}</p>
       </div>
     </>

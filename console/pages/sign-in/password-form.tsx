@@ -2,17 +2,17 @@ import { ApiError } from '../../api/api-error.ts';
 import { signIn } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { hasEmailCode } from '../../app/confirm-email.ts';
-import { challenge, startFailure } from '../../app/start.ts';
-import { textOf } from '../../format/text-of.ts';
+import { twoFactorChallenge, startFailure } from '../../app/start.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
 import { describeSsoError } from './auth-errors.ts';
 
 async function submit(data: FormData): Promise<void> {
   try {
-    await signIn({ method: 'password', email: textOf(data, 'email'), password: textOf(data, 'password') });
+    await signIn({ method: 'password', email: getFormText(data, 'email'), password: getFormText(data, 'password') });
   } catch (error) {
-    if (error instanceof ApiError) challenge.value = error.problem?.challenge;
+    if (error instanceof ApiError) twoFactorChallenge.value = error.problem?.challenge;
     throw error;
   }
 }

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import { me } from '../../api/session.ts';
-import { useSignInWays } from '../../api/use-sign-in-ways.ts';
+import { currentUser } from '../../api/session.ts';
+import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
 import { saveAcknowledgeLink } from '../../app/acknowledge-link.ts';
-import { Flag } from '../../app/flag.tsx';
-import { challenge, invitation, startFailure } from '../../app/start.ts';
+import { Logo } from '../../app/logo.tsx';
+import { twoFactorChallenge, invitationCode, startFailure } from '../../app/start.ts';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { TwoFactorForm } from './two-factor-form.tsx';
@@ -18,10 +18,10 @@ export function SignInPage() {
     <div class="sign-in">
       <main id="main">
         <span class="brand">
-          <Flag />
+          <Logo />
           Telltale
         </span>
-        {me.value === undefined ? (
+        {currentUser.value === undefined ? (
           <p role="status">{startFailure.value === 'unreachable' ? texts.value.problem.unreachable : t.opening}</p>
         ) : (
           <Forms />
@@ -36,11 +36,11 @@ export function SignInPage() {
 
 function Forms() {
   const t = texts.value.signIn;
-  const methods = useSignInWays();
+  const methods = useSignInMethods();
   const [chosen, choose] = useState<'forgot' | 'sign-up'>();
   const provider = methods?.provider?.name;
   const canSend = methods?.password_reset !== false;
-  if (challenge.value === undefined && invitation.value === undefined && chosen === undefined) {
+  if (twoFactorChallenge.value === undefined && invitationCode.value === undefined && chosen === undefined) {
     return (
       <>
         <PasswordForm />
@@ -61,19 +61,19 @@ function Forms() {
     );
   }
   const goBack = (): void => {
-    challenge.value = undefined;
-    invitation.value = undefined;
+    twoFactorChallenge.value = undefined;
+    invitationCode.value = undefined;
     startFailure.value = undefined;
     choose(undefined);
   };
   return (
     <>
-      {challenge.value !== undefined ? (
-        <TwoFactorForm challenge={challenge.value} />
+      {twoFactorChallenge.value !== undefined ? (
+        <TwoFactorForm challenge={twoFactorChallenge.value} />
       ) : chosen === 'forgot' ? (
         <ForgotPasswordForm canSend={canSend} />
       ) : (
-        <SignUpForm code={invitation.value} provider={provider} canSend={canSend} />
+        <SignUpForm code={invitationCode.value} provider={provider} canSend={canSend} />
       )}
       <button class="btn bare" onClick={goBack}>
         {t.back}

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { invitationPreviewSchema, ssoRedirectSchema, type InvitationPreview } from '../../../contracts/api/sessions.ts';
 import { request } from '../../api/request.ts';
-import { join } from '../../api/session.ts';
-import { tell } from '../../app/toast.tsx';
-import { textOf } from '../../format/text-of.ts';
+import { signUp } from '../../api/session.ts';
+import { showToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField } from '../profile/credential-fields.tsx';
 import { AuthForm, AuthError } from './auth-form.tsx';
@@ -22,11 +22,15 @@ export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
   const { signIn: t, people, profile } = texts.value;
   const [ssoProblem, setSsoProblem] = useState<string>();
   const messages = { unauthorized: t.refused['invitation-invalid'], 'account-exists': t.usernameTaken };
-  const registrationOf = (data: FormData) => ({ code, handle: textOf(data, 'handle'), name: textOf(data, 'name') });
+  const registrationOf = (data: FormData) => ({
+    code,
+    handle: getFormText(data, 'handle'),
+    name: getFormText(data, 'name'),
+  });
   const submit = async (data: FormData): Promise<void> => {
-    const email = textOf(data, 'email').trim() || undefined;
-    await join({ ...registrationOf(data), email, password: textOf(data, 'password') });
-    if (email !== undefined) tell(canSend ? profile.confirmationSent : profile.pendingNoChannel);
+    const email = getFormText(data, 'email').trim() || undefined;
+    await signUp({ ...registrationOf(data), email, password: getFormText(data, 'password') });
+    if (email !== undefined) showToast(canSend ? profile.confirmationSent : profile.pendingNoChannel);
   };
   const joinWithSso = async (form: HTMLFormElement | null): Promise<void> => {
     if (form === null) return;

@@ -1,12 +1,12 @@
 import { signIn } from '../../api/session.ts';
-import { textOf } from '../../format/text-of.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
 
 /** Asks for the two-factor code after a password, link or single sign-on. */
 export function TwoFactorForm({ challenge }: { readonly challenge: string }) {
   const { signIn: t, people } = texts.value;
-  const submit = (data: FormData) => signIn({ method: 'code', challenge, code: textOf(data, 'code') });
+  const submit = (data: FormData) => signIn({ method: 'code', challenge, code: getFormText(data, 'code') });
   return (
     <AuthForm
       title={t.codeTitle}

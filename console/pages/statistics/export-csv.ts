@@ -1,7 +1,7 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatCsv } from '../../format/csv.ts';
-import { saveFile } from '../../components/save-file.ts';
+import { downloadFile } from '../../components/files.ts';
 
 const COLUMNS = ['from', 'devices_heard', 'readings', 'packs', 'refused_packs'];
 
@@ -19,5 +19,5 @@ export function exportStatistics({ steps, from }: Statistics): void {
       ...severities.map((severity) => step.alerts[severity] ?? 0),
     ]),
   ];
-  saveFile(`telltale-${from.slice(0, 10)}.csv`, 'text/csv', formatCsv(lines));
+  downloadFile(`telltale-${from.slice(0, 10)}.csv`, 'text/csv', formatCsv(lines));
 }

@@ -1,14 +1,14 @@
 import { useEffect } from 'preact/hooks';
 import { statisticsSchema, type Statistics } from '../../../contracts/api/statistics.ts';
-import { ask, withQuery } from '../../api/api.ts';
+import { callApi, withQuery } from '../../api/api.ts';
 import { nowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { address, setQuery } from '../../app/router.ts';
-import { beginningOf, LENGTHS, type Length } from '../../format/days.ts';
-import { formatNumber, formatShare } from '../../format/measures.ts';
-import { formatLongDay, formatMoment, spanOf } from '../../format/times.ts';
-import { Loaded } from '../../components/loaded.tsx';
-import { Switch } from '../../components/switch.tsx';
+import { currentUrl, setQuery } from '../../app/router.ts';
+import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
+import { formatNumber, formatPercent } from '../../format/measures.ts';
+import { formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
+import { AsyncContent } from '../../components/async-content.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 import { exportStatistics } from './export-csv.ts';
 import { StatisticsTimeline } from './statistics-timeline.tsx';
@@ -21,15 +21,15 @@ const EVERY_MS = 30_000;
 export function StatisticsPage() {
   const t = texts.value.statistics;
   const { timeZone } = reader.value;
-  const given = address.value.searchParams.get('length');
-  const length = LENGTHS.find((each) => each === given) ?? 'month';
+  const given = currentUrl.value.searchParams.get('length');
+  const length = TIME_RANGES.find((each) => each === given) ?? 'month';
   const loaded = useResource(
     `${length} ${timeZone}`,
     (signal) => {
       const to = nowMs();
-      const from = new Date(beginningOf(length, to, timeZone)).toISOString();
+      const from = new Date(startOfRange(length, to, timeZone)).toISOString();
       const query = { from, to: new Date(to).toISOString(), time_zone: timeZone };
-      return ask(statisticsSchema, withQuery('/v1/statistics', query), { signal });
+      return callApi(statisticsSchema, withQuery('/v1/statistics', query), { signal });
     },
     EVERY_MS,
   );
@@ -42,11 +42,11 @@ export function StatisticsPage() {
       <header class="page-head">
         <h1>{t.title}</h1>
         <div class="end">
-          <Switch
+          <SegmentedControl
             label={t.length}
             value={length}
-            choices={LENGTHS.map((value) => ({ value, text: t.lengths[value] }))}
-            choose={(value: Length) => setQuery({ length: value })}
+            choices={TIME_RANGES.map((value) => ({ value, text: t.lengths[value] }))}
+            onChange={(value: TimeRange) => setQuery({ length: value })}
           />
           <button
             class="btn"
@@ -57,7 +57,7 @@ export function StatisticsPage() {
           </button>
         </div>
       </header>
-      <Loaded from={loaded}>
+      <AsyncContent from={loaded}>
         {(statistics) => (
           <>
             <p class="gist">
@@ -79,14 +79,14 @@ export function StatisticsPage() {
             </div>
           </>
         )}
-      </Loaded>
+      </AsyncContent>
     </main>
   );
 }
 
 function describeUptime({ availability }: Statistics, t: Texts): string {
   if (availability === null) return t.statistics.noDevices;
-  return t.statistics.heardOf(formatShare(availability, reader.value.locale));
+  return t.statistics.heardOf(formatPercent(availability, reader.value.locale));
 }
 
 function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string {
@@ -94,13 +94,15 @@ function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string 
   const { alerts, slowest_s: slowestS } = acknowledged;
   // State the acknowledgement time only if every alert was acknowledged; otherwise it would hide the missed ones.
   if (count === 0 || alerts < count || slowestS === null) return t.statistics.alerts(count);
-  return t.statistics.alertsTaken(count, t.span(spanOf(slowestS)));
+  return t.statistics.alertsTaken(count, t.span(roundDuration(slowestS)));
 }
 
 function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, t: Texts): string {
   if (medianS === null) return '';
   const { locale } = reader.value;
-  return t.statistics.toldWithin(medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(spanOf(medianS)));
+  return t.statistics.toldWithin(
+    medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(roundDuration(medianS)),
+  );
 }
 
 function rangeOf({ from, to, step }: Statistics, t: Texts): string {
@@ -108,7 +110,7 @@ function rangeOf({ from, to, step }: Statistics, t: Texts): string {
   const read = reader.value;
   return step === 'day'
     ? t.statistics.range(formatLongDay(fromMs, read), formatLongDay(toMs, read))
-    : t.statistics.range(formatMoment(fromMs, read, toMs), formatMoment(toMs, read, fromMs));
+    : t.statistics.range(formatDateTime(fromMs, read, toMs), formatDateTime(toMs, read, fromMs));
 }
 
 /** Formats `America/Mexico_City` as "Mexico City". */

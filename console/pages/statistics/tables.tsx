@@ -1,5 +1,5 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
-import { formatNumber, formatShare } from '../../format/measures.ts';
+import { formatNumber, formatPercent } from '../../format/measures.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
 export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: Statistics }) {
@@ -35,7 +35,7 @@ export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statis
               </td>
               <td class="num">{number(devices)}</td>
               <td class="num" data-word={t.heard.toLowerCase()}>
-                {availability === null ? '–' : formatShare(availability, locale)}
+                {availability === null ? '–' : formatPercent(availability, locale)}
               </td>
               <td class="num">{number(alerts)}</td>
               <td class="num">{number(refused)}</td>

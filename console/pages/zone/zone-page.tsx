@@ -8,16 +8,16 @@ import {
   zoneWithAreaSchema,
   type ZoneWithArea,
 } from '../../../contracts/api/zones-and-rules.ts';
-import { ask, askTagged } from '../../api/api.ts';
-import type { Answer } from '../../api/request.ts';
+import { callApi, callApiWithEtag } from '../../api/api.ts';
+import type { ApiResponse } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { go } from '../../app/router.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { navigate } from '../../app/router.ts';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { AreaLayer } from '../../map/area-layer.ts';
-import { boundsOf } from '../../map/bounds.ts';
+import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
-import type { Scene } from '../../map/scene.ts';
-import { WaitingPage } from '../../components/loaded.tsx';
+import type { MapScene } from '../../map/scene.ts';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { parseVertices, toClosedRing, formatVertices, type Vertex } from './vertices.ts';
 import './zone.css';
@@ -29,19 +29,19 @@ const SHADE = 0.15;
 export function ZonePage({ id }: { readonly id: string }) {
   const isNew = id === 'new';
   const path = `/v1/zones/${encodeURIComponent(id)}`;
-  const zone = useResource(isNew ? undefined : id, (signal) => askTagged(zoneWithAreaSchema, path, { signal }));
+  const zone = useResource(isNew ? undefined : id, (signal) => callApiWithEtag(zoneWithAreaSchema, path, { signal }));
   const devices = useResource('map', async (signal) => {
-    return (await ask(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
+    return (await callApi(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
   });
   const known = zone.data.value;
   if (devices.data.value !== undefined && (isNew || known !== undefined)) {
     return <ZoneEditor known={known} devices={devices.data.value} />;
   }
-  return <WaitingPage error={zone.error.value} reload={zone.reload} />;
+  return <LoadingPage error={zone.error.value} reload={zone.reload} />;
 }
 
 interface ZoneEditorProps {
-  readonly known: Answer<ZoneWithArea> | undefined;
+  readonly known: ApiResponse<ZoneWithArea> | undefined;
   readonly devices: readonly MapDevice[];
 }
 
@@ -60,8 +60,8 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
   const area =
     corners.length === 0 ? known?.data.area : { type: 'Polygon' as const, coordinates: [toClosedRing(corners)] };
   useEffect(() => layer.current?.show(featuresOf(area)), [area]);
-  const view = useMemo(() => boundsOf(pointsOf(known?.data, devices)), []);
-  const scene = useMemo((): Scene => sceneOf(devices), [devices]);
+  const view = useMemo(() => boundingBox(pointsOf(known?.data, devices)), []);
+  const scene = useMemo((): MapScene => sceneOf(devices), [devices]);
   const start = (map: MapLibre): void => {
     layer.current = new AreaLayer(map, { outlined: true });
     layer.current.show(featuresOf(area));
@@ -72,19 +72,23 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
     const precondition = known === undefined ? { 'if-none-match': '*' } : { 'if-match': known.etag ?? '*' };
     const body = { name: name.trim(), area };
     try {
-      const saved = await askTagged(savedZoneSchema, `/v1/zones/${id}`, { method: 'PUT', body, headers: precondition });
-      go('/settings/zones');
-      tell([t.saved(saved.data.name), ...saved.data.changes].join(' '));
+      const saved = await callApiWithEtag(savedZoneSchema, `/v1/zones/${id}`, {
+        method: 'PUT',
+        body,
+        headers: precondition,
+      });
+      navigate('/settings/zones');
+      showToast([t.saved(saved.data.name), ...saved.data.changes].join(' '));
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   const remove = async (): Promise<void> => {
     try {
-      await ask(deletedZoneSchema, `/v1/zones/${known?.data.id ?? ''}`, { method: 'DELETE' });
-      go('/settings/zones');
+      await callApi(deletedZoneSchema, `/v1/zones/${known?.data.id ?? ''}`, { method: 'DELETE' });
+      navigate('/settings/zones');
     } catch (error) {
-      tellFailure(error);
+      showErrorToast(error);
     }
   };
   const isReady = idOf(name) !== '' && (corners.length >= 3 || (corners.length === 0 && known !== undefined));
@@ -178,7 +182,7 @@ function pointsOf(zone: ZoneWithArea | undefined, devices: readonly MapDevice[])
   return points.length > 0 ? points : devices.flatMap(({ position }) => position ?? []);
 }
 
-function sceneOf(devices: readonly MapDevice[]): Scene {
+function sceneOf(devices: readonly MapDevice[]): MapScene {
   const shown = devices.flatMap(({ id, name, position, state }) => {
     if (position === null) return [];
     const [lon, lat] = position.coordinates;

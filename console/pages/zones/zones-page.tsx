@@ -1,36 +1,36 @@
 import { useEffect, useState } from 'preact/hooks';
 import { importedZonesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { ask } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
-import { me } from '../../api/session.ts';
+import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { tell, tellFailure } from '../../app/toast.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { FileButton } from '../../components/file-button.tsx';
-import { readBase64 } from '../../components/save-file.ts';
-import { Empty, Listed } from '../../components/loaded.tsx';
+import { readBase64 } from '../../components/files.ts';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** Lists and imports zones, the named areas that scope accounts and rules. */
 export function ZonesPage() {
   const t = texts.value.zones;
-  const zones = useResource('zones', (signal) => ask(zonesSchema, '/v1/zones?limit=2000', { signal }));
+  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=2000', { signal }));
   /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
   useEffect(() => {
     document.title = `${t.title} · Telltale`;
   }, [t]);
-  const mayChange = me.value?.role === 'admin';
+  const mayChange = currentUser.value?.role === 'admin';
   const load = async (file: File): Promise<void> => {
     const body = { name: file.name, content: await readBase64(file) };
     try {
-      const { imported, changes } = await ask(importedZonesSchema, '/v1/zones/imports', { method: 'POST', body });
+      const { imported, changes } = await callApi(importedZonesSchema, '/v1/zones/imports', { method: 'POST', body });
       setNotes(changes);
-      tell(t.imported(imported.length));
+      showToast(t.imported(imported.length));
       zones.reload();
     } catch (error) {
       const errors = error instanceof ApiError ? error.problem?.errors : undefined;
-      if (errors === undefined) tellFailure(error);
+      if (errors === undefined) showErrorToast(error);
       else setNotes(errors.map(({ detail }) => detail));
     }
   };
@@ -40,7 +40,11 @@ export function ZonesPage() {
         <h1>{t.title}</h1>
         {mayChange && (
           <div class="end">
-            <FileButton text={t.import} accept=".geojson,.json" choose={(file) => void load(file).catch(tellFailure)} />
+            <FileButton
+              text={t.import}
+              accept=".geojson,.json"
+              onSelect={(file) => void load(file).catch(showErrorToast)}
+            />
             {hasGlobalRole('admin') && (
               <a class="btn main" href="/settings/zones/new">
                 {t.draw}
@@ -57,7 +61,7 @@ export function ZonesPage() {
         </ul>
       )}
       <section class="panel" aria-label={t.title}>
-        <Listed from={zones} empty={<Empty title={t.none} hint={t.noneHint} />}>
+        <AsyncList from={zones} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
             <table class="table cards">
               <thead>
@@ -81,7 +85,7 @@ export function ZonesPage() {
               </tbody>
             </table>
           )}
-        </Listed>
+        </AsyncList>
       </section>
     </main>
   );

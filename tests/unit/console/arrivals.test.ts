@@ -1,14 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { boundsOf } from '../../../console/map/bounds.ts';
-import { ringAround } from '../../../console/map/ring.ts';
-import { knownPlaces } from '../../../console/components/known-places.ts';
-import { arrivalMs, frontM, positionOf, secondsLeft, type Wave } from '../../../console/components/arrivals.ts';
+import { boundingBox } from '../../../console/map/bounds.ts';
+import { geodesicCircle } from '../../../console/map/ring.ts';
+import { selectLandmarks } from '../../../console/components/landmarks.ts';
+import {
+  sWaveArrivalMs,
+  sWaveRadiusM,
+  pointToPosition,
+  secondsLeft,
+  type SeismicWave,
+} from '../../../console/components/arrivals.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 
 const BEGAN = Date.parse('2018-02-16T23:39:39Z');
 const point = (lat: number, lon: number) => ({ type: 'Point' as const, coordinates: [lon, lat] as [number, number] });
-const WAVE: Wave = {
+const WAVE: SeismicWave = {
   origin: point(16.218, -98.013),
   at: new Date(BEGAN).toISOString(),
   depth_m: 16_000,
@@ -24,7 +30,7 @@ const PLACES = [
 
 test('the S wave reaches near places first', () => {
   const left = PLACES.slice(0, 2).map(({ position }) =>
-    secondsLeft(arrivalMs(WAVE, positionOf(position)), BEGAN + 42_000),
+    secondsLeft(sWaveArrivalMs(WAVE, pointToPosition(position)), BEGAN + 42_000),
   );
   assert.deepEqual(left, [60, 3]);
 });
@@ -33,17 +39,19 @@ test('a part of a city is no place of its own on a map of a country', () => {
   const part = { id: 'iztapalapa', name: 'Iztapalapa', position: point(19.36, -99.06) };
   const [city, ...others] = PLACES;
   assert.ok(city !== undefined);
-  assert.deepEqual(knownPlaces([city, part, ...others]), PLACES);
+  assert.deepEqual(selectLandmarks([city, part, ...others]), PLACES);
   const named = { ...part, named: true };
-  assert.deepEqual(knownPlaces([named, ...PLACES]), [named, ...PLACES]);
+  assert.deepEqual(selectLandmarks([named, ...PLACES]), [named, ...PLACES]);
 });
 
 test('the front is where the S wave is at that moment', () => {
-  for (const place of PLACES.slice(0, 2).map(({ position }) => positionOf(position))) {
-    assert.ok(Math.abs(frontM(WAVE, arrivalMs(WAVE, place)) - distanceM(positionOf(WAVE.origin), place)) < 10);
+  for (const place of PLACES.slice(0, 2).map(({ position }) => pointToPosition(position))) {
+    assert.ok(
+      Math.abs(sWaveRadiusM(WAVE, sWaveArrivalMs(WAVE, place)) - distanceM(pointToPosition(WAVE.origin), place)) < 10,
+    );
   }
   // It comes from below.
-  assert.equal(frontM(WAVE, BEGAN + 4000), 0);
+  assert.equal(sWaveRadiusM(WAVE, BEGAN + 4000), 0);
 });
 
 test('a ring is as far away everywhere, also over the pole and the antimeridian', () => {
@@ -52,15 +60,15 @@ test('a ring is as far away everywhere, also over the pole and the antimeridian'
     { lat: 89, lon: 10 },
     { lat: -17, lon: 179.9 },
   ]) {
-    for (const [lon, lat] of ringAround(centre, 300_000)) {
+    for (const [lon, lat] of geodesicCircle(centre, 300_000)) {
       assert.ok(Math.abs(distanceM(centre, { lat, lon }) - 300_000) < 1, `${lat} ${lon}`);
     }
   }
 });
 
 test('a box around places is the smallest one, also across the antimeridian', () => {
-  const [west, south, east, north] = boundsOf([point(-17, 179), point(-18, -179)]) ?? assert.fail();
+  const [west, south, east, north] = boundingBox([point(-17, 179), point(-18, -179)]) ?? assert.fail();
   assert.ok(west > 178 && west < 179 && east > 181 && east < 182, `${west} to ${east}`);
   assert.ok(south < -18 && north > -17);
-  assert.equal(boundsOf([]), undefined);
+  assert.equal(boundingBox([]), undefined);
 });

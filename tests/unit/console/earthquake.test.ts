@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readLayers } from '../../../console/build/world-files.ts';
+import { readWorldLayers } from '../../../console/build/world-tiles.ts';
 import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
 import { intensityAreas, labelledRings } from '../../../console/map/intensity-rings.ts';
-import { repeatsName } from '../../../console/map/repeated-name.ts';
+import { isDuplicateLabel } from '../../../console/map/duplicate-label.ts';
 import { firstWarning } from '../../../console/pages/alert/warning-times.ts';
 import { coverageOutline } from '../../../console/pages/coverage/coverage-shapes.ts';
-import { summaryOf, type Earthquake } from '../../../console/components/earthquake.ts';
+import { summariseEarthquake, type Earthquake } from '../../../console/components/earthquake.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import type { AlertTransition } from '../../../contracts/api/alerts.ts';
@@ -27,7 +27,7 @@ function earthquake(magnitude: number): Earthquake {
   };
 }
 const summary = (alert: Earthquake, atS: number, t = en, locale = 'en-GB'): string =>
-  summaryOf(alert, atS * 1000, t, locale, alert.places?.[0]).replaceAll('\u00a0', ' ');
+  summariseEarthquake(alert, atS * 1000, t, locale, alert.places?.[0]).replaceAll('\u00a0', ' ');
 
 test('a place counts down, stays "now" while it may still shake, and only then is past', () => {
   const alert = earthquake(6.8);
@@ -39,8 +39,8 @@ test('a place counts down, stays "now" while it may still shake, and only then i
 
 test('nothing is claimed for an alert without an estimate, or for a false alarm', () => {
   const { state, wave } = earthquake(7);
-  assert.equal(summaryOf({ state, wave }, 0, en, 'en-GB'), '');
-  assert.equal(summaryOf({ ...earthquake(7), state: 'cancelled' }, 0, en, 'en-GB'), '');
+  assert.equal(summariseEarthquake({ state, wave }, 0, en, 'en-GB'), '');
+  assert.equal(summariseEarthquake({ ...earthquake(7), state: 'cancelled' }, 0, en, 'en-GB'), '');
   assert.deepEqual(intensityAreas(undefined), []);
 });
 
@@ -63,9 +63,9 @@ test('each circle is labelled once, with its highest class', () => {
 test('a station that is named after its town is not labelled again, unless it has a note', () => {
   const town = { id: 'town', x: 0, y: 0, radius: 3, lines: ['Petatlán'] };
   const station = { ...town, id: 'station', x: 4 };
-  assert.equal(repeatsName(station, [town]), true);
+  assert.equal(isDuplicateLabel(station, [town]), true);
   for (const other of [{ x: 200 }, { lines: ['Papanoa'] }, { lines: ['Petatlán', 'offline'] }]) {
-    assert.equal(repeatsName({ ...station, ...other }, [town]), false);
+    assert.equal(isDuplicateLabel({ ...station, ...other }, [town]), false);
   }
 });
 
@@ -107,7 +107,7 @@ test('the edge of coverage runs between covered and uncovered cells, not where t
 });
 
 test('no coast or border of the world map jumps across the globe', async () => {
-  const { land, coast, border } = await readLayers();
+  const { land, coast, border } = await readWorldLayers();
   for (const line of [...land.coordinates.flat(), ...coast.coordinates, ...border.coordinates]) {
     const jump = line.find(
       ([lon = 0, lat = 0], index) => lat > -90 && Math.abs(lon - (line[index - 1]?.[0] ?? lon)) > 180,

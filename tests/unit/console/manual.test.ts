@@ -3,18 +3,18 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { findManual } from '../../../console/app/manual.ts';
-import { findTarget, renderPage } from '../../../console/build/manual-pages.ts';
+import { findManualUrl } from '../../../console/app/manual.ts';
+import { findManualPath, renderManualPage } from '../../../console/build/manual-pages.ts';
 import { createApiDocument } from '../../../generate/docs/api-document.ts';
 import { findPages } from '../../support/pages.ts';
 
 /** Documents of the manual, by their address. */
 const documents = new Map(
   findPages().flatMap((source) => {
-    const target = findTarget(source);
+    const target = findManualPath(source);
     return target === undefined
       ? []
-      : [[`/manual/${target}`, renderPage(readFileSync(source, 'utf8'), { source, target })]];
+      : [[`/manual/${target}`, renderManualPage(readFileSync(source, 'utf8'), { source, target })]];
   }),
 );
 
@@ -46,7 +46,7 @@ test('a page has neither scripts nor pictures, which its policy would refuse', (
 
 test('what is written as an example stays text', () => {
   const page = { source: 'docs/a.md', target: 'a.html' };
-  const html = renderPage('# A <b> & c\n\n`<script>`\n\n[code](../examples/device.sh)\n', page);
+  const html = renderManualPage('# A <b> & c\n\n`<script>`\n\n[code](../examples/device.sh)\n', page);
   assert.match(html, /<title>A &lt;b> &amp; c<\/title>/);
   assert.match(html, /<code>&lt;script&gt;<\/code>/);
   assert.match(html, /<p>code<\/p>/);
@@ -60,7 +60,7 @@ test('each page of the console, and each group of the API, names a page of the m
   const paths = [...readFileSync('console/app/pages.tsx', 'utf8').matchAll(/path: '([^']+)'/g)].map(
     ([, path = '']) => path,
   );
-  const addresses = [...paths.map(findManual), ...tags.map(({ externalDocs }) => externalDocs.url)];
+  const addresses = [...paths.map(findManualUrl), ...tags.map(({ externalDocs }) => externalDocs.url)];
   assert.ok(addresses.length > 20);
   assert.deepEqual(
     addresses.map(findFault).filter((fault) => fault !== undefined),

@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { strokeOf, type Spot } from '../../../console/map/ring-stroke.ts';
+import { clipRing, type ScreenPoint } from '../../../console/map/ring-stroke.ts';
 
 const VIEW = { width: 1000, height: 800 };
 const MIDDLE = { x: 500, y: 400 };
 
-function ringOf({ x, y }: Spot, radius: number): readonly Spot[] {
+function ringOf({ x, y }: ScreenPoint, radius: number): readonly ScreenPoint[] {
   return Array.from({ length: 120 }, (_, index) => {
     const angle = (index / 120) * 2 * Math.PI;
     return { x: x + radius * Math.sin(angle), y: y - radius * Math.cos(angle) };
   });
 }
 
-const spotsIn = (d: string): readonly Spot[] =>
+const spotsIn = (d: string): readonly ScreenPoint[] =>
   [...d.matchAll(/([-\d.]+) ([-\d.]+)/g)].map(([, x, y]) => ({ x: Number(x), y: Number(y) }));
-const isOnMap = ({ x, y }: Spot): boolean => x >= 0 && y >= 0 && x <= VIEW.width && y <= VIEW.height;
+const isOnMap = ({ x, y }: ScreenPoint): boolean => x >= 0 && y >= 0 && x <= VIEW.width && y <= VIEW.height;
 
 test('a ring on the map is drawn as a whole, one around it not at all', () => {
-  const { d, dashOffset } = strokeOf(ringOf(MIDDLE, 300), VIEW);
+  const { d, dashOffset } = clipRing(ringOf(MIDDLE, 300), VIEW);
   assert.equal(spotsIn(d).length, 120);
   assert.ok(d.endsWith('Z'));
   assert.equal(dashOffset, 0);
-  assert.deepEqual(strokeOf(ringOf(MIDDLE, 5000), VIEW), { d: '', dashOffset: 0 });
-  assert.deepEqual(strokeOf([], VIEW), { d: '', dashOffset: 0 });
+  assert.deepEqual(clipRing(ringOf(MIDDLE, 5000), VIEW), { d: '', dashOffset: 0 });
+  assert.deepEqual(clipRing([], VIEW), { d: '', dashOffset: 0 });
 });
 
 test('of a large ring the part on the map is drawn, and its dashes do not jump as it grows', () => {
@@ -33,7 +33,7 @@ test('of a large ring the part on the map is drawn, and its dashes do not jump a
     { x: 600, y: 3800 },
   ]) {
     const ring = ringOf(origin, 3400);
-    const { d, dashOffset } = strokeOf(ring, VIEW);
+    const { d, dashOffset } = clipRing(ring, VIEW);
     const drawn = spotsIn(d);
     assert.ok(drawn.length < 20, `${drawn.length} of 120 points`);
     const expected = ring.filter(isOnMap).map(({ x, y }) => [x.toFixed(1), y.toFixed(1)].join());
@@ -46,5 +46,5 @@ test('of a large ring the part on the map is drawn, and its dashes do not jump a
 });
 
 test('a ring that crosses the map in two places is drawn as a whole', () => {
-  assert.equal(spotsIn(strokeOf(ringOf(MIDDLE, 450), VIEW).d).length, 120);
+  assert.equal(spotsIn(clipRing(ringOf(MIDDLE, 450), VIEW).d).length, 120);
 });

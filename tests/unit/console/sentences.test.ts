@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatMetrics, formatReading } from '../../../console/format/measures.ts';
-import { agreementOf, strongestOf, titleOf } from '../../../console/components/alert-words.ts';
+import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../console/components/alert-text.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import type { NoVoteReason, StationEvidence } from '../../../contracts/api/alerts.ts';
@@ -21,9 +21,9 @@ const QUAKE = {
 } as const;
 
 test('a quorum is a sentence', () => {
-  assert.equal(titleOf(QUAKE, en), 'Earthquake near Pinotepa Nacional');
-  assert.equal(said(agreementOf(QUAKE, en, 'en-GB')), '3 stations triggered; the third after 11.4 s.');
-  assert.equal(said(strongestOf(QUAKE, en, 'en-GB')), 'Peak at Ometepec: 1.9 m/s².');
+  assert.equal(formatAlertTitle(QUAKE, en), 'Earthquake near Pinotepa Nacional');
+  assert.equal(said(describeQuorum(QUAKE, en, 'en-GB')), '3 stations triggered; the third after 11.4 s.');
+  assert.equal(said(describePeakReading(QUAKE, en, 'en-GB')), 'Peak at Ometepec: 1.9 m/s².');
   const witness = (reason: NoVoteReason): StationEvidence => ({
     ...{ id: null, name: null, position: null, distance_m: null, vote: null },
     no_vote: { reason, since: null, behind_ms: null },
@@ -33,15 +33,18 @@ test('a quorum is a sentence', () => {
     witnesses: [witness('not-felt'), witness('silent'), witness('too-far')],
   };
   assert.equal(
-    said(agreementOf(town, en, 'en-GB')),
+    said(describeQuorum(town, en, 'en-GB')),
     '9 of 10 online stations within 40 km triggered and counted; the fourth after 3.1 s.',
   );
-  assert.equal(said(agreementOf(QUAKE, es, 'es')), 'Se activaron 3 estaciones; la tercera, a los 11,4 s.');
+  assert.equal(said(describeQuorum(QUAKE, es, 'es')), 'Se activaron 3 estaciones; la tercera, a los 11,4 s.');
 });
 
 test('an exercise says so before anything else', () => {
-  assert.equal(titleOf({ ...QUAKE, status: 'Exercise' }, en), 'Exercise: Earthquake near Pinotepa Nacional');
-  assert.equal(titleOf({ ...QUAKE, status: 'Exercise' }, es), 'Simulacro: Terremoto cerca de Pinotepa Nacional');
+  assert.equal(formatAlertTitle({ ...QUAKE, status: 'Exercise' }, en), 'Exercise: Earthquake near Pinotepa Nacional');
+  assert.equal(
+    formatAlertTitle({ ...QUAKE, status: 'Exercise' }, es),
+    'Simulacro: Terremoto cerca de Pinotepa Nacional',
+  );
 });
 
 test('axes of one sensor are read as axes', () => {

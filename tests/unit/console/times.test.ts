@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatClock, formatMoment, formatZone, spanOf } from '../../../console/format/times.ts';
-import { beginningOf, daysUntil, midnightOf } from '../../../console/format/days.ts';
+import { formatClock, formatDateTime, formatTimeZone, roundDuration } from '../../../console/format/times.ts';
+import { startOfRange, datesEndingAt, localMidnightMs } from '../../../console/format/days.ts';
 import { formatCsv } from '../../../console/format/csv.ts';
 
 const AT = Date.parse('2018-02-16T23:39:47.940Z');
 const HOUR = 3_600_000;
 
 test('days are those of a place', () => {
-  assert.deepEqual(daysUntil('2018-03-01', 3), ['2018-02-27', '2018-02-28', '2018-03-01']);
+  assert.deepEqual(datesEndingAt('2018-03-01', 3), ['2018-02-27', '2018-02-28', '2018-03-01']);
   assert.equal(
-    new Date(midnightOf(Date.parse('2018-02-16'), 'America/Mexico_City')).toISOString(),
+    new Date(localMidnightMs(Date.parse('2018-02-16'), 'America/Mexico_City')).toISOString(),
     '2018-02-16T06:00:00.000Z',
   );
 });
@@ -29,18 +29,21 @@ test('a time is local, with its zone named as people there name it', () => {
   const reader = { locale: 'en-GB', timeZone: 'America/Mexico_City' };
   assert.equal(formatClock(AT, reader), '17:39:47');
   assert.equal(formatClock(AT, reader, 'tenth'), '17:39:47.9');
-  assert.equal(formatZone(AT, reader), 'CST');
-  assert.equal(formatZone(AT, { locale: 'es', timeZone: 'Europe/Budapest' }), 'CET');
+  assert.equal(formatTimeZone(AT, reader), 'CST');
+  assert.equal(formatTimeZone(AT, { locale: 'es', timeZone: 'Europe/Budapest' }), 'CET');
   // In July.
-  assert.equal(formatZone(Date.parse('2018-07-01T12:00:00Z'), { locale: 'es', timeZone: 'Europe/Budapest' }), 'CEST');
-  assert.match(formatZone(AT, { locale: 'es', timeZone: 'America/Lima' }), /^GMT-5$/);
-  assert.equal(formatMoment(AT, reader, AT + HOUR), '17:39');
-  assert.equal(formatMoment(AT, reader, AT + 24 * HOUR), '16 Feb, 17:39');
+  assert.equal(
+    formatTimeZone(Date.parse('2018-07-01T12:00:00Z'), { locale: 'es', timeZone: 'Europe/Budapest' }),
+    'CEST',
+  );
+  assert.match(formatTimeZone(AT, { locale: 'es', timeZone: 'America/Lima' }), /^GMT-5$/);
+  assert.equal(formatDateTime(AT, reader, AT + HOUR), '17:39');
+  assert.equal(formatDateTime(AT, reader, AT + 24 * HOUR), '16 Feb, 17:39');
 });
 
 test('a span is told in the unit in which one would say it', () => {
   const told = [0.4, 42, 60, 80, 90, 3 * 3600, 35 * 3600, 48 * 3600].map((s) => {
-    const { count, unit } = spanOf(s);
+    const { count, unit } = roundDuration(s);
     return `${count} ${unit}`;
   });
   assert.deepEqual(told, ['0 s', '42 s', '1 min', '80 s', '2 min', '3 h', '35 h', '2 days']);
@@ -48,7 +51,7 @@ test('a span is told in the unit in which one would say it', () => {
 
 test('thirty days begin at the midnight of their zone, whatever its clocks did meanwhile', () => {
   const begins = (now: string, timeZone: string): string =>
-    new Date(beginningOf('month', Date.parse(now), timeZone)).toISOString();
+    new Date(startOfRange('month', Date.parse(now), timeZone)).toISOString();
   // Clocks went forward on 29 March: midnight of the 10th is an hour later than it would be now.
   assert.equal(begins('2026-04-08T10:00:00Z', 'Europe/Budapest'), '2026-03-09T23:00:00.000Z');
   assert.equal(begins('2026-03-20T10:00:00Z', 'Europe/Budapest'), '2026-02-18T23:00:00.000Z');

@@ -1,5 +1,5 @@
-/** The shapes of all icons, once a page. */
-export function Sprite() {
+/** SVG symbols for all icons. Render it once per document. */
+export function IconSprite() {
   return (
     <svg width="0" height="0" class="sprite" aria-hidden="true">
       <defs>

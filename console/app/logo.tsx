@@ -1,5 +1,5 @@
-/** A telltale: the ribbon on a sail that shows how the wind is. */
-export function Flag() {
+/** The logo: a telltale, the ribbon on a sail that shows the airflow. */
+export function Logo() {
   return (
     <svg viewBox="0 0 20 20" aria-hidden="true">
       <path

@@ -1,10 +1,10 @@
 import type { WebSocketConstructor, WebSocketLike } from '../../clients/js/src/globals.ts';
 
 /**
- * A WebSocket that tells in its handshake who listens: the token is asked for first, and goes as a subprotocol, the only field
- * that a browser can set.
+ * A WebSocket that authenticates in its handshake. It fetches a token first and sends it as a subprotocol, the only
+ * handshake header that a browser can set.
  */
-export function signedSocket(token: () => Promise<string>): WebSocketConstructor {
+export function createAuthenticatedWebSocket(token: () => Promise<string>): WebSocketConstructor {
   return class SignedSocket implements WebSocketLike {
     onopen: WebSocketLike['onopen'] = null;
     onmessage: WebSocketLike['onmessage'] = null;

@@ -1,22 +1,28 @@
-interface SwitchProps<Value extends string> {
+interface SegmentedControlProps<Value extends string> {
   readonly label: string;
   readonly value: Value;
   readonly choices: readonly { readonly value: Value; readonly text: string; readonly count?: number | undefined }[];
-  readonly choose: (value: Value) => void;
-  readonly look?: string;
+  readonly onChange: (value: Value) => void;
+  readonly className?: string;
 }
 
-/** One of a few. */
-export function Switch<Value extends string>({ label, value, choices, choose, look = '' }: SwitchProps<Value>) {
+/** A row of buttons of which exactly one is selected. */
+export function SegmentedControl<Value extends string>({
+  label,
+  value,
+  choices,
+  onChange,
+  className = '',
+}: SegmentedControlProps<Value>) {
   return (
-    <span class={`switch ${look}`} role="group" aria-label={label}>
+    <span class={`switch ${className}`} role="group" aria-label={label}>
       {choices.map((choice) => (
         <button
           key={choice.value}
           type="button"
           aria-pressed={choice.value === value}
           data-none={choice.count === 0 ? '' : undefined}
-          onClick={() => choose(choice.value)}
+          onClick={() => onChange(choice.value)}
         >
           {choice.text}
           {choice.count !== undefined && <b> {choice.count}</b>}

@@ -7,8 +7,11 @@ const MANIFEST = {
   icons: [{ src: '/icon.svg', type: 'image/svg+xml', sizes: 'any' }],
 };
 
-/** What a phone needs to keep the console as an app, which may show messages: files whose names stay. */
-export function installedApp(): Plugin {
+/**
+ * Emits the web app manifest and icon under stable names, so that phones can install the console and receive push
+ * notifications.
+ */
+export function webManifestPlugin(): Plugin {
   return {
     name: 'installed-app',
     generateBundle() {

@@ -2,8 +2,8 @@ import type { MapLabel } from '../../core/geo/place-labels.ts';
 
 const SAME_SPOT_PX = 24;
 
-/** Whether a label would only repeat the name of one at the same spot, as for a station that is named after its town. */
-export function repeatsName(label: MapLabel, others: readonly MapLabel[]): boolean {
+/** Whether a label duplicates a nearby one, as with a station that is named after its town. */
+export function isDuplicateLabel(label: MapLabel, others: readonly MapLabel[]): boolean {
   return (
     label.lines.length === 1 &&
     others.some(({ x, y, lines }) => lines[0] === label.lines[0] && Math.hypot(x - label.x, y - label.y) < SAME_SPOT_PX)

@@ -1,23 +1,23 @@
 import type { ComponentChildren } from 'preact';
-import { me, signOut } from '../api/session.ts';
+import { currentUser, signOut } from '../api/session.ts';
 import { now } from '../api/clock.ts';
-import { formatClock, formatUtc, formatZone } from '../format/times.ts';
-import { canPush, enablePush, needsHomeScreen } from '../live/push.ts';
+import { formatClock, formatUtc, formatTimeZone } from '../format/times.ts';
+import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../components/icon.tsx';
-import { PlaceCredit } from '../components/place-credit.tsx';
+import { PlaceAttribution } from '../components/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../i18n/texts.ts';
-import { Flag } from './flag.tsx';
-import { findManual } from './manual.ts';
-import { findPage, mayOpen, openSections, PAGES, type Section } from './pages.tsx';
-import { address } from './router.ts';
+import { Logo } from './logo.tsx';
+import { findManualUrl } from './manual.ts';
+import { findPage, mayOpenPage, accessibleSections, PAGES, type NavSection } from './pages.tsx';
+import { currentUrl } from './router.ts';
 import { StatusIndicator } from './status-indicator.tsx';
-import { switchTheme } from './theme.ts';
-import { tell, tellFailure } from './toast.tsx';
+import { toggleTheme } from './theme.ts';
+import { showToast, showErrorToast } from './toast.tsx';
 
-/** What every page has: where one is, whether the console hears, what time it is. */
-export function Frame({ children }: { readonly children: ComponentChildren }) {
+/** The layout around every page: navigation, status indicator, clock and user menu. */
+export function AppLayout({ children }: { readonly children: ComponentChildren }) {
   const t = texts.value.frame;
-  const section = findPage(address.value.pathname)?.section;
+  const section = findPage(currentUrl.value.pathname)?.section;
   return (
     <>
       <a class="skip" href="#main">
@@ -25,11 +25,11 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
       </a>
       <header class="top">
         <a class="brand" href="/">
-          <Flag />
+          <Logo />
           Telltale
         </a>
         <nav class="nav" aria-label={t.pages}>
-          {openSections().map(({ section: each, path }) => (
+          {accessibleSections().map(({ section: each, path }) => (
             <a key={each} href={path} aria-current={each === section ? 'page' : undefined}>
               {t[each]}
             </a>
@@ -38,29 +38,29 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
         <div class="top-end">
           <StatusIndicator />
           <Clock />
-          <button class="btn bare square theme" aria-label={t.theme} onClick={switchTheme}>
+          <button class="btn bare square theme" aria-label={t.theme} onClick={toggleTheme}>
             <Icon name="theme" />
           </button>
-          <Person />
+          <UserMenu />
         </div>
       </header>
-      <Beside section={section} />
+      <SectionNav section={section} />
       {children}
-      <Tabs section={section} />
+      <MobileTabs section={section} />
     </>
   );
 }
 
-/** Other pages of the same section, where there are several. */
-function Beside({ section }: { readonly section: Section | undefined }) {
+/** Secondary navigation between the pages of a section. Hidden if the section has only one page. */
+function SectionNav({ section }: { readonly section: NavSection | undefined }) {
   const all = texts.value;
   const pages = PAGES.flatMap((page) =>
-    page.section === section && page.name !== undefined && mayOpen(page)
+    page.section === section && page.name !== undefined && mayOpenPage(page)
       ? [{ path: page.path, name: page.name(all) }]
       : [],
   );
   if (pages.length < 2) return null;
-  const { pathname } = address.value;
+  const { pathname } = currentUrl.value;
   return (
     <nav class="beside" aria-label={all.frame[section ?? 'now']}>
       {pages.map(({ path, name }) => (
@@ -76,16 +76,16 @@ function Clock() {
   const ms = now.value;
   return (
     <time class="clock" dateTime={new Date(ms).toISOString()} title={formatUtc(ms)}>
-      {formatClock(ms, reader.value)} <span>{formatZone(ms, reader.value)}</span>
+      {formatClock(ms, reader.value)} <span>{formatTimeZone(ms, reader.value)}</span>
     </time>
   );
 }
 
-/** The menu of who is signed in; a native one, so that keyboard and speech know it. */
-function Person() {
+/** Uses a native `<details>` element for keyboard and screen reader support. */
+function UserMenu() {
   return (
     <details class="me">
-      <summary>{me.value?.handle}</summary>
+      <summary>{currentUser.value?.handle}</summary>
       <div class="menu">
         <Preferences />
       </div>
@@ -93,12 +93,12 @@ function Person() {
   );
 }
 
-async function pushHere(): Promise<void> {
+async function subscribeToPush(): Promise<void> {
   const t = texts.value.push;
   try {
-    tell(t[await enablePush(me.value?.handle ?? '')]);
+    showToast(t[await enablePush(currentUser.value?.handle ?? '')]);
   } catch (error) {
-    tellFailure(error);
+    showErrorToast(error);
   }
 }
 
@@ -106,15 +106,15 @@ function Preferences() {
   const t = texts.value.frame;
   return (
     <>
-      <b>{me.value?.name}</b>
-      {canPush() && (
-        <button class="btn" onClick={() => void pushHere()}>
+      <b>{currentUser.value?.name}</b>
+      {isPushSupported() && (
+        <button class="btn" onClick={() => void subscribeToPush()}>
           {texts.value.push.here}
         </button>
       )}
       {needsHomeScreen() && <p class="small soft">{texts.value.push.homeScreen}</p>}
       <a href="/settings/profile">{texts.value.profile.title}</a>
-      <a href={findManual(address.value.pathname)}>{t.manual}</a>
+      <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>
       <label class="field">
         {t.language}
@@ -129,18 +129,18 @@ function Preferences() {
       <button class="btn" onClick={() => void signOut()}>
         {t.signOut}
       </button>
-      <PlaceCredit />
+      <PlaceAttribution />
     </>
   );
 }
 
-/** Those that have a tab of their own; the others are behind the last one. */
-const TABS: readonly Section[] = ['now', 'devices'];
+/** Sections with their own tab on phones; the others are in the "More" menu. */
+const TABS: readonly NavSection[] = ['now', 'devices'];
 
-/** On a phone, in place of the navigation above. */
-function Tabs({ section }: { readonly section: Section | undefined }) {
+/** Bottom tab bar that replaces the top navigation on phones. */
+function MobileTabs({ section }: { readonly section: NavSection | undefined }) {
   const t = texts.value.frame;
-  const isMap = section === 'now' && address.value.hash === '#map';
+  const isMap = section === 'now' && currentUrl.value.hash === '#map';
   const current = (is: boolean): 'page' | undefined => (is ? 'page' : undefined);
   return (
     <nav class="tabs" aria-label={t.pages}>
@@ -162,14 +162,14 @@ function Tabs({ section }: { readonly section: Section | undefined }) {
           {t.more}
         </summary>
         <div class="menu">
-          {openSections()
+          {accessibleSections()
             .filter(({ section: each }) => !TABS.includes(each))
             .map(({ section: each, path }) => (
               <a key={each} href={path}>
                 {t[each]}
               </a>
             ))}
-          <button class="btn" onClick={switchTheme}>
+          <button class="btn" onClick={toggleTheme}>
             <Icon name="theme" />
             {t.theme}
           </button>

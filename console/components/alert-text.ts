@@ -1,12 +1,15 @@
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
-import { JOINED, formatKm, formatMeasure, formatNumber, formatReading } from '../format/measures.ts';
+import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
-import { sizeOf, type Earthquake } from './earthquake.ts';
+import { describeMagnitude, type Earthquake } from './earthquake.ts';
 
-type Told = Pick<Alert, 'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'past' | 'status'>;
+type AlertSummary = Pick<
+  Alert,
+  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'past' | 'status'
+>;
 
-/** `Earthquake near Pinotepa Nacional`; what is no emergency says so first. */
-export function titleOf({ headline: stored, near, device, past, status }: Told, t: Texts): string {
+/** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
+export function formatAlertTitle({ headline: stored, near, device, past, status }: AlertSummary, t: Texts): string {
   const headline = t.alert.headline(stored);
   const title =
     device !== null ? t.alert.at(headline, device.name) : near !== null ? t.alert.near(headline, near.name) : headline;
@@ -14,16 +17,16 @@ export function titleOf({ headline: stored, near, device, past, status }: Told, 
   return status === 'Actual' ? marked : `${t.status[status]}: ${marked}`;
 }
 
-/** The worker stores at most this many devices around an alert. */
+/** The worker stores at most this many stations as evidence for an alert. */
 const MAX_WITNESSES = 150;
 const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 'too-far', 'no-position']);
 
 /**
- * `9 stations triggered; the fourth after 3.1 s.` Undefined for a single-device alert.
- *
- * @param alert with its witnesses, the sentence also says how many stations were online. `agreement.listening` is no such count.
+ * Summarises the quorum: `9 stations triggered; the fourth after 3.1 s.` Undefined for a single-device alert.
+ * @param alert if it has `witnesses`, the text also says how many stations were online (`agreement.listening` is not
+ * that count)
  */
-export function agreementOf(
+export function describeQuorum(
   { agreement, witnesses = [] }: Pick<Alert, 'agreement'> & { readonly witnesses?: readonly StationEvidence[] },
   t: Texts,
   locale: string,
@@ -39,23 +42,27 @@ export function agreementOf(
     ? t.earthquake.stationsOf(votes, votes + others.length, formatKm(withinM, locale))
     : t.earthquake.stations(votes);
   if (tookS === null) return `${count}.`;
-  // The API rounds to whole seconds if a voter is hidden: "3.0 s" would overstate the precision.
-  const took = `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : 1)}${JOINED}s`;
+  // The API rounds to whole seconds if a triggered station is hidden: "3.0 s" would overstate the precision.
+  const took = `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : 1)}${NBSP}s`;
   return `${count}; ${t.earthquake.nthAfter(needed, took)}.`;
 }
 
-export function strongestOf({ strongest, peak, device }: Told, t: Texts, locale: string): string | undefined {
+export function describePeakReading(
+  { strongest, peak, device }: AlertSummary,
+  t: Texts,
+  locale: string,
+): string | undefined {
   if (strongest === null) return undefined;
   const { value, unit } = strongest;
-  if (device === null) return t.alert.strongest(strongest.device.name, formatMeasure(value, unit, locale));
+  if (device === null) return t.alert.strongest(strongest.device.name, formatQuantity(value, unit, locale));
   const last = formatReading(value, unit, locale);
   return peak === undefined
     ? t.alert.measured(last)
     : t.alert.peaked(formatReading(peak.value, peak.unit, locale), last);
 }
 
-/** What is behind an alert, in a line. */
-export function proofOf(alert: Told & Earthquake, t: Texts, locale: string): string {
-  const evidence = agreementOf(alert, t, locale) ?? strongestOf(alert, t, locale);
-  return [sizeOf(alert, t, locale), evidence].filter(Boolean).join(' ');
+/** A one-line summary of the alert's magnitude and evidence. */
+export function describeEvidence(alert: AlertSummary & Earthquake, t: Texts, locale: string): string {
+  const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
+  return [describeMagnitude(alert, t, locale), evidence].filter(Boolean).join(' ');
 }

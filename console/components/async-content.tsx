@@ -1,15 +1,15 @@
 import type { ComponentChildren } from 'preact';
 import type { Resource } from '../api/use-resource.ts';
 import { texts } from '../i18n/texts.ts';
-import { LoadFailure } from './trouble.tsx';
+import { LoadFailure } from './load-failure.tsx';
 
-interface LoadedProps<T> {
+interface AsyncContentProps<T> {
   readonly from: Pick<Resource<T>, 'data' | 'error' | 'reload'>;
   readonly children: (data: T) => ComponentChildren;
 }
 
-/** What a page has asked for, once it is there; before that a word that it comes, or why it does not. */
-export function Loaded<T>({ from: { data, error, reload }, children }: LoadedProps<T>) {
+/** Renders a resource's data once it has loaded, and a loading indicator or the error until then. */
+export function AsyncContent<T>({ from: { data, error, reload }, children }: AsyncContentProps<T>) {
   const found = data.value;
   if (found !== undefined) return <>{children(found)}</>;
   if (error.value !== undefined) return <LoadFailure error={error.value} reload={reload} />;
@@ -20,23 +20,26 @@ export function Loaded<T>({ from: { data, error, reload }, children }: LoadedPro
   );
 }
 
-interface ListedProps<Item, T extends { readonly items: readonly Item[] }> extends Pick<LoadedProps<T>, 'from'> {
-  /** In place of a list of nothing. */
+interface AsyncListProps<Item, T extends { readonly items: readonly Item[] }> extends Pick<
+  AsyncContentProps<T>,
+  'from'
+> {
+  /** Rendered if the list has no items. */
   readonly empty: ComponentChildren;
   readonly children: (items: T['items']) => ComponentChildren;
 }
 
-/** A table or a list in each of its states. */
-export function Listed<Item, T extends { readonly items: readonly Item[] }>({
+/** Like `AsyncContent`, for a list that has an empty state. */
+export function AsyncList<Item, T extends { readonly items: readonly Item[] }>({
   from,
   empty,
   children,
-}: ListedProps<Item, T>) {
-  return <Loaded from={from}>{({ items }) => (items.length === 0 ? empty : children(items))}</Loaded>;
+}: AsyncListProps<Item, T>) {
+  return <AsyncContent from={from}>{({ items }) => (items.length === 0 ? empty : children(items))}</AsyncContent>;
 }
 
-/** In place of a page whose subject is on its way, or did not come. */
-export function WaitingPage({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
+/** Full-page placeholder while a page's data is loading or has failed to load. */
+export function LoadingPage({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
   return (
     <main id="main" class="page" tabIndex={-1} aria-busy={error === undefined} aria-label={texts.value.problem.loading}>
       {error !== undefined && <LoadFailure error={error} reload={reload} />}
@@ -44,15 +47,15 @@ export function WaitingPage({ error, reload }: { readonly error: unknown; readon
   );
 }
 
-interface EmptyProps {
+interface EmptyStateProps {
   readonly title: string;
   readonly hint?: string | undefined;
-  /** The one next step. */
+  /** A call to action, such as an Add button. */
   readonly children?: ComponentChildren;
 }
 
-/** What it means that nothing is here. */
-export function Empty({ title, hint, children }: EmptyProps) {
+/** Placeholder for an empty list. */
+export function EmptyState({ title, hint, children }: EmptyStateProps) {
   return (
     <div class="empty">
       <h2>{title}</h2>

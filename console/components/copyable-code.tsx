@@ -2,7 +2,7 @@ import { useRef, useState } from 'preact/hooks';
 import { texts } from '../i18n/texts.ts';
 import { Icon } from './icon.tsx';
 
-const SHOWN_MS = 2000;
+const COPIED_FEEDBACK_MS = 2000;
 
 /** The Clipboard API needs a secure context. The fallback leaves the text selected, so it can also be copied manually. */
 async function copyContents(element: HTMLElement): Promise<boolean> {
@@ -15,14 +15,14 @@ async function copyContents(element: HTMLElement): Promise<boolean> {
   return document.execCommand('copy');
 }
 
-/** A command to copy. */
-export function Command({ text }: { readonly text: string }) {
+/** Monospace text with a copy-to-clipboard button. */
+export function CopyableCode({ text }: { readonly text: string }) {
   const t = texts.value.devices;
   const [isCopied, setCopied] = useState(false);
   const code = useRef<HTMLElement>(null);
   const copy = async (): Promise<void> => {
     setCopied(code.current !== null && (await copyContents(code.current)));
-    setTimeout(() => setCopied(false), SHOWN_MS);
+    setTimeout(() => setCopied(false), COPIED_FEEDBACK_MS);
   };
   return (
     <div class="command">

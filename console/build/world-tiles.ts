@@ -6,30 +6,30 @@ import { fromGeojsonVt } from '@maplibre/vt-pbf';
 import { merge, mesh } from 'topojson-client';
 import type { GeometryCollection, MultiPolygon, Polygon, Topology } from 'topojson-specification';
 import type { Plugin } from 'vite';
-import { EXTENT, MOST_ZOOM, type WorldLayer } from '../map/world.ts';
+import { TILE_EXTENT, MAX_TILE_ZOOM, type WorldLayer } from '../map/world.ts';
 import { unwrapLines, unwrapPolygons } from './antimeridian.ts';
 import { simplifyArcs } from './simplify-arcs.ts';
 
-/** Of Natural Earth, at 1:10,000,000. */
+/** Natural Earth countries at 1:10,000,000. */
 type World = Topology<{ countries: GeometryCollection }>;
 
-/** In degrees: about a pixel where it is looked at most closely. */
+/** Simplification tolerance in degrees: about one pixel at the closest typical zoom. */
 const TOLERANCE = 0.002;
-/** A quarter of a pixel, in the units of a tile. */
+/** Tile simplification tolerance: a quarter of a pixel, in tile units. */
 const TILE_TOLERANCE = 4;
-/** Lines go on beyond the edge of a tile, or their ends would be seen. */
+/** Tile buffer: lines extend past the tile edge so that their ends are not visible. */
 const BUFFER = 64;
 
-/** The map that ships with the console, as vector tiles: a browser loads the few that it shows. */
-export function worldFiles(): Plugin {
+/** Emits the base map as vector tiles, so that a browser loads only the visible area. */
+export function worldTilesPlugin(): Plugin {
   return {
     name: 'world-files',
     async generateBundle() {
-      const layers = Object.entries(await readLayers()).map(([name, geometry]) => {
-        const options = { maxZoom: MOST_ZOOM, extent: EXTENT, tolerance: TILE_TOLERANCE, buffer: BUFFER };
+      const layers = Object.entries(await readWorldLayers()).map(([name, geometry]) => {
+        const options = { maxZoom: MAX_TILE_ZOOM, extent: TILE_EXTENT, tolerance: TILE_TOLERANCE, buffer: BUFFER };
         return { name, index: new GeoJSONVT({ type: 'Feature', properties: {}, geometry }, options) };
       });
-      for (let z = 0; z <= MOST_ZOOM; z++) {
+      for (let z = 0; z <= MAX_TILE_ZOOM; z++) {
         for (let x = 0; x < 2 ** z; x++) {
           for (let y = 0; y < 2 ** z; y++) {
             const tile = Object.fromEntries(
@@ -38,8 +38,8 @@ export function worldFiles(): Plugin {
                 return found === null || found.features.length === 0 ? [] : [[name, found]];
               }),
             );
-            // One of the open sea is empty.
-            const source = fromGeojsonVt(tile, { version: 2, extent: EXTENT });
+            // Open-sea tiles are emitted too, with no features.
+            const source = fromGeojsonVt(tile, { version: 2, extent: TILE_EXTENT });
             this.emitFile({ type: 'asset', fileName: `map/${z}/${x}/${y}.pbf`, source });
           }
         }
@@ -48,7 +48,7 @@ export function worldFiles(): Plugin {
   };
 }
 
-export async function readLayers() {
+export async function readWorldLayers() {
   const path = createRequire(import.meta.url).resolve('world-atlas/countries-10m.json');
   const world = simplifyArcs(JSON.parse(await readFile(path, 'utf8')) as World, TOLERANCE);
   const { countries } = world.objects;

@@ -1,0 +1,31 @@
+import type { z } from 'zod';
+import { alertSchema, type acknowledgeSchema, type Alert } from '../../contracts/api/alerts.ts';
+import { callApi } from '../api/api.ts';
+import { nowMs } from '../api/clock.ts';
+import { currentUser } from '../api/session.ts';
+import { showToast, showErrorToast } from '../app/toast.tsx';
+import { formatClock } from '../format/times.ts';
+import { reader, texts } from '../i18n/texts.ts';
+
+/** Replaces the displayed alert with a newer version. */
+type ShowAlert = (alert: Alert) => void;
+
+/** Acknowledges an alert optimistically, and reverts the display if the request fails. */
+export async function acknowledgeAlert(alert: Alert, durationMs: number | undefined, show: ShowAlert): Promise<void> {
+  const until = durationMs === undefined ? null : new Date(nowMs() + durationMs).toISOString();
+  const at = new Date(nowMs()).toISOString();
+  show({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
+  const path = `/v1/alerts/${alert.id}/acknowledgement`;
+  const body: z.input<typeof acknowledgeSchema> = until === null ? {} : { until };
+  try {
+    show(await callApi(alertSchema, path, { method: 'PUT', body }));
+  } catch (error) {
+    show(alert);
+    showErrorToast(error);
+    return;
+  }
+  const t = texts.value.alert;
+  const message =
+    until === null ? t.youAreOnIt : t.youAreOnItUntil(formatClock(Date.parse(until), reader.value, 'minute'));
+  showToast(message, () => void callApi(alertSchema, path, { method: 'DELETE' }).then(show, showErrorToast));
+}

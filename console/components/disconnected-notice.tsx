@@ -1,0 +1,19 @@
+import { formatClock } from '../format/times.ts';
+import { alertStreamStatus, reconnectAlertStream } from '../live/live-alerts.ts';
+import { reader, texts } from '../i18n/texts.ts';
+
+/** Warns that the alert stream is disconnected, so that an empty list is not mistaken for "no alerts". */
+export function DisconnectedNotice() {
+  const t = texts.value.now;
+  const stream = alertStreamStatus.value;
+  const since = stream.state === 'deaf' ? stream.since : null;
+  return (
+    <div class="empty" role="alert">
+      <h2>{t.deaf}</h2>
+      <p>{since === null ? t.deafYet : t.deafSince(formatClock(since, reader.value))}</p>
+      <button class="btn" onClick={reconnectAlertStream}>
+        {t.tryNow}
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,8 @@
+import { placesSchema, type Place } from '../../contracts/api/zones-and-rules.ts';
+import { callApi } from '../api/api.ts';
+import { selectLandmarks } from './landmarks.ts';
+
+/** Loads the places that maps label for orientation. */
+export async function loadLandmarks(signal: AbortSignal): Promise<readonly Place[]> {
+  return selectLandmarks((await callApi(placesSchema, '/v1/places?limit=500', { signal })).items);
+}
