@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { currentUser, signOut } from '../api/session.ts';
 import { now } from '../api/clock.ts';
+import { Field } from '../components/form.tsx';
 import { formatClock, formatUtc, formatTimeZone } from '../format/times.ts';
 import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../components/icon.tsx';
@@ -62,7 +63,7 @@ function SectionNav({ section }: { readonly section: NavSection | undefined }) {
   if (pages.length < 2) return null;
   const { pathname } = currentUrl.value;
   return (
-    <nav class="beside" aria-label={all.frame[section ?? 'now']}>
+    <nav class="section-nav" aria-label={all.frame[section ?? 'now']}>
       {pages.map(({ path, name }) => (
         <a key={path} href={path} aria-current={path === pathname ? 'page' : undefined}>
           {name}
@@ -116,8 +117,7 @@ function Preferences() {
       <a href="/settings/profile">{texts.value.profile.title}</a>
       <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>
-      <label class="field">
-        {t.language}
+      <Field label={t.language}>
         <select class="select" value={language.value} onChange={(event) => speak(event.currentTarget.value)}>
           {languages.map(({ id, name }) => (
             <option key={id} value={id} lang={id}>
@@ -125,7 +125,7 @@ function Preferences() {
             </option>
           ))}
         </select>
-      </label>
+      </Field>
       <button class="btn" onClick={() => void signOut()}>
         {t.signOut}
       </button>

@@ -1,8 +1,7 @@
 import type { FunctionComponent, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.ts';
-import { LoadingPage } from '../components/async-content.tsx';
-import { LoadFailure } from '../components/load-failure.tsx';
+import { LoadingPage, LoadFailure } from '../components/async-content.tsx';
 
 export interface LazyComponent<Props extends object> extends FunctionComponent<Props> {
   /** Starts loading the component's code before it is rendered. */

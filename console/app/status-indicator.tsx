@@ -7,12 +7,12 @@ import { Icon } from '../components/icon.tsx';
 import { healthTexts } from '../i18n/health.ts';
 import { language, reader, texts } from '../i18n/texts.ts';
 
-const HEALTH_EVERY_MS = 10_000;
+const HEALTH_INTERVAL_MS = 10_000;
 const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'cross' } as const;
 
 /** Green only while the alert stream is connected and the pipeline can raise and deliver alerts. */
 export function StatusIndicator() {
-  useResource(`health ${language.value}`, loadHealth, HEALTH_EVERY_MS);
+  useResource(`health ${language.value}`, loadHealth, HEALTH_INTERVAL_MS);
   const t = texts.value;
   const stream = alertStreamStatus.value;
   const { status = 'unknown', findings: [worst] = [], probed_at: probedAt = null } = health.value ?? {};

@@ -55,3 +55,16 @@ export function Toasts() {
     </div>
   );
 }
+
+/** Wraps an action so that its error is shown in a toast instead of being thrown. */
+export function withErrorToast<Args extends unknown[]>(
+  action: (...args: Args) => Promise<void> | void,
+): (...args: Args) => Promise<void> {
+  return async (...args) => {
+    try {
+      await action(...args);
+    } catch (error) {
+      showErrorToast(error);
+    }
+  };
+}

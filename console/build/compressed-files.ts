@@ -4,7 +4,7 @@ import { gzip } from 'node:zlib';
 import { promisify } from 'node:util';
 import type { Plugin } from 'vite';
 
-const LEAST_BYTES = 1500;
+const MIN_BYTES = 1500;
 
 /** Writes a precompressed `.gz` copy of each file, because the server does not compress responses. */
 export function precompressPlugin(): Plugin {
@@ -16,7 +16,7 @@ export function precompressPlugin(): Plugin {
       const compress = async (name: string): Promise<void> => {
         const path = join(dir, name);
         const content = await readFile(path);
-        if (content.length >= LEAST_BYTES) await writeFile(`${path}.gz`, await promisify(gzip)(content, { level: 7 }));
+        if (content.length >= MIN_BYTES) await writeFile(`${path}.gz`, await promisify(gzip)(content, { level: 7 }));
       };
       await Promise.all(Object.keys(bundle).map(compress));
     },

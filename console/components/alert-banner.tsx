@@ -43,7 +43,7 @@ export function AlertBanner({
   const isOld = now.value - raisedMs > 86_400_000;
   const clock = `${isOld ? `${formatDay(raisedMs, read, now.value)}, ` : ''}${formatClock(raisedMs, read)}`;
   return (
-    <div class={`band band-${variant}${isUnacknowledged ? '' : ' taken'}`}>
+    <div class={`band band-${variant}${isUnacknowledged ? '' : ' muted'}`}>
       {alert.status !== 'Actual' && (
         <span class={`status status-${alert.status.toLowerCase()}`}>{t.status[alert.status]}</span>
       )}

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import type { Resource } from '../api/use-resource.ts';
 import { texts } from '../i18n/texts.ts';
-import { LoadFailure } from './load-failure.tsx';
+import { ApiError } from '../api/api-error.ts';
+import { describeError } from '../app/toast.tsx';
 
 interface AsyncContentProps<T> {
   readonly from: Pick<Resource<T>, 'data' | 'error' | 'reload'>;
@@ -61,6 +62,21 @@ export function EmptyState({ title, hint, children }: EmptyStateProps) {
       <h2>{title}</h2>
       {hint !== undefined && <p>{hint}</p>}
       {children}
+    </div>
+  );
+}
+
+/** Shows a loading error, with a retry button unless the resource does not exist. */
+export function LoadFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
+  const isMissing = error instanceof ApiError && error.status === 404;
+  return (
+    <div class="empty" role="alert">
+      <p>{describeError(error)}</p>
+      {!isMissing && (
+        <button class="btn" onClick={reload}>
+          {texts.value.problem.tryAgain}
+        </button>
+      )}
     </div>
   );
 }

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { describeError } from '../app/toast.tsx';
 import { texts } from '../i18n/texts.ts';
+import { Form } from './form.tsx';
+import { useAction } from './use-action.ts';
 
 interface DialogProps {
   readonly title: string;
@@ -14,8 +15,8 @@ interface DialogProps {
   /** An additional button, such as Delete. */
   readonly secondaryAction?: { readonly text: string; readonly onSubmit: () => Promise<void> } | undefined;
   /** If this throws, the dialog stays open with its input and shows the error. */
-  readonly onSubmit: (given: FormData) => Promise<void> | void;
-  readonly closed: () => void;
+  readonly onSubmit: (form: FormData) => Promise<void> | void;
+  readonly onClose: () => void;
   /** The form fields. */
   readonly children?: ComponentChildren;
 }
@@ -25,59 +26,69 @@ export function Dialog(props: DialogProps) {
   const {
     title,
     hint,
-    submitLabel: action,
-    cancelLabel: keep = texts.value.frame.cancel,
-    secondaryAction: other,
-    onSubmit: run,
-    closed,
-    children,
+    submitLabel,
+    cancelLabel = texts.value.frame.cancel,
+    secondaryAction,
+    onSubmit,
+    onClose,
   } = props;
   const id = useId();
-  const own = useRef<HTMLDialogElement>(null);
-  /** Errors are shown inline because a toast would be hidden behind the modal. */
-  const [failure, setFailure] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
-  useEffect(() => own.current?.showModal(), []);
-  const close = (): void => own.current?.close();
-  const attempt = async (what: () => Promise<void> | void): Promise<void> => {
-    setBusy(true);
-    try {
-      await what();
-      close();
-    } catch (error) {
-      setFailure(describeError(error));
-      setBusy(false);
-    }
+  const element = useRef<HTMLDialogElement>(null);
+  // Errors are shown inline because a toast would be hidden behind the modal.
+  const { run, isBusy, error } = useAction();
+  useEffect(() => element.current?.showModal(), []);
+  const close = (): void => element.current?.close();
+  const runAndClose = async (task: () => Promise<void> | void): Promise<void> => {
+    if (!isBusy && (await run(task))) close();
   };
   return (
-    <dialog ref={own} class="dialog" aria-labelledby={id} onClose={closed}>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          const given = new FormData(event.currentTarget);
-          if (!isBusy) void attempt(() => run(given));
-        }}
-      >
+    <dialog ref={element} class="dialog" aria-labelledby={id} onClose={onClose}>
+      <Form onSubmit={(form) => runAndClose(() => onSubmit(form))}>
         <h2 id={id}>{title}</h2>
         {hint !== undefined && <p>{hint}</p>}
-        {children}
-        {failure !== undefined && <p role="alert">{failure}</p>}
-        <div class="do">
-          {other !== undefined && (
-            <button type="button" class="btn" disabled={isBusy} onClick={() => void attempt(other.onSubmit)}>
-              {other.text}
+        {props.children}
+        {error !== undefined && <p role="alert">{error}</p>}
+        <div class="actions">
+          {secondaryAction !== undefined && (
+            <button type="button" class="btn" disabled={isBusy} onClick={() => void runAndClose(secondaryAction.onSubmit)}>
+              {secondaryAction.text}
             </button>
           )}
-          {keep !== null && (
+          {cancelLabel !== null && (
             <button type="button" class="btn" onClick={close}>
-              {keep}
+              {cancelLabel}
             </button>
           )}
           <button class="btn main" disabled={isBusy}>
-            {action}
+            {submitLabel}
           </button>
         </div>
-      </form>
+      </Form>
     </dialog>
+  );
+}
+
+interface ConfirmButtonProps extends Omit<DialogProps, 'onClose'> {
+  /** The button's text. */
+  readonly label: string;
+  readonly class?: string;
+  readonly 'aria-label'?: string;
+}
+
+/** A button that opens a `Dialog`, typically to confirm a destructive action. */
+export function ConfirmButton({
+  label,
+  class: className = 'btn',
+  'aria-label': ariaLabel,
+  ...dialog
+}: ConfirmButtonProps) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button class={className} aria-label={ariaLabel} onClick={() => setOpen(true)}>
+        {label}
+      </button>
+      {isOpen && <Dialog {...dialog} onClose={() => setOpen(false)} />}
+    </>
   );
 }

@@ -6,7 +6,7 @@ import { reader, texts } from '../i18n/texts.ts';
 export function DisconnectedNotice() {
   const t = texts.value.now;
   const stream = alertStreamStatus.value;
-  const since = stream.state === 'deaf' ? stream.since : null;
+  const since = stream.state === 'disconnected' ? stream.since : null;
   return (
     <div class="empty" role="alert">
       <h2>{t.deaf}</h2>

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { enrolmentLink } from '../../core/identity/enrolment-link.ts';
 import { texts } from '../i18n/texts.ts';
+import { Select } from './form.tsx';
 import { QrCode } from './qr-code.tsx';
 import './enrolment-labels.css';
 
@@ -24,18 +25,15 @@ export function EnrolmentLabels({ labels }: { readonly labels: readonly Enrolmen
     <div class="enrolment">
       <div class="toolbar">
         {sheets.length > 1 && (
-          <select
-            class="select"
+          <Select
             aria-label={t.which}
             value={from}
-            onChange={(event) => setFrom(Number(event.currentTarget.value))}
-          >
-            {sheets.map((first) => (
-              <option key={first} value={first}>
-                {t.range(first + 1, Math.min(first + LABELS_PER_BATCH, labels.length), labels.length)}
-              </option>
-            ))}
-          </select>
+            options={sheets.map((first) => [
+              first,
+              t.range(first + 1, Math.min(first + LABELS_PER_BATCH, labels.length), labels.length),
+            ])}
+            onValueChange={(value) => setFrom(Number(value))}
+          />
         )}
         <button type="button" class="btn" onClick={() => print()}>
           {t.print}

@@ -1,23 +1,19 @@
 import { deliveriesSchema, type Delivery } from '../../contracts/api/notifications.ts';
-import { callApi, withQuery } from '../api/api.ts';
+import { withQuery } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
-import { useResource } from '../api/use-resource.ts';
+import { useApi } from '../api/use-api.ts';
 import { formatNumber } from '../format/measures.ts';
 import { roundDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/texts.ts';
 import { halfNotifiedAt } from './half-notified.ts';
 
-const EVERY_MS = 5000;
+const REFRESH_INTERVAL_MS = 5000;
 const MAX_DELIVERIES = 2000;
 
 /** Polls an alert's notification deliveries; undefined while loading and after an error. */
 export function useDeliveries(alert: string): readonly Delivery[] | undefined {
   const path = withQuery('/v1/deliveries', { alert, limit: MAX_DELIVERIES });
-  const { data, error } = useResource(
-    `${alert} deliveries`,
-    (signal) => callApi(deliveriesSchema, path, { signal }),
-    EVERY_MS,
-  );
+  const { data, error } = useApi(deliveriesSchema, path, REFRESH_INTERVAL_MS);
   // Notifications are still sent while the database is down, so a cached count would be wrong.
   return error.value === undefined ? data.value?.items : undefined;
 }

@@ -1,9 +1,8 @@
 import { drillsSchema, type Drill } from '../../contracts/api/drills.ts';
-import { callApi } from '../api/api.ts';
 import { currentUser } from '../api/session.ts';
-import { useResource } from '../api/use-resource.ts';
+import { useApi } from '../api/use-api.ts';
 
-const EVERY_MS = 15_000;
+const REFRESH_INTERVAL_MS = 15_000;
 
 interface Drills {
   readonly running: readonly Drill[];
@@ -15,11 +14,7 @@ interface Drills {
 export function useDrills(): Drills | undefined {
   const role = currentUser.value?.role;
   const mayList = role !== undefined && role !== 'viewer';
-  const drills = useResource(
-    mayList ? 'drills' : undefined,
-    (signal) => callApi(drillsSchema, '/v1/drills', { signal }),
-    EVERY_MS,
-  );
+  const drills = useApi(drillsSchema, mayList ? '/v1/drills' : undefined, REFRESH_INTERVAL_MS);
   const items = drills.data.value?.items;
   if (items === undefined) return undefined;
   return {

@@ -5,7 +5,7 @@ import type { WebSocketConstructor, WebSocketLike } from '../../clients/js/src/g
  * handshake header that a browser can set.
  */
 export function createAuthenticatedWebSocket(token: () => Promise<string>): WebSocketConstructor {
-  return class SignedSocket implements WebSocketLike {
+  return class AuthenticatedSocket implements WebSocketLike {
     onopen: WebSocketLike['onopen'] = null;
     onmessage: WebSocketLike['onmessage'] = null;
     onclose: WebSocketLike['onclose'] = null;

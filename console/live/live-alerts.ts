@@ -12,7 +12,7 @@ export type AlertStreamStatus =
   | { readonly state: 'connecting' }
   | { readonly state: 'live' }
   /** `since` is when the connection was lost; null if it was never established. */
-  | { readonly state: 'deaf'; readonly since: number | null };
+  | { readonly state: 'disconnected'; readonly since: number | null };
 
 export const alertStreamStatus = signal<AlertStreamStatus>({ state: 'connecting' });
 
@@ -51,11 +51,11 @@ export function connectAlertStream(): void {
       clearTimeout(timer);
       timer = undefined;
       alertStreamStatus.value = { state: 'live' };
-    } else if (alertStreamStatus.value.state !== 'deaf' && timer === undefined) {
+    } else if (alertStreamStatus.value.state !== 'disconnected' && timer === undefined) {
       const since = alertStreamStatus.value.state === 'live' ? nowMs() : null;
       timer = setTimeout(() => {
         timer = undefined;
-        if (client === stream) alertStreamStatus.value = { state: 'deaf', since };
+        if (client === stream) alertStreamStatus.value = { state: 'disconnected', since };
       }, DISCONNECT_GRACE_MS);
     }
   };

@@ -26,7 +26,7 @@ export class ClusterLayer {
 
   constructor(map: MapLibre) {
     this.#map = map;
-    this.#canvas.className = 'crowd';
+    this.#canvas.className = 'clusters';
     this.#canvas.setAttribute('aria-hidden', 'true');
     map.getCanvas().after(this.#canvas);
   }

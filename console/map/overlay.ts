@@ -30,14 +30,14 @@ const measure = document.createElement('canvas').getContext('2d');
 
 /** Cache of measured text widths: most labels are redrawn many times. */
 const widths = new Map<string, number>();
-const MOST_WIDTHS = 5000;
+const MAX_WIDTHS = 5000;
 
 function widthOf(text: string): number {
   if (measure === null) return text.length * 7;
   const known = widths.get(text);
   if (known !== undefined) return known;
   if (widths.size === 0) measure.font = `600 12px ${getComputedStyle(document.body).fontFamily}`;
-  if (widths.size >= MOST_WIDTHS) widths.clear();
+  if (widths.size >= MAX_WIDTHS) widths.clear();
   const { width } = measure.measureText(text);
   widths.set(text, width);
   return width;
@@ -110,7 +110,7 @@ export class MapOverlay {
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
       drawAlert(svg, alert, x, y);
       taken.push({ x: x - 9, y: y - 9, w: 18, h: 18 });
-      label(['felt', ''], { id: `alert ${alert.id}`, x, y, radius: 9, lines: [alert.title] });
+      label(['highlighted', ''], { id: `alert ${alert.id}`, x, y, radius: 9, lines: [alert.title] });
     }
     const periods = new Map<string, ShakingPeriod | undefined>();
     const middle = area && at(area.position);
@@ -152,7 +152,12 @@ export class MapOverlay {
       if (spot === undefined) continue;
       drawBadge(voteLayer, vote, at(vote.position), spot, taken);
       if (isSmall || isCramped) continue;
-      label(['felt', ''], { id: `vote ${vote.id}`, ...spot, radius: BADGE_RADIUS, lines: [vote.name, vote.value] });
+      label(['highlighted', ''], {
+        id: `vote ${vote.id}`,
+        ...spot,
+        radius: BADGE_RADIUS,
+        lines: [vote.name, vote.value],
+      });
     }
     const reserved = [...obstacles];
     if (epicentre !== undefined) reserved.push(drawOrigin(svg, epicentre));
@@ -196,7 +201,7 @@ function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Pr
   const text = texts.value.open.yourArea;
   const { x } = project([position.lon, position.lat]);
   const top = Math.min(...points.map(({ y }) => y)) - 8;
-  appendSvg(svg, 'text', { class: 'yours', x, y: top, 'text-anchor': 'middle' }, text);
+  appendSvg(svg, 'text', { class: 'own-area', x, y: top, 'text-anchor': 'middle' }, text);
   const width = widthOf(text);
   taken.push({ x: x - width / 2, y: top - 12, w: width, h: 16 });
 }

@@ -28,7 +28,7 @@ export function AcknowledgeDialog({ alert, show }: Props) {
       hint={t.alert.takeHint}
       submitLabel={t.alert.take}
       onSubmit={acknowledge}
-      closed={dropHash}
+      onClose={dropHash}
     />
   );
 }

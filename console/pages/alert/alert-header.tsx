@@ -46,7 +46,7 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
         )}
       </div>
       {mayAct && (
-        <div class="do">
+        <div class="actions">
           <span class="take">
             <button
               class="btn main"
@@ -66,7 +66,7 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
             </button>
           )}
           {wantsAcknowledge && <AcknowledgeDialog alert={alert} show={show} />}
-          {isCancelling && <CancelAlertDialog alert={alert} show={show} closed={() => setCancelling(false)} />}
+          {isCancelling && <CancelAlertDialog alert={alert} show={show} onClose={() => setCancelling(false)} />}
         </div>
       )}
     </header>

@@ -1,7 +1,8 @@
 import { useEffect } from 'preact/hooks';
 import { alertDetailsSchema, waveformsSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import { callApi } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { alertChanges } from '../../live/live-alerts.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import { AlertBanner } from '../../components/alert-banner.tsx';
@@ -22,18 +23,14 @@ import { LocationPanel } from './location-panel.tsx';
 import './alert.css';
 
 /** Waveforms are polled because readings are still being stored while an alert is active. */
-const WAVEFORMS_EVERY_MS = 10_000;
+const WAVEFORMS_INTERVAL_MS = 10_000;
 
 /** Alert details: evidence, warning times, notifications and timeline. */
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const path = `/v1/alerts/${encodeURIComponent(id)}`;
-  const details = useResource(id, (signal) => callApi(alertDetailsSchema, path, { signal }), 30_000);
-  const waveforms = useResource(
-    `${id} waveforms`,
-    (signal) => callApi(waveformsSchema, `${path}/waveforms`, { signal }),
-    WAVEFORMS_EVERY_MS,
-  );
+  const details = useApi(alertDetailsSchema, path, 30_000);
+  const waveforms = useApi(waveformsSchema, `${path}/waveforms`, WAVEFORMS_INTERVAL_MS);
   const places = useResource('places', loadLandmarks);
   const deliveries = useDeliveries(id);
   const changes = alertChanges.value;
@@ -42,9 +39,7 @@ export function AlertPage({ id }: { readonly id: string }) {
   }, [changes]);
   const alert = details.data.value;
   const title = alert && formatAlertTitle(alert, t);
-  useEffect(() => {
-    document.title = `${title ?? t.frame.alerts} · Telltale`;
-  }, [title, t]);
+  useDocumentTitle(title ?? t.frame.alerts);
 
   if (alert === undefined) return <LoadingPage error={details.error.value} reload={details.reload} />;
   const show = (changed: Alert): void => details.mutate((known) => ({ ...known, ...changed }));

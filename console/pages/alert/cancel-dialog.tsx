@@ -1,5 +1,6 @@
 import { alertSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import { callApi } from '../../api/api.ts';
+import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -7,16 +8,16 @@ import { texts } from '../../i18n/texts.ts';
 interface CancelDialogProps {
   readonly alert: Alert;
   readonly show: (alert: Alert) => void;
-  readonly closed: () => void;
+  readonly onClose: () => void;
 }
 
 const MAX_REASON_LENGTH = 200;
 
 /** Cancels an alert as a false alarm; its recipients are notified with the reason. */
-export function CancelAlertDialog({ alert, show, closed }: CancelDialogProps) {
+export function CancelAlertDialog({ alert, show, onClose }: CancelDialogProps) {
   const t = texts.value.one;
-  const cancel = async (given: FormData): Promise<void> => {
-    const body = { reason: getFormText(given, 'reason') };
+  const cancel = async (form: FormData): Promise<void> => {
+    const body = { reason: getFormText(form, 'reason') };
     show(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
   };
   return (
@@ -26,11 +27,9 @@ export function CancelAlertDialog({ alert, show, closed }: CancelDialogProps) {
       submitLabel={t.cancelDo}
       cancelLabel={t.keep}
       onSubmit={cancel}
-      closed={closed}
+      onClose={onClose}
     >
-      <label class="field">
-        {t.cancelReason} <input class="input" name="reason" required maxLength={MAX_REASON_LENGTH} autofocus />
-      </label>
+      <TextField label={t.cancelReason} name="reason" required maxLength={MAX_REASON_LENGTH} autofocus />
     </Dialog>
   );
 }

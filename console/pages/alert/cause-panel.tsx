@@ -2,7 +2,9 @@ import { useState } from 'preact/hooks';
 import { alertSchema, type Alert, type AlertDetails } from '../../../contracts/api/alerts.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { showToast } from '../../app/toast.tsx';
+import { Form } from '../../components/form.tsx';
+import { Panel } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 const MAX_CAUSE_LENGTH = 100;
@@ -22,29 +24,16 @@ export function CausePanel({ alert, show }: CauseProps) {
   if (!mayWrite && cause === null) return null;
   const save = async (): Promise<void> => {
     const trimmed = (text ?? saved).trim();
-    try {
-      const body = { text: trimmed === '' ? null : trimmed };
-      show(await callApi(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
-      setText(undefined);
-      showToast(t.causeSaved);
-    } catch (error) {
-      showErrorToast(error);
-    }
+    const body = { text: trimmed === '' ? null : trimmed };
+    show(await callApi(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
+    setText(undefined);
+    showToast(t.causeSaved);
   };
   return (
-    <section class="panel" aria-labelledby="cause">
-      <header>
-        <h2 id="cause">{t.cause}</h2>
-        {cause !== null && <span class="end">{t.causeBy(cause.by)}</span>}
-      </header>
-      <div class="body talk">
+    <Panel id="cause" title={t.cause} aside={cause !== null && t.causeBy(cause.by)}>
+      <div class="body comments">
         {mayWrite ? (
-          <form
-            onSubmit={(event) => {
-              event.preventDefault();
-              void save();
-            }}
-          >
+          <Form onSubmit={save}>
             <input
               class="input"
               aria-label={t.cause}
@@ -62,11 +51,11 @@ export function CausePanel({ alert, show }: CauseProps) {
             <button class="btn" disabled={text === undefined || text.trim() === saved}>
               {t.causeSave}
             </button>
-          </form>
+          </Form>
         ) : (
           <p>{saved}</p>
         )}
       </div>
-    </section>
+    </Panel>
   );
 }

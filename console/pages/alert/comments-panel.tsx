@@ -3,7 +3,10 @@ import { commentSchema, type AlertDetails } from '../../../contracts/api/alerts.
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
-import { showErrorToast } from '../../app/toast.tsx';
+import { withErrorToast } from '../../app/toast.tsx';
+import { Form } from '../../components/form.tsx';
+import { Panel } from '../../components/layout.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { formatClock, formatDateTime } from '../../format/times.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -14,19 +17,12 @@ const DAY_MS = 86_400_000;
 export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails; readonly reload: () => void }) {
   const t = texts.value.one;
   const [text, setText] = useState('');
-  const [isBusy, setBusy] = useState(false);
-  const send = async (): Promise<void> => {
-    setBusy(true);
-    try {
-      await callApi(commentSchema, `/v1/alerts/${alert.id}/comments`, { method: 'POST', body: { text } });
-      setText('');
-      reload();
-    } catch (error) {
-      showErrorToast(error);
-    } finally {
-      setBusy(false);
-    }
-  };
+  const { run, isBusy } = useAction();
+  const send = withErrorToast(async () => {
+    await callApi(commentSchema, `/v1/alerts/${alert.id}/comments`, { method: 'POST', body: { text } });
+    setText('');
+    reload();
+  });
   const clock = (at: string): string => {
     const ms = Date.parse(at);
     return now.value - ms < DAY_MS ? formatClock(ms, reader.value) : formatDateTime(ms, reader.value, now.value);
@@ -34,11 +30,8 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
   const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;
   if (!mayWrite && alert.comments.length === 0) return null;
   return (
-    <section class="panel" aria-labelledby="talk">
-      <header>
-        <h2 id="talk">{t.comments}</h2>
-      </header>
-      <div class="body talk">
+    <Panel id="talk" title={t.comments}>
+      <div class="body comments">
         {alert.comments.map(({ id, by, at, text: comment }) => (
           <blockquote key={id}>
             <b>{by}</b>
@@ -47,12 +40,7 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
           </blockquote>
         ))}
         {mayWrite && (
-          <form
-            onSubmit={(event) => {
-              event.preventDefault();
-              void send();
-            }}
-          >
+          <Form onSubmit={() => void run(send)}>
             <input
               class="input"
               aria-label={t.comment}
@@ -65,9 +53,9 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
             <button class="btn" disabled={isBusy}>
               {t.send}
             </button>
-          </form>
+          </Form>
         )}
       </div>
-    </section>
+    </Panel>
   );
 }

@@ -1,4 +1,5 @@
 import type { Delivery } from '../../../contracts/api/notifications.ts';
+import { Panel, Table, ListRow } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -28,10 +29,7 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
         (state === 'skipped' && attempts.length > 0),
     );
   return (
-    <section class="panel" aria-labelledby="told">
-      <header>
-        <h2 id="told">{all.length === 0 ? t.none : t.title(summariseDeliveries(all).arrived, all.length)}</h2>
-      </header>
+    <Panel id="told" title={all.length === 0 ? t.none : t.title(summariseDeliveries(all).arrived, all.length)}>
       {known.length === 0 && (
         <p class="body small soft">
           {t.noneHint} <a href="/settings/channels">{t.sentences}</a>
@@ -42,23 +40,22 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
       {missed.length > 0 && (
         <ul aria-label={t.failed}>
           {missed.slice(0, MAX_LISTED_FAILURES).map(({ id, recipient, channel, state, reason, attempts }) => (
-            <li key={id} class="row">
-              <Icon name={channelIcon(channel.kind)} />
-              <div>
-                <h3>{recipient?.name ?? `${channel.name}, ${t.itself}`}</h3>
-                <p>
-                  {state === 'waiting'
-                    ? t.waiting(reason ?? '')
-                    : state === 'skipped'
-                      ? t.instead(attempts[0]?.failure ?? '')
-                      : reason}
-                </p>
-              </div>
-            </li>
+            <ListRow
+              key={id}
+              icon={channelIcon(channel.kind)}
+              title={recipient?.name ?? `${channel.name}, ${t.itself}`}
+              description={
+                state === 'waiting'
+                  ? t.waiting(reason ?? '')
+                  : state === 'skipped'
+                    ? t.instead(attempts[0]?.failure ?? '')
+                    : reason
+              }
+            />
           ))}
         </ul>
       )}
-    </section>
+    </Panel>
   );
 }
 
@@ -70,29 +67,20 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
     channels.set(delivery.channel.id, [...(channels.get(delivery.channel.id) ?? []), delivery]);
   }
   return (
-    <table class="table told">
-      <thead>
-        <tr>
-          <th>{t.told.channel}</th>
-          <th class="num">{t.told.arrived}</th>
-          <th class="num">{t.told.half}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {[...channels.values()].map((own) => {
-          const channel = own[0]?.channel;
-          const { arrived, medianS: halfS } = summariseDeliveries(own);
-          return (
-            <tr key={channel?.id}>
-              <td>
-                {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel?.name}
-              </td>
-              <td class="num">{t.told.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
-              <td class="num">{halfS === undefined ? '–' : formatDelay(halfS, t, locale)}</td>
-            </tr>
-          );
-        })}
-      </tbody>
-    </table>
+    <Table class="deliveries" columns={[t.told.channel, [t.told.arrived, 'num'], [t.told.half, 'num']]}>
+      {[...channels.values()].map((own) => {
+        const channel = own[0]?.channel;
+        const { arrived, medianS: halfS } = summariseDeliveries(own);
+        return (
+          <tr key={channel?.id}>
+            <td>
+              {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel?.name}
+            </td>
+            <td class="num">{t.told.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
+            <td class="num">{halfS === undefined ? '–' : formatDelay(halfS, t, locale)}</td>
+          </tr>
+        );
+      })}
+    </Table>
   );
 }

@@ -1,4 +1,5 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
+import { Panel } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { Intensity } from '../../components/warned-places.tsx';
 import { firstWarning } from './warning-times.ts';
@@ -9,10 +10,7 @@ export function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
   const { places = [], state, wave } = alert;
   if (places.length === 0 || state === 'cancelled') return null;
   return (
-    <section class="panel expected" aria-labelledby="expected">
-      <header>
-        <h2 id="expected">{t.expectedShaking}</h2>
-      </header>
+    <Panel id="expected" class="expected" title={t.expectedShaking}>
       <table class="table">
         <thead>
           <tr>
@@ -45,6 +43,6 @@ export function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
         </tbody>
       </table>
       {wave !== null && <p class="hint">{t.warningHint}</p>}
-    </section>
+    </Panel>
   );
 }

@@ -2,6 +2,7 @@ import { useMemo } from 'preact/hooks';
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM } from '../../../core/geo/position.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatKm, formatPosition } from '../../format/measures.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
@@ -46,17 +47,17 @@ export function LocationPanel({ alert, places }: { readonly alert: AlertDetails;
   const isUnlocated = wave === null && alert.shaking !== undefined;
   const where = `${isUnlocated ? `${earthquake.firstStation}: ` : ''}${formatPosition(lat, lon, locale)}`;
   return (
-    <section class="panel" aria-labelledby="where">
-      <header>
-        <h2 id="where">{t.where}</h2>
-        <span class="end">
-          {wave === null ? where : `${where}, ${t.plusMinus(formatKm(Math.round(wave.error_m / 1000) * 1000, locale))}`}
-        </span>
-      </header>
+    <Panel
+      id="where"
+      title={t.where}
+      aside={
+        wave === null ? where : `${where}, ${t.plusMinus(formatKm(Math.round(wave.error_m / 1000) * 1000, locale))}`
+      }
+    >
       <div class="small-map">
         <MapView devices={[]} scene={scene} view={bounds} padding={PADDING} label={`${t.where}: ${where}`} isStill />
       </div>
-    </section>
+    </Panel>
   );
 }
 

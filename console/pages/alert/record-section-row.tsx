@@ -27,7 +27,7 @@ const NAME_X = 16;
 /** Pixels reserved between the name and the trace, enough for "1,000 km". */
 const DISTANCE_WIDTH = 76;
 /** A shorter warning time is too narrow to draw as a band. */
-const LEAST_WARNING_S = 3;
+const MIN_WARNING_S = 3;
 
 export function RecordSectionRow({ row, reason, middle, scale }: SectionRowProps) {
   const { witness, whole, shakingS } = row;
@@ -36,7 +36,7 @@ export function RecordSectionRow({ row, reason, middle, scale }: SectionRowProps
   const km =
     witness.distance_m === null ? '' : formatKm(Math.round(witness.distance_m / 1000) * 1000, reader.value.locale);
   const hasWaveform = whole !== null;
-  const isWarned = hasWaveform && shakingS !== undefined && shakingS > raisedS + LEAST_WARNING_S && shakingS < endS;
+  const isWarned = hasWaveform && shakingS !== undefined && shakingS > raisedS + MIN_WARNING_S && shakingS < endS;
   const vote = witness.vote === null ? undefined : (Date.parse(witness.vote.at) - beganMs) / 1000;
   const under =
     !hasWaveform || vote !== undefined ? [vote === undefined ? '' : km, reason].filter(Boolean).join(', ') : km;

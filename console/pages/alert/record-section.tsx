@@ -1,4 +1,5 @@
 import type { AlertDetails, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -27,11 +28,11 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
   const endS = endOf(rows, raisedS);
   const isQuorum = alert.agreement !== null;
   return (
-    <section class="panel" aria-labelledby="all">
-      <header>
-        <h2 id="all">{isQuorum ? t.one.every : t.one.readings}</h2>
-        {alert.wave !== null && <span class="end warned">{t.one.legend}</span>}
-      </header>
+    <Panel
+      id="all"
+      title={isQuorum ? t.one.every : t.one.readings}
+      header={alert.wave !== null && <span class="end warned">{t.one.legend}</span>}
+    >
       <div class="section">
         <Plot label={isQuorum ? t.one.everyLabel : t.one.readings} height={TOP + rows.length * ROW + 6}>
           {(width) => {
@@ -82,7 +83,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
         </p>
       )}
       {alert.delay !== null && <Delay delay={alert.delay} />}
-    </section>
+    </Panel>
   );
 }
 
@@ -101,15 +102,15 @@ function Delay({ delay }: { readonly delay: NonNullable<AlertDetails['delay']> }
 }
 
 const BEFORE_S = 5;
-const SHORTEST_S = 30;
-const LONGEST_S = 300;
+const MIN_S = 30;
+const MAX_S = 300;
 
 function endOf(rows: readonly StationRow[], raisedS: number): number {
   const last = Math.max(
     raisedS + 10,
     ...rows.map(({ shakingS, endS }) => Math.min(endS ?? Infinity, (shakingS ?? 0) + 20)),
   );
-  return Math.min(LONGEST_S, Math.max(SHORTEST_S, last));
+  return Math.min(MAX_S, Math.max(MIN_S, last));
 }
 
 function ticksOf(endS: number, isSmall: boolean): readonly number[] {

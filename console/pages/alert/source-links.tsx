@@ -1,5 +1,5 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
-import { fetchApiText } from '../../api/fetch-text.ts';
+import { fetchApiText } from '../../api/api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { texts } from '../../i18n/texts.ts';

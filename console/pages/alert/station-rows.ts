@@ -11,7 +11,7 @@ export interface StationRow {
   readonly endS: number | undefined;
 }
 
-const MOST_ROWS = 40;
+const MAX_ROWS = 40;
 
 /**
  * Builds the record section's rows, nearest first. Triggered stations are always included; devices in hidden zones have
@@ -27,7 +27,7 @@ export function buildStationRows(alert: AlertDetails, waveforms: Waveforms | und
       : device === null
         ? []
         : [toStationEvidence(device)];
-  const shown = stations.filter(({ vote }, index) => vote !== null || index < MOST_ROWS);
+  const shown = stations.filter(({ vote }, index) => vote !== null || index < MAX_ROWS);
   return shown.map((witness) => {
     const { whole = null, unit = null } = stored.get(witness.id ?? '') ?? {};
     const shakingMs =

@@ -1,5 +1,6 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatClock, formatTimeZone } from '../../format/times.ts';
 import { medianNotifiedAt } from '../../components/use-deliveries.ts';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -18,11 +19,7 @@ export function AlertTimeline({ alert, deliveries }: TimelineProps) {
   const read = reader.value;
   const events = buildTimeline({ alert, halfNotifiedMs: medianNotifiedAt(deliveries) }, t, read.locale);
   return (
-    <section class="panel" aria-labelledby="line">
-      <header>
-        <h2 id="line">{t.one.happened}</h2>
-        <span class="end">{formatTimeZone(Date.parse(alert.began_at), read)}</span>
-      </header>
+    <Panel id="line" title={t.one.happened} aside={formatTimeZone(Date.parse(alert.began_at), read)}>
       <ol class="line">
         {events.map(({ atMs, text, more, isKey }, index) => {
           const before = events[index - 1]?.atMs;
@@ -39,6 +36,6 @@ export function AlertTimeline({ alert, deliveries }: TimelineProps) {
           );
         })}
       </ol>
-    </section>
+    </Panel>
   );
 }

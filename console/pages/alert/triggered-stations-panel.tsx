@@ -1,4 +1,5 @@
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatKm, formatAmplitude, unitSymbol } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
 import { triggeredStationsOf } from '../../map/alert-scene.ts';
@@ -11,23 +12,23 @@ interface Props {
   readonly waveforms: Waveforms | undefined;
 }
 
-const MOST_SHOWN = 12;
+const MAX_SHOWN = 12;
 
 /** Each triggered station with its waveform around the trigger time. */
 export function TriggeredStationsPanel({ alert, waveforms }: Props) {
   const t = texts.value.one;
   const { locale } = reader.value;
   const all = [...triggeredStationsOf(alert, locale)].sort((a, b) => a.order - b.order);
-  const votes = all.slice(0, MOST_SHOWN);
+  const votes = all.slice(0, MAX_SHOWN);
   if (votes.length === 0) return null;
   const traceOf = (id: string): Waveform | undefined => waveforms?.items.find(({ device }) => device === id);
   const first = votes.map(({ id }) => traceOf(id)).find((trace) => trace?.near);
   return (
-    <section class="panel" aria-labelledby="votes">
-      <header>
-        <h2 id="votes">{all.length > votes.length ? t.firstVotes(votes.length, all.length) : t.votes(votes.length)}</h2>
-        {first?.near && <span class="end">{t.window(Math.round(lengthS(first.near)), axesOf(first))}</span>}
-      </header>
+    <Panel
+      id="votes"
+      title={all.length > votes.length ? t.firstVotes(votes.length, all.length) : t.votes(votes.length)}
+      aside={first?.near && t.window(Math.round(lengthS(first.near)), axesOf(first))}
+    >
       <ol class="votes">
         {votes.map(({ id, name, order, severity }) => {
           const witness = alert.witnesses.find((each) => each.id === id);
@@ -46,7 +47,7 @@ export function TriggeredStationsPanel({ alert, waveforms }: Props) {
           );
         })}
       </ol>
-    </section>
+    </Panel>
   );
 }
 

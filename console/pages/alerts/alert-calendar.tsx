@@ -5,7 +5,7 @@ import { Icon, severityIcon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
 /** Maximum severity icons per day; further alerts are shown as a count. */
-const MOST_MARKS = 3;
+const MAX_MARKS = 3;
 const LABEL_INTERVAL_DAYS = 3;
 
 interface AlertCalendarProps {
@@ -42,9 +42,9 @@ export function AlertCalendar({ days, counted, isActual, chosen, choose }: Alert
             aria-label={all.length === 0 ? name : `${name}: ${summary.join(', ')}`}
             onClick={() => choose(day === chosen ? undefined : day)}
           >
-            {all.length > MOST_MARKS && <b>+{all.length - MOST_MARKS + 1}</b>}
+            {all.length > MAX_MARKS && <b>+{all.length - MAX_MARKS + 1}</b>}
             {all
-              .slice(0, all.length > MOST_MARKS ? MOST_MARKS - 1 : MOST_MARKS)
+              .slice(0, all.length > MAX_MARKS ? MAX_MARKS - 1 : MAX_MARKS)
               .reverse()
               .map((severity, mark) => (
                 <span key={mark} class={isActual ? `sev-${severity.toLowerCase()}` : 'exercise-mark'}>

@@ -1,8 +1,8 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
+import { SeverityBadge } from '../../components/badges.tsx';
 import { formatClock, formatDay, formatTimeZone, roundDuration } from '../../format/times.ts';
 import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
-import { Icon, severityIcon } from '../../components/icon.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
 /** Lists alerts in two groups: active, then ended. */
@@ -52,10 +52,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
       </td>
       <td>
         {isActual ? (
-          <span class={`sev sev-${alert.severity.toLowerCase()}`}>
-            <Icon name={severityIcon(alert.severity)} />
-            {t.severity[alert.severity]}
-          </span>
+          <SeverityBadge severity={alert.severity} />
         ) : (
           <span class={`status status-${alert.status.toLowerCase()}`}>{t.status[alert.status]}</span>
         )}

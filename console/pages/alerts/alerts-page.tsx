@@ -3,8 +3,11 @@ import { alertDaysSchema, alertsSchema, type Alert, type AlertDays } from '../..
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { nowMs } from '../../api/clock.ts';
+import { useApi } from '../../api/use-api.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
+import { Select } from '../../components/form.tsx';
+import { PageLayout, Panel } from '../../components/layout.tsx';
 import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
 import { formatLongDay } from '../../format/times.ts';
 import { alertChanges, alertStreamStatus } from '../../live/live-alerts.ts';
@@ -18,12 +21,15 @@ import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { AlertTable } from './alert-table.tsx';
 import { AlertCalendar } from './alert-calendar.tsx';
-import { exportAlerts } from './export-alerts.ts';
 import { UnacknowledgedAlert } from './unacknowledged-alert.tsx';
+import { formatCsv } from '../../format/csv.ts';
+import { downloadFile } from '../../components/files.ts';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import type { Texts } from '../../i18n/en.ts';
 import './alerts.css';
 
-const PAGE = 50;
-const EVERY_MS = 30_000;
+const PAGE_SIZE = 50;
+const REFRESH_INTERVAL_MS = 30_000;
 const DAYS = 30;
 const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor'] as const satisfies readonly Severity[];
 const DATE = /^\d{4}-\d{2}-\d{2}$/;
@@ -49,50 +55,51 @@ export function AlertsPage() {
   };
 
   const path = withQuery('/v1/alerts', {
-    ...{ ...choice, severity, limit: PAGE * pages },
+    ...{ ...choice, severity, limit: PAGE_SIZE * pages },
     ...{ from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) },
   });
-  const past = useResource(path, (signal) => callApi(alertsSchema, path, { signal }), EVERY_MS);
+  const past = useApi(alertsSchema, path, REFRESH_INTERVAL_MS);
   const daysPath = withQuery('/v1/alerts/days', {
     ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
   });
-  const counted = useResource(daysPath, (signal) => callApi(alertDaysSchema, daysPath, { signal }), EVERY_MS);
+  const counted = useApi(alertDaysSchema, daysPath, REFRESH_INTERVAL_MS);
   const activePath = withQuery('/v1/alerts', { state: 'active', limit: 200 });
   const active = useResource<readonly Alert[]>(
     activePath,
     async (signal) => (await callApi(alertsSchema, activePath, { signal })).items,
-    EVERY_MS,
+    REFRESH_INTERVAL_MS,
   );
   const changes = alertChanges.value;
   useEffect(() => {
     if (changes === 0) return;
     for (const each of [past, counted, active]) each.refresh();
   }, [changes]);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
   const known = active.data.value;
   const open = known?.filter(needsAcknowledgement) ?? [];
-  const isDisconnected = alertStreamStatus.value.state === 'deaf';
+  const isDisconnected = alertStreamStatus.value.state === 'disconnected';
   const found = past.data.value;
   const counts = countsOf(counted.data.value, day);
   const read = { locale, timeZone: 'UTC' };
   const range = [days[0] ?? last, last].map((date) => formatLongDay(Date.parse(date), read));
   return (
-    <main id="main" class="page alerts" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
-        {known !== undefined && !isDisconnected && <span class="soft">{t.summary(known.length, open.length)}</span>}
-        <div class="end">
-          <button
-            class="btn"
-            disabled={found === undefined || found.items.length === 0}
-            onClick={() => found && exportAlerts(found.items, texts.value, locale)}
-          >
-            {t.export}
-          </button>
-        </div>
-      </header>
+    <PageLayout
+      class="alerts"
+      title={t.title}
+      header={
+        <>
+          {known !== undefined && !isDisconnected && <span class="soft">{t.summary(known.length, open.length)}</span>}
+          <div class="end">
+            <button
+              class="btn"
+              disabled={found === undefined || found.items.length === 0}
+              onClick={() => found && exportAlerts(found.items, texts.value, locale)}
+            >
+              {t.export}
+            </button>
+          </div>
+        </>
+      }
+    >
       {isDisconnected && <DisconnectedNotice />}
       {open.slice(0, MAX_CARDS).map((alert) => (
         <UnacknowledgedAlert key={alert.id} alert={alert} show={(changed) => replaceAlert(active, changed)} />
@@ -113,20 +120,17 @@ export function AlertsPage() {
         />
         <ZoneFilter zone={param('zone')} />
         <RuleFilter rule={param('rule')} />
-        <select
-          class="select"
+        <Select
           aria-label={t.status}
           value={isPractice ? 'practice' : ''}
-          onChange={(event) => setQuery({ status: event.currentTarget.value, pages: undefined })}
-        >
-          <option value="">{texts.value.status.Actual}</option>
-          <option value="practice">{t.exercises}</option>
-        </select>
+          options={[
+            ['', texts.value.status.Actual],
+            ['practice', t.exercises],
+          ]}
+          onValueChange={(value) => setQuery({ status: value, pages: undefined })}
+        />
       </div>
-      <section class="panel" aria-labelledby="month">
-        <header>
-          <h2 id="month">{texts.value.statistics.range(range[0] ?? '', range[1] ?? '')}</h2>
-        </header>
+      <Panel id="month" title={texts.value.statistics.range(range[0] ?? '', range[1] ?? '')}>
         <AlertCalendar
           days={days}
           counted={counted.data.value}
@@ -137,8 +141,8 @@ export function AlertsPage() {
         <AsyncList from={past} empty={<NoAlerts isFiltered={query.size > 0} />}>
           {(items) => <AlertTable alerts={items} />}
         </AsyncList>
-      </section>
-      <div class="do">
+      </Panel>
+      <div class="actions">
         {typeof found?.next === 'string' && (
           <button class="btn" onClick={() => setQuery({ pages: String(pages + 1) })}>
             {t.older}
@@ -159,7 +163,7 @@ export function AlertsPage() {
           </button>
         )}
       </div>
-    </main>
+    </PageLayout>
   );
 }
 
@@ -200,4 +204,23 @@ function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
       )}
     </EmptyState>
   );
+}
+
+const COLUMNS = ['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'];
+
+/** Downloads the listed alerts as CSV, one row per alert. */
+function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string): void {
+  const lines = alerts.map((alert) => [
+    alert.raised_at,
+    alert.ended_at ?? '',
+    alert.severity,
+    alert.status,
+    formatAlertTitle({ ...alert, status: 'Actual' }, t),
+    describeEvidence(alert, t, locale),
+    alert.zones.map(({ name }) => name).join(', '),
+    alert.acknowledged?.by ?? '',
+    alert.cause?.text ?? '',
+    alert.id,
+  ]);
+  downloadFile('telltale-alerts.csv', 'text/csv', formatCsv([COLUMNS, ...lines]));
 }

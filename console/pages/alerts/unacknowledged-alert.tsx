@@ -16,7 +16,7 @@ export function UnacknowledgedAlert({ alert, show }: { readonly alert: Alert; re
           <a href={`/alerts/${alert.id}`}>{title}</a>
         </h2>
         <p>{describeEvidence(alert, t, reader.value.locale)}</p>
-        <div class="do">
+        <div class="actions">
           {!alert.warned_only && (
             <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
               {t.alert.take}

@@ -1,16 +1,15 @@
-import { useEffect } from 'preact/hooks';
 import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
-import { callApi, withQuery } from '../../api/api.ts';
-import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { withQuery } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
-import { formatDateTime } from '../../format/times.ts';
+import { DateTime } from '../../components/badges.tsx';
+import { PageLayout } from '../../components/layout.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { diffFields, type FieldDifference } from '../rule/definition.ts';
 import './audit.css';
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 const FILTERS = ['actor', 'subject'] as const;
 
 /** The audit log: who changed what, with the old and new values. */
@@ -19,18 +18,11 @@ export function AuditPage() {
   const query = currentUrl.value.searchParams;
   const [actor, subject] = FILTERS.map((filter) => query.get(filter) ?? undefined);
   const before = query.get('before') ?? undefined;
-  const path = withQuery('/v1/audit', { actor, subject, after: before, limit: PAGE });
-  const entries = useResource(path, (signal) => callApi(auditSchema, path, { signal }));
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  const path = withQuery('/v1/audit', { actor, subject, after: before, limit: PAGE_SIZE });
+  const entries = useApi(auditSchema, path);
   const found = entries.data.value;
   return (
-    <main id="main" class="page audit" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
-        <span class="soft">{t.hint}</span>
-      </header>
+    <PageLayout class="audit" title={t.title} header={<span class="soft">{t.hint}</span>}>
       <div class="toolbar" role="search">
         {FILTERS.map((filter) => (
           <input
@@ -59,7 +51,7 @@ export function AuditPage() {
           {t.older}
         </button>
       )}
-    </main>
+    </PageLayout>
   );
 }
 
@@ -68,7 +60,7 @@ function Entry({ entry }: { readonly entry: AuditEntry }) {
   const page = pageOf(subject);
   return (
     <li class="entry">
-      <time dateTime={at}>{formatDateTime(Date.parse(at), reader.value, now.value)}</time>
+      <DateTime at={at} />
       <b>{actor.replace(/^operator:/, '')}</b>
       <div>
         <span class="mono">{action}</span> {page === undefined ? subject : <a href={page}>{subject}</a>}

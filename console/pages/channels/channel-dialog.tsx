@@ -4,6 +4,7 @@ import { channelSchema, newChannelReplySchema, type Channel } from '../../../con
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
 import { callApi } from '../../api/api.ts';
 import { Dialog } from '../../components/dialog.tsx';
+import { TextField, SelectField, Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelFields } from './channel-fields.tsx';
 import { isMachineChannel } from './channel-traits.ts';
@@ -15,12 +16,12 @@ interface DialogProps {
   readonly channel: Channel | null;
   /** @param secret the signing secret of a new webhook, which the API returns only once */
   readonly saved: (secret: string | null) => void;
-  readonly closed: () => void;
+  readonly onClose: () => void;
 }
 
 const KINDS: readonly ChannelType[] = ['email', 'push', 'telegram', 'pushover', 'pagerduty', 'twilio', 'webhook'];
 
-export function ChannelDialog({ channel, saved, closed }: DialogProps) {
+export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
   const t = texts.value.channels;
   const [kind, setKind] = useState<ChannelType>(channel?.kind ?? 'email');
   const [isDeleting, setDeleting] = useState(false);
@@ -46,7 +47,7 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
         hint={isMachine ? `${t.deleteMachineHint} ${t.deleteHint}` : t.deleteHint}
         submitLabel={t.delete}
         onSubmit={remove}
-        closed={closed}
+        onClose={onClose}
       />
     );
   }
@@ -54,7 +55,7 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
     <Dialog
       title={channel?.name ?? t.add}
       submitLabel={t.save}
-      onSubmit={(given) => save(parseChannelForm(given, kind, channel?.settings))}
+      onSubmit={(form) => save(parseChannelForm(form, kind, channel?.settings))}
       secondaryAction={
         channel === null
           ? undefined
@@ -63,36 +64,29 @@ export function ChannelDialog({ channel, saved, closed }: DialogProps) {
               onSubmit: () => save({ disabled: !channel.disabled }),
             }
       }
-      closed={closed}
+      onClose={onClose}
     >
       {channel === null && (
-        <label class="field">
-          {t.type}{' '}
-          <select class="select" value={kind} onChange={(event) => setKind(event.currentTarget.value as ChannelType)}>
-            {KINDS.filter((value) => value !== 'push' || hasGlobalRole('admin')).map((value) => (
-              <option key={value} value={value}>
-                {t.kinds[value]}
-              </option>
-            ))}
-          </select>
-        </label>
-      )}
-      <label class="field" key={`name ${kind}`}>
-        {t.nameLabel}{' '}
-        <input
-          class="input"
-          name="name"
-          required
-          maxLength={100}
-          defaultValue={channel?.name ?? t.kinds[kind].split(',')[0]}
+        <SelectField
+          label={t.type}
+          value={kind}
+          options={KINDS.filter((value) => value !== 'push' || hasGlobalRole('admin')).map((value) => [
+            value,
+            t.kinds[value],
+          ])}
+          onValueChange={(value) => setKind(value as ChannelType)}
         />
-      </label>
-      <ChannelFields key={kind} kind={kind} settings={channel?.settings} />
-      {channel?.needs_review === true && (
-        <label>
-          <input type="checkbox" name="reviewed" /> {t.confirm}
-        </label>
       )}
+      <TextField
+        key={`name ${kind}`}
+        label={t.nameLabel}
+        name="name"
+        required
+        maxLength={100}
+        defaultValue={channel?.name ?? t.kinds[kind].split(',')[0]}
+      />
+      <ChannelFields key={kind} kind={kind} settings={channel?.settings} />
+      {channel?.needs_review === true && <Checkbox label={t.confirm} name="reviewed" />}
       {isMachine && <p>{t.disableMachineHint}</p>}
       {channel !== null && (
         <button type="button" class="link delete" onClick={() => setDeleting(true)}>

@@ -1,8 +1,8 @@
-import type { JSX } from 'preact';
+import type { JSX, ComponentChildren } from 'preact';
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
+import { Field, TextField, SelectField } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { Choice, Field, Secret, Section } from './inputs.tsx';
 
 interface FieldsProps {
   /** The stored settings; undefined for a new channel. */
@@ -15,22 +15,27 @@ function EmailFields({ settings }: FieldsProps) {
   return (
     <>
       <div class="pair">
-        <Field label={t.host} name="host" required value={settings?.host} />
-        <Field label={t.port} name="port" type="number" required value={settings?.port ?? 587} />
+        <Setting label={t.host} name="host" required value={settings?.host} />
+        <Setting label={t.port} name="port" type="number" required value={settings?.port ?? 587} />
       </div>
-      <Choice label={t.security} name="security" options={t.securities} value={settings?.security} />
+      <SelectField
+        label={t.security}
+        name="security"
+        options={Object.entries(t.securities)}
+        defaultValue={settings?.security}
+      />
       <div class="pair">
-        <Field label={t.user} name="user" value={settings?.user} />
+        <Setting label={t.user} name="user" value={settings?.user} />
         <Secret label={t.password} name="password" isStored={settings?.has_password === true} />
       </div>
-      <Field label={t.from} name="from" required value={settings?.from} />
-      <Field label={t.to} name="to" value={settings?.to?.join(' ')} hint={t.toHint} />
+      <Setting label={t.from} name="from" required value={settings?.from} />
+      <Setting label={t.to} name="to" value={settings?.to?.join(' ')} hint={t.toHint} />
       <Section title={t.oauth}>
-        <Field label={t.tokenUrl} name="oauth.token_url" value={oauth?.token_url} hint={oauth && t.oauthOffHint} />
-        <Field label={t.clientId} name="oauth.client_id" value={oauth?.client_id} />
+        <Setting label={t.tokenUrl} name="oauth.token_url" value={oauth?.token_url} hint={oauth && t.oauthOffHint} />
+        <Setting label={t.clientId} name="oauth.client_id" value={oauth?.client_id} />
         <Secret label={t.clientSecret} name="oauth.client_secret" isStored={oauth !== undefined} hint={t.oauthHint} />
-        <Field label={t.refreshToken} name="oauth.refresh_token" type="password" />
-        <Field label={t.scope} name="oauth.scope" value={oauth?.scope} />
+        <Setting label={t.refreshToken} name="oauth.refresh_token" type="password" />
+        <Setting label={t.scope} name="oauth.scope" value={oauth?.scope} />
       </Section>
     </>
   );
@@ -41,8 +46,8 @@ function WebhookFields({ settings }: FieldsProps) {
   const isNew = settings === undefined;
   return (
     <>
-      <Choice label={t.preset} name="preset" options={t.presets} value={settings?.preset} />
-      <Field label={t.url} name="url" type="url" required={isNew} placeholder={isNew ? 'https://' : t.kept} />
+      <SelectField label={t.preset} name="preset" options={Object.entries(t.presets)} defaultValue={settings?.preset} />
+      <Setting label={t.url} name="url" type="url" required={isNew} placeholder={isNew ? 'https://' : t.kept} />
       <Secret label={t.token} name="token" isStored={settings?.has_token === true} />
     </>
   );
@@ -51,7 +56,7 @@ function WebhookFields({ settings }: FieldsProps) {
 function PushFields({ settings }: FieldsProps) {
   const t = texts.value.channels;
   return (
-    <Field label={t.contact} name="contact" required placeholder="mailto:you@example.org" value={settings?.contact} />
+    <Setting label={t.contact} name="contact" required placeholder="mailto:you@example.org" value={settings?.contact} />
   );
 }
 
@@ -60,7 +65,7 @@ function TelegramFields({ settings }: FieldsProps) {
   return (
     <>
       <Secret label={t.botToken} name="token" required isStored={settings !== undefined} />
-      <Field label={t.chats} name="to" required value={settings?.to?.join(' ')} hint={t.chatsHint} />
+      <Setting label={t.chats} name="to" required value={settings?.to?.join(' ')} hint={t.chatsHint} />
     </>
   );
 }
@@ -72,8 +77,8 @@ function PushoverFields({ settings }: FieldsProps) {
       <Secret label={t.appToken} name="token" required isStored={settings !== undefined} />
       <Secret label={t.userKey} name="user_key" required isStored={settings !== undefined} />
       <div class="pair">
-        <Field label={t.retry} name="retry_s" type="number" required value={settings?.retry_s ?? 60} />
-        <Field label={t.expire} name="expire_s" type="number" required value={settings?.expire_s ?? 1800} />
+        <Setting label={t.retry} name="retry_s" type="number" required value={settings?.retry_s ?? 60} />
+        <Setting label={t.expire} name="expire_s" type="number" required value={settings?.expire_s ?? 1800} />
       </div>
     </>
   );
@@ -89,10 +94,10 @@ function TwilioFields({ settings }: FieldsProps) {
   const t = texts.value.channels;
   return (
     <>
-      <Field label={t.accountSid} name="account_sid" required value={settings?.account_sid} />
+      <Setting label={t.accountSid} name="account_sid" required value={settings?.account_sid} />
       <Secret label={t.authToken} name="token" required isStored={settings !== undefined} />
-      <Field label={t.sender} name="from" required value={settings?.from} />
-      <Field label={t.to} name="to" required value={settings?.to?.join(' ')} hint={t.phonesHint} />
+      <Setting label={t.sender} name="from" required value={settings?.from} />
+      <Setting label={t.to} name="to" required value={settings?.to?.join(' ')} hint={t.phonesHint} />
     </>
   );
 }
@@ -117,18 +122,50 @@ export function ChannelFields({ kind, settings }: FieldsProps & { readonly kind:
       <Fields settings={settings} />
       <Section title={t.advanced}>
         <div class="pair">
-          <Field label={t.concurrency} name="concurrency" value={settings?.concurrency} {...limit} />
-          <Field label={t.rate} name="rate_per_minute" value={settings?.rate_per_minute} {...limit} />
+          <Setting label={t.concurrency} name="concurrency" value={settings?.concurrency} {...limit} />
+          <Setting label={t.rate} name="rate_per_minute" value={settings?.rate_per_minute} {...limit} />
         </div>
         {hasCa && (
-          <label class="field">
-            {t.ca} <textarea class="input" name="ca" rows={3} spellcheck={false} defaultValue={settings?.ca ?? ''} />
-          </label>
+          <Field label={t.ca}>
+            <textarea class="input" name="ca" rows={3} spellcheck={false} defaultValue={settings?.ca ?? ''} />
+          </Field>
         )}
         {!hasCa && kind !== 'push' && (
-          <Field label={t.apiUrl} name="api_url" value={settings?.api_url} placeholder={t.byDefault} />
+          <Setting label={t.apiUrl} name="api_url" value={settings?.api_url} placeholder={t.byDefault} />
         )}
       </Section>
     </>
+  );
+}
+
+interface SettingProps {
+  readonly label: string;
+  readonly name: string;
+  readonly value?: string | number | null | undefined;
+  readonly type?: 'text' | 'number' | 'url' | 'password';
+  readonly required?: boolean;
+  readonly placeholder?: string | undefined;
+  readonly hint?: string | undefined;
+}
+
+/** An uncontrolled input for a channel setting, with browser autofill off. */
+function Setting({ value, type = 'text', ...props }: SettingProps) {
+  const autocomplete = type === 'password' ? 'new-password' : 'off';
+  return <TextField {...props} type={type} autocomplete={autocomplete} defaultValue={String(value ?? '')} />;
+}
+
+/** A write-only field: leaving it empty keeps the stored secret. */
+function Secret({ isStored, required = false, ...field }: SettingProps & { readonly isStored: boolean }) {
+  const t = texts.value.channels;
+  const stored = isStored ? { placeholder: t.kept, hint: t.secretAgain } : {};
+  return <Setting {...stored} {...field} type="password" required={required && !isStored} />;
+}
+
+function Section({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
+  return (
+    <details>
+      <summary>{title}</summary>
+      <div class="fields">{children}</div>
+    </details>
   );
 }

@@ -116,7 +116,11 @@ function RecentDeliveries({ recent }: { readonly recent: readonly boolean[] }) {
   const t = texts.value.channels;
   const failures = recent.filter((isDelivered) => !isDelivered).length;
   return (
-    <span class="tries" role="img" aria-label={failures === 0 ? t.noFailures : t.failures(failures, recent.length)}>
+    <span
+      class="recent-deliveries"
+      role="img"
+      aria-label={failures === 0 ? t.noFailures : t.failures(failures, recent.length)}
+    >
       {recent.map((isDelivered, index) => (
         <i key={index} class={isDelivered ? undefined : 'no'} />
       ))}

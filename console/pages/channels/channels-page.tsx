@@ -1,42 +1,34 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { channelsSchema, routesSchema, type Channel } from '../../../contracts/api/notifications.ts';
 import { accountsSchema } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
+import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { ChannelTable } from './channel-table.tsx';
 import { RoutesPanel } from './routes-panel.tsx';
 import './channels.css';
 
-const EVERY_MS = 5000;
+const REFRESH_INTERVAL_MS = 5000;
 
 /** Notification channels with their delivery health, and the notification routes. */
 export function ChannelsPage() {
   const t = texts.value.channels;
   const isAdmin = currentUser.value?.role === 'admin';
-  const channels = useResource(
-    'channels',
-    (signal) => callApi(channelsSchema, '/v1/channels?limit=2000', { signal }),
-    EVERY_MS,
-  );
-  const routes = useResource('routes', (signal) => callApi(routesSchema, '/v1/routes?limit=2000', { signal }));
-  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=2000', { signal }));
-  const people = useResource(isAdmin ? 'people' : undefined, (signal) =>
-    callApi(accountsSchema, '/v1/accounts?limit=2000', { signal }),
-  );
+  const channels = useApi(channelsSchema, '/v1/channels?limit=2000', REFRESH_INTERVAL_MS);
+  const routes = useApi(routesSchema, '/v1/routes?limit=2000');
+  const zones = useApi(zonesSchema, '/v1/zones?limit=2000');
+  const people = useApi(accountsSchema, isAdmin ? '/v1/accounts?limit=2000' : undefined);
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
   const [secret, setSecret] = useState<string | null>(null);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  useDocumentTitle(t.title);
   const known = channels.data.value?.items;
   const failing = known?.filter(({ failing_since: since }) => since !== null).length ?? 0;
   return (
@@ -48,21 +40,21 @@ export function ChannelsPage() {
             <span class="soft">{failing === 0 ? t.well(known.length) : t.failing(failing, known.length)}</span>
           )}
         </header>
-        <section class="panel" aria-labelledby="channels">
-          <header>
-            <h2 id="channels">{t.heading}</h2>
-            {isAdmin && (
-              <span class="end">
-                <button class="btn" onClick={() => edit(null)}>
-                  <Icon name="plus" /> {t.add}
-                </button>
-              </span>
-            )}
-          </header>
+        <Panel
+          id="channels"
+          title={t.heading}
+          aside={
+            isAdmin && (
+              <button class="btn" onClick={() => edit(null)}>
+                <Icon name="plus" /> {t.add}
+              </button>
+            )
+          }
+        >
           <AsyncList from={channels} empty={<EmptyState title={t.first} hint={t.firstHint} />}>
             {(all) => <ChannelTable channels={all} edit={isAdmin ? edit : undefined} reload={channels.reload} />}
           </AsyncList>
-        </section>
+        </Panel>
         {known !== undefined && known.length > 0 && (
           <RoutesPanel
             routes={routes.data.value?.items ?? []}
@@ -78,7 +70,7 @@ export function ChannelsPage() {
             setSecret(newSecret);
             channels.reload();
           }}
-          closed={() => edit(undefined)}
+          onClose={() => edit(undefined)}
         />
       )}
       {secret !== null && (
@@ -87,7 +79,7 @@ export function ChannelsPage() {
           submitLabel={t.done}
           cancelLabel={null}
           onSubmit={() => undefined}
-          closed={() => setSecret(null)}
+          onClose={() => setSecret(null)}
         >
           <CopyableCode text={secret} />
         </Dialog>

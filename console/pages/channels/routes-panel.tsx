@@ -5,16 +5,18 @@ import { routeSchema, type Route } from '../../../contracts/operations/routes.ts
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { showToast, showErrorToast, withErrorToast } from '../../app/toast.tsx';
+import { Checkbox } from '../../components/form.tsx';
+import { Panel } from '../../components/layout.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { capitalise, health } from '../../live/health.ts';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { language, reader, texts } from '../../i18n/texts.ts';
-import { AllClearCheckbox } from './all-clear.tsx';
 import type { RouteChoices } from './route-choices.ts';
-import { RouteIntensity } from './route-intensity.tsx';
 import { withRoutePart, toRouteSentence } from './route-sentence.ts';
 import { RouteSentenceEditor } from './route-sentence-editor.tsx';
+import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 
 interface RoutesProps {
   readonly routes: readonly ListedRoute[];
@@ -28,23 +30,23 @@ export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
   const isAdmin = currentUser.value?.role === 'admin';
   const [isAdding, setAdding] = useState(false);
   return (
-    <section class="panel" aria-labelledby="routes">
-      <header>
-        <h2 id="routes">{t.heading}</h2>
-        {isAdmin && (
-          <span class="end">
-            <button class="btn" onClick={() => setAdding(true)}>
-              <Icon name="plus" /> {t.add}
-            </button>
-          </span>
-        )}
-      </header>
+    <Panel
+      id="routes"
+      title={t.heading}
+      aside={
+        isAdmin && (
+          <button class="btn" onClick={() => setAdding(true)}>
+            <Icon name="plus" /> {t.add}
+          </button>
+        )
+      }
+    >
       {isAdding && <DraftRow choices={choices} reload={reload} close={() => setAdding(false)} />}
       {routes.length === 0 && !isAdding && <EmptyState title={t.none} hint={t.noneHint} />}
       {routes.map((route) => (
         <RouteRow key={`${route.id} ${route.version}`} route={route} choices={choices} reload={reload} />
       ))}
-    </section>
+    </Panel>
   );
 }
 
@@ -72,18 +74,12 @@ function DraftRow({ choices, reload, close }: DraftProps) {
   const [id] = useState(() => `route-${Date.now().toString(36)}`);
   const [initial] = useState(() => defaultRoute(choices));
   const [route, setRoute] = useState(initial);
-  const [isSaving, setSaving] = useState(false);
-  const save = async (): Promise<void> => {
-    setSaving(true);
-    try {
-      await callApi(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
-      reload();
-      close();
-    } catch (error) {
-      showErrorToast(error);
-      setSaving(false);
-    }
-  };
+  const { run, isBusy: isSaving } = useAction();
+  const save = withErrorToast(async () => {
+    await callApi(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
+    reload();
+    close();
+  });
   return (
     <div class="route changed">
       <p class="title">
@@ -105,7 +101,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
         <button class="btn" disabled={isSaving} onClick={close}>
           {t.discard}
         </button>
-        <button class="btn main" disabled={isSaving} onClick={() => void save()}>
+        <button class="btn main" disabled={isSaving} onClick={() => void run(save)}>
           {t.save}
         </button>
       </div>
@@ -176,7 +172,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
           change={(part, value) => setRoute(withRoutePart(route, part, value, reader.value.timeZone))}
         />
       </p>
-      <p class="told">
+      <p class="deliveries">
         <b>{t.alerts(alerts)}</b> {t.inDays}
         {mayChange && (
           <button class="btn bare square" aria-label={t.remove} onClick={() => void remove()}>
@@ -231,5 +227,41 @@ function Preview({ route, before }: { readonly route: Route; readonly before?: n
         </strong>
       ))}
     </span>
+  );
+}
+
+interface Props {
+  readonly route: Route;
+  readonly disabled: boolean;
+  readonly change: (route: Route) => void;
+}
+
+function AllClearCheckbox({ route, disabled, change }: Props) {
+  return (
+    <Checkbox
+      class="all-clear"
+      label={texts.value.routes.allClear}
+      name="all_clear"
+      checked={route.all_clear === true}
+      disabled={disabled}
+      onToggle={(isChecked) => change({ ...route, all_clear: isChecked })}
+    />
+  );
+}
+
+/** A route's minimum intensity; shown only if the route can match earthquakes. */
+function RouteIntensity({ route, disabled, change }: Props) {
+  if (route.kinds?.includes('quorum') === false) return null;
+  const { min_intensity: value, ...rest } = route;
+  return (
+    <label class="min-intensity">
+      {texts.value.routes.minIntensity.ofRoute}{' '}
+      <MinIntensitySelect
+        value={value}
+        isOptional
+        disabled={disabled}
+        change={(chosen) => change(chosen === undefined ? rest : { ...rest, min_intensity: chosen })}
+      />
+    </label>
   );
 }

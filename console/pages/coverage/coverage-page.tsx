@@ -2,8 +2,10 @@ import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
 import { callApi } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { formatKm, formatNumber, formatPosition, NBSP } from '../../format/measures.ts';
 import { AreaLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
@@ -17,23 +19,17 @@ import { isCovered, coverageFeatures } from './coverage-shapes.ts';
 import { WarningTimes } from './warning-times.tsx';
 import './coverage.css';
 
-const EVERY_MS = 30_000;
+const REFRESH_INTERVAL_MS = 30_000;
 const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 
 /** Where an event would be detected, how much warning named places get, and which repair helps most. */
 export function CoveragePage() {
   const t = texts.value.coverage;
-  const report = useResource(
-    'spots',
-    (signal) => callApi(coverageReportSchema, '/v1/blind-spots', { signal }),
-    EVERY_MS,
-  );
+  const report = useApi(coverageReportSchema, '/v1/blind-spots', REFRESH_INTERVAL_MS);
   const devices = useResource('map', async (signal) => {
     return (await callApi(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
   });
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  useDocumentTitle(t.title);
   const found = report.data.value;
   if (found === undefined || devices.data.value === undefined)
     return <LoadingPage error={report.error.value ?? devices.error.value} reload={report.reload} />;
@@ -80,7 +76,7 @@ function Summary({
     noticed > 0 ? `+${km2(noticed)}` : t.sooner(km2(soon));
   const gainLabel = report.in_zones ? t.gainInZones : t.gain;
   return (
-    <section class="say" aria-labelledby="gist">
+    <section class="sidebar" aria-labelledby="gist">
       <header>
         <p class="crumb">
           <a href="/devices">{texts.value.devices.title}</a> / {t.title}
@@ -115,7 +111,7 @@ function Summary({
       {repairs.length === 0 && <p class="nothing">{report.in_zones ? t.noRepairInZones : t.noRepair}</p>}
       <ul>
         {repairs.map(({ id, name, state, gain_km2: wins }) => (
-          <li key={id} class="try">
+          <li key={id} class="suggestion">
             <Icon name={state} />
             <a href={`/devices/${encodeURIComponent(id)}`}>{name}</a>
             <b>{gain(wins)}</b>
@@ -127,7 +123,7 @@ function Summary({
           <h2 class="group">
             {t.newStation} <span>{gainLabel}</span>
           </h2>
-          <p class="try">
+          <p class="suggestion">
             <Icon name="plus" />
             <span>{formatPosition(newDevice.position.coordinates[1], newDevice.position.coordinates[0], locale)}</span>
             <b>{gain(newDevice.gain_km2)}</b>

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast } from '../../app/toast.tsx';
+import { Field, TextField, SelectField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -9,20 +10,20 @@ import { texts } from '../../i18n/texts.ts';
 interface AddKeyDialogProps {
   readonly device: Device;
   readonly reload: () => void;
-  readonly closed: () => void;
+  readonly onClose: () => void;
 }
 
 const DAY_S = 86_400;
 const KEY_ID = '[A-Za-z0-9_\\-]{1,32}';
 
 /** Adds a signing key to a device, optionally expiring its other keys after an overlap period. */
-export function AddKeyDialog({ device, reload, closed }: AddKeyDialogProps) {
+export function AddKeyDialog({ device, reload, onClose }: AddKeyDialogProps) {
   const t = texts.value.device;
-  const add = async (given: FormData): Promise<void> => {
-    const overlap = getFormText(given, 'overlap');
+  const add = async (form: FormData): Promise<void> => {
+    const overlap = getFormText(form, 'overlap');
     const body = {
-      key_id: getFormText(given, 'id'),
-      public_key: getFormText(given, 'key'),
+      key_id: getFormText(form, 'id'),
+      public_key: getFormText(form, 'key'),
       ...(overlap !== '' && { overlap_s: Number(overlap) }),
     };
     await callApi(z.unknown(), `/v1/devices/${encodeURIComponent(device.id)}/keys`, { method: 'POST', body });
@@ -30,24 +31,20 @@ export function AddKeyDialog({ device, reload, closed }: AddKeyDialogProps) {
     reload();
   };
   return (
-    <Dialog title={t.addKey} submitLabel={t.addKey} onSubmit={add} closed={closed}>
-      <label class="field">
-        {t.keyId}{' '}
-        <input class="input" name="id" required pattern={KEY_ID} defaultValue={nextId(device)} spellcheck={false} />
-      </label>
-      <label class="field">
-        {t.publicKey}{' '}
+    <Dialog title={t.addKey} submitLabel={t.addKey} onSubmit={add} onClose={onClose}>
+      <TextField label={t.keyId} name="id" required pattern={KEY_ID} defaultValue={nextId(device)} spellcheck={false} />
+      <Field label={t.publicKey} hint={t.publicKeyHint}>
         <textarea class="input" name="key" required rows={5} maxLength={1000} spellcheck={false} autofocus />
-        <small>{t.publicKeyHint}</small>
-      </label>
-      <label class="field">
-        {t.others}{' '}
-        <select class="select" name="overlap">
-          <option value="">{t.othersStay}</option>
-          <option value={DAY_S}>{t.othersDay}</option>
-          <option value={0}>{t.othersNow}</option>
-        </select>
-      </label>
+      </Field>
+      <SelectField
+        label={t.others}
+        name="overlap"
+        options={[
+          ['', t.othersStay],
+          [DAY_S, t.othersDay],
+          [0, t.othersNow],
+        ]}
+      />
     </Dialog>
   );
 }

@@ -2,6 +2,8 @@ import { useState } from 'preact/hooks';
 import { issuedApiKeySchema } from '../../../contracts/api/credentials.ts';
 import { callApi } from '../../api/api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
+import { Form, FormActions, SelectField } from '../../components/form.tsx';
+import { Panel } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -15,9 +17,9 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
   const t = texts.value.device;
   const [isRotating, setRotating] = useState(false);
   const [newKey, setNewKey] = useState<string | undefined>(undefined);
-  const rotate = async (given: FormData): Promise<void> => {
+  const rotate = async (form: FormData): Promise<void> => {
     const path = `/v1/devices/${encodeURIComponent(device.id)}/api-keys`;
-    const body = { overlap_s: Number(getFormText(given, 'overlap')) };
+    const body = { overlap_s: Number(getFormText(form, 'overlap')) };
     try {
       setNewKey((await callApi(issuedApiKeySchema, path, { method: 'POST', body })).api_key);
       setRotating(false);
@@ -27,38 +29,31 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
     reload();
   };
   return (
-    <section class="panel" aria-labelledby="api-keys">
-      <header>
-        <h2 id="api-keys">{t.apiKeys}</h2>
-        {mayChange && !isRotating && (
+    <Panel
+      id="api-keys"
+      title={t.apiKeys}
+      header={
+        mayChange &&
+        !isRotating && (
           <button class="link end" onClick={() => setRotating(true)}>
             {t.newApiKey}
           </button>
-        )}
-      </header>
+        )
+      }
+    >
       {isRotating && (
-        <form
-          class="body renew"
-          onSubmit={(event) => {
-            event.preventDefault();
-            void rotate(new FormData(event.currentTarget));
-          }}
-        >
-          <label class="field">
-            {t.othersApi}{' '}
-            <select class="select" name="overlap">
-              <option value={HOUR_S}>{t.othersHour}</option>
-              <option value={24 * HOUR_S}>{t.othersDay}</option>
-              <option value={0}>{t.othersNow}</option>
-            </select>
-          </label>
-          <div class="do">
-            <button type="button" class="btn" onClick={() => setRotating(false)}>
-              {texts.value.frame.cancel}
-            </button>
-            <button class="btn main">{t.newApiKey}</button>
-          </div>
-        </form>
+        <Form class="body renew" onSubmit={rotate}>
+          <SelectField
+            label={t.othersApi}
+            name="overlap"
+            options={[
+              [HOUR_S, t.othersHour],
+              [24 * HOUR_S, t.othersDay],
+              [0, t.othersNow],
+            ]}
+          />
+          <FormActions submitLabel={t.newApiKey} onCancel={() => setRotating(false)} />
+        </Form>
       )}
       {newKey !== undefined && (
         <div class="body field" role="status">
@@ -77,6 +72,6 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
           />
         ))}
       </ul>
-    </section>
+    </Panel>
   );
 }

@@ -1,13 +1,13 @@
 import { deviceClockSchema, type Clock } from '../../../contracts/api/devices.ts';
-import { callApi } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock, roundDuration } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
 
-const EVERY_MS = 10_000;
+const REFRESH_INTERVAL_MS = 10_000;
 const LEFT = 48;
 const HEIGHT = 112;
 const HALF = 44;
@@ -19,22 +19,18 @@ export function ClockPanel({ id }: { readonly id: string }) {
   const t = texts.value;
   const { locale } = reader.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/clock`;
-  const loaded = useResource(id, (signal) => callApi(deviceClockSchema, path, { signal }), EVERY_MS);
+  const loaded = useApi(deviceClockSchema, path, REFRESH_INTERVAL_MS);
   const clock = loaded.data.value;
   if (clock === undefined) return null;
   const { behind_ms: behindMs, samples, tolerance_ms: toleranceMs } = clock;
   return (
-    <section class="panel" aria-labelledby="clock">
-      <header>
-        <h2 id="clock">{t.device.clock}</h2>
-        {samples.length > 0 && <span class="end">{t.device.lastPacks(samples.length)}</span>}
-      </header>
-      <p class="say">
+    <Panel id="clock" title={t.device.clock} aside={samples.length > 0 && t.device.lastPacks(samples.length)}>
+      <p class="description">
         {behindMs === null ? t.device.clockUnknown : <b>{describeOffset(behindMs, t, locale)}</b>}{' '}
         {toleranceMs !== null && t.device.quorumAllows(formatDuration(toleranceMs, t, locale))}
       </p>
       <div class="clock-plot">{samples.length > 1 && <OffsetPlot clock={clock} />}</div>
-    </section>
+    </Panel>
   );
 }
 

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { Device } from '../../../contracts/api/devices.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatMetrics, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
@@ -35,10 +36,7 @@ export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
     [t.availability, availability === null ? '' : t.ofMonth(formatPercent(availability, locale))],
   ];
   return (
-    <section class="panel facts-panel" aria-labelledby="facts">
-      <header>
-        <h2 id="facts">{t.about}</h2>
-      </header>
+    <Panel id="facts" class="facts-panel" title={t.about}>
       <dl class="facts body">
         {facts
           .filter(([, value]) => value !== null && value !== '' && value !== false)
@@ -49,7 +47,7 @@ export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
             </>
           ))}
       </dl>
-    </section>
+    </Panel>
   );
 }
 

@@ -1,13 +1,14 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { deviceSchema } from '../../../contracts/api/devices.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { formatDay, roundDuration } from '../../format/times.ts';
 import { Dialog } from '../../components/dialog.tsx';
-import { DeviceStateBadge } from '../../components/device-state-badge.tsx';
+import { DeviceStateBadge } from '../../components/badges.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { DeviceDetailsPanel } from './details-panel.tsx';
@@ -21,7 +22,7 @@ import { ReadingsPanel } from './readings-panel.tsx';
 import { RejectionsPanel } from './rejections-panel.tsx';
 import './device.css';
 
-const EVERY_MS = 5000;
+const REFRESH_INTERVAL_MS = 5000;
 
 /** Device details: readings, sensor health, rejected messages, clock and keys. */
 export function DevicePage({ id }: { readonly id: string }) {
@@ -29,13 +30,11 @@ export function DevicePage({ id }: { readonly id: string }) {
   const loaded = useResource(
     id,
     (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }),
-    EVERY_MS,
+    REFRESH_INTERVAL_MS,
   );
   const known = loaded.data.value;
   const name = known?.data.name ?? id;
-  useEffect(() => {
-    document.title = `${name} · Telltale`;
-  }, [name]);
+  useDocumentTitle(name);
   if (known === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const device = known.data;
   const mayChange = currentUser.value?.role !== 'viewer' && device.retired_at === null;
@@ -115,14 +114,14 @@ function Actions({ known, loaded }: ActionsProps) {
       <button class="btn" onClick={() => open('retire')}>
         {t.retire}
       </button>
-      {dialog === 'edit' && <EditDeviceDialog known={known} loaded={loaded} closed={close} />}
+      {dialog === 'edit' && <EditDeviceDialog known={known} loaded={loaded} onClose={close} />}
       {dialog === 'disable' && (
         <Dialog
           title={t.disableTitle(name)}
           hint={t.disableHint}
           submitLabel={t.disableDo}
           onSubmit={() => void updateDevice(known, { disabled: true }, loaded)}
-          closed={close}
+          onClose={close}
         />
       )}
       {dialog === 'retire' && (
@@ -131,7 +130,7 @@ function Actions({ known, loaded }: ActionsProps) {
           hint={t.retireHint}
           submitLabel={t.retireDo}
           onSubmit={retire}
-          closed={close}
+          onClose={close}
         />
       )}
     </div>

@@ -1,6 +1,7 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sensor-health.ts';
 import { now } from '../../api/clock.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -18,11 +19,7 @@ export function SensorHealthPanel({ device: { health, problems = [] } }: { reado
   const isCurrent = ({ rule, reason }: Skipped): boolean =>
     problems.some((problem) => problem.kind === 'skipped' && problem.rule === rule && problem.reason === reason);
   return (
-    <section class="panel health" aria-labelledby="sensor-health">
-      <header>
-        <h2 id="sensor-health">{t.title}</h2>
-        {problems.length === 0 && <span class="end">{t.healthy}</span>}
-      </header>
+    <Panel id="sensor-health" class="health" title={t.title} aside={problems.length === 0 && t.healthy}>
       <ul>
         {problems.map(
           (problem) =>
@@ -35,7 +32,7 @@ export function SensorHealthPanel({ device: { health, problems = [] } }: { reado
         ))}
       </ul>
       {health.accelerometer !== null && <Measurements sensor={health.accelerometer} />}
-    </section>
+    </Panel>
   );
 }
 

@@ -1,11 +1,10 @@
-import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast } from '../../app/toast.tsx';
 import { formatDay } from '../../format/times.ts';
-import { Dialog } from '../../components/dialog.tsx';
+import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -24,7 +23,7 @@ interface KeyRowProps {
 /** A signing key or API key with its validity period and a Revoke button. */
 export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   const t = texts.value.device;
-  const [isRevoking, setRevoking] = useState(false);
+
   const status = keyStatus(item, now.value);
   const day = (at: string): string => formatDay(Date.parse(at), reader.value, now.value);
   const end = item.revoked_at ?? item.not_after;
@@ -44,20 +43,17 @@ export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
         <p>{status === 'signs' && end !== null ? t.until(day(end)) : t.since(day(item.created_at))}</p>
       </div>
       {isRevocable && path !== undefined ? (
-        <button class="link act" aria-label={`${t.revoke} ${item.id}`} onClick={() => setRevoking(true)}>
-          {t.revoke}
-        </button>
-      ) : (
-        <span class="aside">{status === 'signs' || end === null ? '' : day(end)}</span>
-      )}
-      {isRevoking && (
-        <Dialog
+        <ConfirmButton
+          class="link act"
+          aria-label={`${t.revoke} ${item.id}`}
+          label={t.revoke}
           title={t.revokeTitle(item.id)}
           hint={t.revokeHint}
           submitLabel={t.revoke}
           onSubmit={revoke}
-          closed={() => setRevoking(false)}
         />
+      ) : (
+        <span class="aside">{status === 'signs' || end === null ? '' : day(end)}</span>
       )}
     </li>
   );

@@ -5,6 +5,7 @@ import { callApi, withQuery } from '../../api/api.ts';
 import { nowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatQuantity, formatAmplitude, unitSymbol } from '../../format/measures.ts';
 import { formatClock, formatDateTime } from '../../format/times.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
@@ -19,8 +20,13 @@ type RangeName = keyof typeof RANGE_MS;
 type Range = readonly [from: number, to: number];
 
 /** Refresh interval per time range while not zoomed in; longer ranges change less visibly. */
-const EVERY_MS: Readonly<Record<RangeName, number>> = { minutes: 5000, hour: 30_000, day: 60_000, month: 600_000 };
-const MOST_PAGES = 30;
+const REFRESH_INTERVAL_MS: Readonly<Record<RangeName, number>> = {
+  minutes: 5000,
+  hour: 30_000,
+  day: 60_000,
+  month: 600_000,
+};
+const MAX_PAGES = 30;
 
 /** Plots the device's readings; dragging zooms in. */
 export function ReadingsPanel({ device }: { readonly device: Device }) {
@@ -39,19 +45,22 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
       ]);
       return { range, readings, alerts };
     },
-    zoom === undefined ? EVERY_MS[length] : undefined,
+    zoom === undefined ? REFRESH_INTERVAL_MS[length] : undefined,
   );
   const shown = loaded.data.value;
   return (
-    <section class="panel" aria-labelledby="readings">
-      <header>
-        <h2 id="readings">{t.device.readings}</h2>
+    <Panel
+      id="readings"
+      title={t.device.readings}
+      header={
         <span class="soft small">
           {shown !== undefined && pointed !== undefined
             ? readOut(shown.readings, pointed)
             : shown && measuredIn(shown.readings)}
         </span>
-        <span class="end">
+      }
+      aside={
+        <>
           {zoom !== undefined && (
             <button class="btn" onClick={() => setZoom(undefined)}>
               {t.device.zoomOut}
@@ -66,8 +75,9 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
               setLength(value);
             }}
           />
-        </span>
-      </header>
+        </>
+      }
+    >
       <AsyncContent from={loaded}>
         {(found) =>
           found.readings.series.every(({ at_ms: at }) => at.length === 0) ? (
@@ -77,7 +87,7 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
           )
         }
       </AsyncContent>
-    </section>
+    </Panel>
   );
 }
 
@@ -120,7 +130,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
     const marks = alerts.map((alert) => ({
       atMs: Date.parse(alert.raised_at),
       text: `${t.severity[alert.severity]}: ${formatAlertTitle(alert, t)}`,
-      word: t.severity[alert.severity],
+      shortText: t.severity[alert.severity],
       colour: alert.status === 'Actual' ? alert.severity.toLowerCase() : 'exercise',
     }));
     const plot = plotReadings(host.current, {
@@ -177,7 +187,7 @@ async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal):
   const query = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
   const path = `/v1/devices/${encodeURIComponent(id)}/readings`;
   let all = await callApi(readingsSchema, withQuery(path, query), { signal });
-  for (let page = 1; page < MOST_PAGES && all.next !== null; page++) {
+  for (let page = 1; page < MAX_PAGES && all.next !== null; page++) {
     all = mergePages(all, await callApi(readingsSchema, withQuery(path, { ...query, after: all.next }), { signal }));
   }
   return all;

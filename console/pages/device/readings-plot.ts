@@ -6,11 +6,11 @@ import { formatClock, formatDay, type LocaleSettings } from '../../format/times.
 import type { MetricLane, ReadingsPlotData } from './lanes.ts';
 
 /** An annotation on the readings plot, such as an alert. */
-export interface Mark {
+export interface PlotAnnotation {
   readonly atMs: number;
   readonly text: string;
   /** Short label, used if `text` does not fit. */
-  readonly word: string;
+  readonly shortText: string;
   /** Name of a colour token. */
   readonly colour: string;
 }
@@ -20,7 +20,7 @@ interface PlotOptions {
   readonly data: ReadingsPlotData;
   /** The plotted time range in Unix milliseconds. */
   readonly range: readonly [from: number, to: number];
-  readonly marks: readonly Mark[];
+  readonly marks: readonly PlotAnnotation[];
   readonly reader: LocaleSettings;
   /** Called when the user selects a time range by dragging. */
   readonly zoom: (from: number, to: number) => void;
@@ -154,13 +154,13 @@ function shortName(metric: string): string {
   return axis ?? (metric.length > 7 ? `${metric.slice(0, 6)}…` : metric);
 }
 
-function drawMarks(plot: UPlot, marks: readonly Mark[], font: string): void {
+function drawMarks(plot: UPlot, marks: readonly PlotAnnotation[], font: string): void {
   const { ctx, bbox } = plot;
   const ratio = devicePixelRatio;
   let free = -Infinity;
   ctx.save();
   ctx.font = scaled(`600 ${font}`, ratio);
-  for (const { atMs, text: fullText, word, colour } of marks) {
+  for (const { atMs, text: fullText, shortText, colour } of marks) {
     const x = Math.round(plot.valToPos(atMs / 1000, 'x', true));
     if (x < bbox.left || x > bbox.left + bbox.width) continue;
     ctx.strokeStyle = ctx.fillStyle = resolveColour(colour);
@@ -169,7 +169,7 @@ function drawMarks(plot: UPlot, marks: readonly Mark[], font: string): void {
     ctx.moveTo(x, bbox.top);
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
-    const text = ctx.measureText(fullText).width > bbox.width * 0.6 ? word : fullText;
+    const text = ctx.measureText(fullText).width > bbox.width * 0.6 ? shortText : fullText;
     const width = ctx.measureText(text).width;
     const at = Math.min(x + 6 * ratio, bbox.left + bbox.width - width);
     if (at < free) continue;

@@ -1,14 +1,14 @@
 import { deviceRejectionsSchema, type DeviceRejections } from '../../../contracts/api/devices.ts';
-import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
+import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon, type IconName } from '../../components/icon.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 
-const EVERY_MS = 15_000;
+const REFRESH_INTERVAL_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
 
 /** Lists the device's rejected messages by error code, each with its fix. */
@@ -16,18 +16,18 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const { locale } = reader.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/refusals`;
-  const loaded = useResource(id, (signal) => callApi(deviceRejectionsSchema, path, { signal }), EVERY_MS);
+  const loaded = useApi(deviceRejectionsSchema, path, REFRESH_INTERVAL_MS);
   const rejections = loaded.data.value;
   const rejected = rejections?.items.reduce((sum, { count }) => sum + count, 0) ?? 0;
   const packs = typeof rejections?.accepted === 'number' ? rejections.accepted + rejected : undefined;
   return (
-    <section class="panel" aria-labelledby="refusals">
-      <header>
-        <h2 id="refusals">{t.refusals}</h2>
-        {packs !== undefined && packs > 0 && (
-          <span class="end">{t.refusalsOf(formatNumber(rejected, locale), formatNumber(packs, locale))}</span>
-        )}
-      </header>
+    <Panel
+      id="refusals"
+      title={t.refusals}
+      aside={
+        packs !== undefined && packs > 0 && t.refusalsOf(formatNumber(rejected, locale), formatNumber(packs, locale))
+      }
+    >
       <AsyncList from={loaded} empty={<EmptyState title={t.noRefusal} hint={t.noRefusalHint} />}>
         {(items) => (
           <ul>
@@ -37,7 +37,7 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
           </ul>
         )}
       </AsyncList>
-    </section>
+    </Panel>
   );
 }
 

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
+import { Panel } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddKeyDialog } from './add-key-dialog.tsx';
 import { newestKeyFirst, KeyRow } from './key-row.tsx';
@@ -19,17 +20,19 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
   const isOnly = keys.length === 1 && device.state === 'online';
   const pathOf = (id: string): string => `/v1/devices/${encodeURIComponent(deviceId)}/keys/${encodeURIComponent(id)}`;
   return (
-    <section class="panel" aria-labelledby="keys">
-      <header>
-        <h2 id="keys">{t.keys}</h2>
-        {mayChange && (
+    <Panel
+      id="keys"
+      title={t.keys}
+      header={
+        mayChange && (
           <button class="link end" onClick={() => setAdding(true)}>
             {t.addKey}
           </button>
-        )}
-      </header>
+        )
+      }
+    >
       {keys.length === 0 ? (
-        <p class="say body">{t.noKey}</p>
+        <p class="description body">{t.noKey}</p>
       ) : (
         <ul>
           {[...keys].sort(newestKeyFirst).map((key) => (
@@ -43,7 +46,7 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
           ))}
         </ul>
       )}
-      {isAdding && <AddKeyDialog device={device} reload={reload} closed={() => setAdding(false)} />}
-    </section>
+      {isAdding && <AddKeyDialog device={device} reload={reload} onClose={() => setAdding(false)} />}
+    </Panel>
   );
 }

@@ -4,6 +4,7 @@ import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
+import { Form, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -11,7 +12,7 @@ import { AddWithEnrolmentToken } from './add-with-enrolment-token.tsx';
 import { setupCommands, firmwareSnippet, type SetupMethod } from './commands.ts';
 import { PhoneSensorSetup } from './phone-sensor-setup.tsx';
 
-const EVERY_MS = 2000;
+const REFRESH_INTERVAL_MS = 2000;
 /** Page size when looking up a device: the search matches every id that contains the text. */
 const SEARCH_LIMIT = 1000;
 
@@ -43,7 +44,7 @@ export function AddDeviceDrawer() {
           <Icon name="cross" />
         </button>
       </header>
-      <form class="steps" onSubmit={(event) => event.preventDefault()}>
+      <Form class="steps">
         <SegmentedControl
           label={t.kind}
           value={kind}
@@ -56,18 +57,15 @@ export function AddDeviceDrawer() {
           ]}
           onChange={setKind}
         />
-        <label class="field">
-          {t.name}{' '}
-          <input
-            class="input"
-            value={name}
-            spellcheck={false}
-            autocomplete="off"
-            aria-invalid={!isValidName}
-            onInput={(event) => setName(event.currentTarget.value.trim())}
-          />
-          <small>{isValidName ? t.nameHint : t.nameWrong}</small>
-        </label>
+        <TextField
+          label={t.name}
+          hint={isValidName ? t.nameHint : t.nameWrong}
+          value={name}
+          spellcheck={false}
+          autocomplete="off"
+          aria-invalid={!isValidName}
+          onValueChange={(value) => setName(value.trim())}
+        />
         <div class="pair">
           <Degrees name={t.latitude} value={lat} max={90} set={setLat} />
           <Degrees name={t.longitude} value={lon} max={180} set={setLon} />
@@ -93,7 +91,7 @@ export function AddDeviceDrawer() {
             <FirstReading id={name} />
           </>
         )}
-      </form>
+      </Form>
     </aside>
   );
 }
@@ -108,29 +106,16 @@ interface DegreesProps {
 }
 
 function Degrees({ name, value, max, set }: DegreesProps) {
-  return (
-    <label class="field">
-      {name}{' '}
-      <input
-        class="input"
-        type="number"
-        step="any"
-        min={-max}
-        max={max}
-        value={value}
-        onInput={(event) => set(event.currentTarget.value)}
-      />
-    </label>
-  );
+  return <TextField label={name} type="number" step="any" min={-max} max={max} value={value} onValueChange={set} />;
 }
 
 function FirstReading({ id }: { readonly id: string }) {
   const t = texts.value.devices;
-  const device = useResource(id, (signal) => findDevice(id, signal), EVERY_MS);
+  const device = useResource(id, (signal) => findDevice(id, signal), REFRESH_INTERVAL_MS);
   const found = device.data.value;
   const hasReported = found?.id === id && found.heard_at !== null;
   return (
-    <div class={`wait${hasReported ? ' heard' : ''}`} role="status">
+    <div class={`wait${hasReported ? ' reported' : ''}`} role="status">
       <Icon name={hasReported ? 'online' : 'silent'} />
       <b>{hasReported ? t.arrived : t.waiting}</b>
       <p>{hasReported ? <a href={`/devices/${encodeURIComponent(id)}`}>{t.see}</a> : t.waitingHint}</p>

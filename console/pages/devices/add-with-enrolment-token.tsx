@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { addedDeviceSchema } from '../../../contracts/api/devices.ts';
 import { callApi } from '../../api/api.ts';
-import { showErrorToast } from '../../app/toast.tsx';
+import { withErrorToast } from '../../app/toast.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -13,16 +13,12 @@ import { enrolmentCommands, type NewDevice } from './commands.ts';
 export function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }) {
   const t = texts.value.devices;
   const [token, setToken] = useState<string | undefined>(undefined);
-  const add = async (): Promise<void> => {
+  const add = withErrorToast(async () => {
     const { id, lat, lon } = device;
     const body = { id, position: { type: 'Point', coordinates: [lon, lat] } };
-    try {
-      const added = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
-      setToken(added.enrolment_token ?? undefined);
-    } catch (error) {
-      showErrorToast(error);
-    }
-  };
+    const added = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+    setToken(added.enrolment_token ?? undefined);
+  });
   if (token === undefined) {
     return (
       <div class="field">

@@ -1,52 +1,50 @@
 import { activitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
-import { formatNumber } from '../../format/measures.ts';
+import { useApi } from '../../api/use-api.ts';
+import { Table } from '../../components/layout.tsx';
+import { formatNumber, formatQuantity, formatReading } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { Sparkline } from '../../components/sparkline.tsx';
-import { DeviceStateBadge } from '../../components/device-state-badge.tsx';
+import { DeviceStateBadge, SeverityBadge } from '../../components/badges.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
-import { ActiveAlertLink } from './active-alert-link.tsx';
-import { LatestValue } from './latest-value.tsx';
+import { peakAmplitude } from '../../components/trace.ts';
 
-const EVERY_MS = 5000;
+const REFRESH_INTERVAL_MS = 5000;
 /** The activity endpoint accepts at most this many devices per request. */
-const MOST_PLOTTED = 100;
+const MAX_PLOTTED = 100;
 
 export function DeviceTable({ devices }: { readonly devices: readonly DeviceOverview[] }) {
   const t = texts.value.devices;
   const ids = devices
     .filter(({ state }) => state === 'online')
     .map(({ id }) => id)
-    .slice(0, MOST_PLOTTED);
-  const activity = useResource(
-    ids.length === 0 ? undefined : ids.join(),
-    (signal) => callApi(activitySchema, withQuery('/v1/devices/activity', { device: ids }), { signal }),
-    EVERY_MS,
+    .slice(0, MAX_PLOTTED);
+  const activity = useApi(
+    activitySchema,
+    ids.length === 0 ? undefined : withQuery('/v1/devices/activity', { device: ids }),
+    REFRESH_INTERVAL_MS,
   );
   const items = activity.data.value?.items ?? [];
   const byDevice = new Map(items.map((item) => [item.device, item]));
   const [first] = items;
   const length = first === undefined ? 60 : first.peaks.length * first.step_s;
   return (
-    <table class="table cards fleet">
-      <thead>
-        <tr>
-          <th>{t.device}</th>
-          <th>{t.state}</th>
-          <th class="zone">{t.zone}</th>
-          <th>{t.lately(texts.value.span(roundDuration(length)))}</th>
-          <th class="num">{t.value}</th>
-          <th class="num">{t.clock}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {devices.map((device) => (
-          <DeviceRow key={device.id} device={device} activity={byDevice.get(device.id)} />
-        ))}
-      </tbody>
-    </table>
+    <Table
+      class="cards fleet"
+      columns={[
+        t.device,
+        t.state,
+        [t.zone, 'zone'],
+        t.lately(texts.value.span(roundDuration(length))),
+        [t.value, 'num'],
+        [t.clock, 'num'],
+      ]}
+    >
+      {devices.map((device) => (
+        <DeviceRow key={device.id} device={device} activity={byDevice.get(device.id)} />
+      ))}
+    </Table>
   );
 }
 
@@ -114,4 +112,49 @@ function describeState(device: DeviceOverview, nowMs: number, t: Texts): string 
   return lastSeenAt === null
     ? t.devices.never
     : t.devices.for(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));
+}
+
+function ActiveAlertLink({ alert }: { readonly alert: NonNullable<DeviceOverview['alert']> }) {
+  const t = texts.value;
+  const { id, headline, severity, status } = alert;
+  return (
+    <a class="alert-mark" href={`/alerts/${id}`}>
+      {status === 'Actual' ? (
+        <SeverityBadge severity={severity} />
+      ) : (
+        <span class={`status status-${status.toLowerCase()}`}>{t.status[status]}</span>
+      )}{' '}
+      {headline}
+    </a>
+  );
+}
+
+interface LatestValueProps {
+  readonly latest: DeviceOverview['latest'];
+  readonly activity: DeviceActivity | undefined;
+}
+
+/**
+ * The latest reading and its age. Accelerometers show their recent peak, because one sample of one axis is meaningless.
+ */
+function LatestValue({ latest, activity }: LatestValueProps) {
+  const t = texts.value;
+  const { locale } = reader.value;
+  if (activity?.unit === 'm/s2' && activity.peaks.some((peak) => peak !== null)) {
+    return (
+      <>
+        {formatQuantity(peakAmplitude(activity.peaks), activity.unit, locale)}
+        <span class="why">{t.devices.peak(t.span(roundDuration(activity.peaks.length * activity.step_s)))}</span>
+      </>
+    );
+  }
+  if (latest === undefined || latest.unit === 'm/s2') return <span class="quiet">–</span>;
+  return (
+    <>
+      <span title={latest.metric}>{formatReading(latest.value, latest.unit, locale)}</span>
+      <time class="why" dateTime={latest.at}>
+        {t.ago(roundDuration((now.value - Date.parse(latest.at)) / 1000))}
+      </time>
+    </>
+  );
 }

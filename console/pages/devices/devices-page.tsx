@@ -1,10 +1,10 @@
-import { useEffect } from 'preact/hooks';
 import { devicesSchema, deviceStateSchema, type DeviceState, type Devices } from '../../../contracts/api/devices.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUser } from '../../api/session.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
 import { Icon } from '../../components/icon.tsx';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
@@ -15,8 +15,8 @@ import { DeviceTable } from './device-table.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
 import './devices.css';
 
-const EVERY_MS = 5000;
-const PAGE = 100;
+const REFRESH_INTERVAL_MS = 5000;
+const PAGE_SIZE = 100;
 
 /** The device list with filters by text, state and zone. */
 export function DevicesPage() {
@@ -27,10 +27,8 @@ export function DevicesPage() {
   const state = deviceStateSchema.safeParse(query.get('state')).data;
   const pages = Number(query.get('pages') ?? 1);
   const key = JSON.stringify([text, zone, state, pages]);
-  const devices = useResource(key, (signal) => loadPages({ text, zone, state }, pages, signal), EVERY_MS);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  const devices = useResource(key, (signal) => loadPages({ text, zone, state }, pages, signal), REFRESH_INTERVAL_MS);
+  useDocumentTitle(t.title);
   const mayAdd = currentUser.value?.role !== 'viewer';
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
@@ -75,7 +73,7 @@ type Filter = Readonly<Record<'text' | 'zone' | 'state', string | undefined>>;
 
 async function loadPages(filter: Filter, pages: number, signal: AbortSignal): Promise<Devices> {
   const load = (after: string | undefined): Promise<Devices> =>
-    callApi(devicesSchema, withQuery('/v1/devices', { ...filter, limit: PAGE, after }), { signal });
+    callApi(devicesSchema, withQuery('/v1/devices', { ...filter, limit: PAGE_SIZE, after }), { signal });
   let found = await load(undefined);
   for (let page = 1; page < pages && found.next !== null; page++) {
     const next = await load(found.next);

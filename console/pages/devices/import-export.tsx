@@ -1,6 +1,5 @@
 import { jobSchema } from '../../../contracts/api/jobs.ts';
-import { callApi } from '../../api/api.ts';
-import { fetchApiText } from '../../api/fetch-text.ts';
+import { callApi, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { navigate } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';

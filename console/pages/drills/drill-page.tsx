@@ -1,36 +1,32 @@
-import { useEffect, useState } from 'preact/hooks';
 import { z } from 'zod';
 import { drillReportSchema, type DrillReport, type DrillParticipant } from '../../../contracts/api/drills.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
+import { DateTime } from '../../components/badges.tsx';
+import { useDocumentTitle, Panel, Table, ListRow } from '../../components/layout.tsx';
 import { formatClock, formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
-import { Dialog } from '../../components/dialog.tsx';
+import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { ResponseTimePlot } from './response-time-plot.tsx';
 import { ResponseTables } from './response-tables.tsx';
 import { isDrillCancelled } from './drill-cancelled.ts';
-import { exportDrill } from './export-drill.ts';
-import { NextDrillPanel } from './next-drill.tsx';
+import { useDrills } from '../../components/use-drills.ts';
+import { formatCsv } from '../../format/csv.ts';
+import { downloadFile } from '../../components/files.ts';
 import './drills.css';
 
-const EVERY_MS = 2000;
+const REFRESH_INTERVAL_MS = 2000;
 
 /** A drill's report: who responded and how fast, and who was not reached and why. */
 export function DrillPage({ id }: { readonly id: string }) {
   const t = texts.value;
-  const report = useResource(
-    id,
-    (signal) => callApi(drillReportSchema, `/v1/drills/${encodeURIComponent(id)}`, { signal }),
-    EVERY_MS,
-  );
+  const report = useApi(drillReportSchema, `/v1/drills/${encodeURIComponent(id)}`, REFRESH_INTERVAL_MS);
   const drill = report.data.value;
-  useEffect(() => {
-    document.title = `${drill?.name ?? t.drills.title} · Telltale`;
-  }, [drill?.name, t]);
+  useDocumentTitle(drill?.name ?? t.drills.title);
   if (drill === undefined) return <LoadingPage error={report.error.value} reload={report.reload} />;
   const unanswered = drill.participants.filter(({ state }) => state !== 'answered');
   const unreached = unanswered.filter(({ state }) => state === 'unreached').length;
@@ -40,7 +36,7 @@ export function DrillPage({ id }: { readonly id: string }) {
     <main id="main" class="drill is-exercise" tabIndex={-1}>
       <div class="band band-exercise">
         <span class="status status-exercise">{t.drills.exercise}</span> {drill.name}
-        <time dateTime={drill.starts_at}>{formatDateTime(Date.parse(drill.starts_at), reader.value, now.value)}</time>
+        <DateTime at={drill.starts_at} />
       </div>
       <div class="page">
         <header class="lead">
@@ -54,7 +50,7 @@ export function DrillPage({ id }: { readonly id: string }) {
             </h1>
             <Summary drill={drill} />
           </div>
-          <div class="do">
+          <div class="actions">
             {unanswered.length > 0 && drill.state === 'over' && hasStarted && (
               <a
                 class="btn main"
@@ -73,33 +69,29 @@ export function DrillPage({ id }: { readonly id: string }) {
         </header>
         <div class="cols">
           <div>
-            <section class="panel" aria-labelledby="silent">
-              <header>
-                <h2 id="silent">
-                  {!hasStarted
-                    ? t.drills.asked
-                    : unanswered.length === 0
-                      ? t.drills.all
-                      : t.drills.silent(unanswered.length)}
-                </h2>
-                {unreached > 0 && <span class="end">{t.drills.unreachedOf(unreached)}</span>}
-              </header>
+            <Panel
+              id="silent"
+              title={
+                !hasStarted
+                  ? t.drills.asked
+                  : unanswered.length === 0
+                    ? t.drills.all
+                    : t.drills.silent(unanswered.length)
+              }
+              aside={unreached > 0 && t.drills.unreachedOf(unreached)}
+            >
               <ul>
                 {unanswered.map((participant) => (
                   <UnansweredRow key={participant.person.handle} participant={participant} isPlanned={!hasStarted} />
                 ))}
               </ul>
-            </section>
+            </Panel>
             {drill.answered > 0 && (
-              <section class="panel" aria-labelledby="fast">
-                <header>
-                  <h2 id="fast">{t.drills.fast}</h2>
-                  <span class="end">{t.drills.dot}</span>
-                </header>
+              <Panel id="fast" title={t.drills.fast} aside={t.drills.dot}>
                 <div class="fast">
                   <ResponseTimePlot drill={drill} />
                 </div>
-              </section>
+              </Panel>
             )}
             <Responses participants={drill.participants.filter(({ state }) => state === 'answered')} />
           </div>
@@ -142,7 +134,7 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
 /** Button that ends a running drill early, or cancels a planned one. */
 function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly reload: () => void }) {
   const t = texts.value.drills;
-  const [isEnding, setEnding] = useState(false);
+
   const isPlanned = drill.state === 'planned';
   const action = isPlanned ? t.callOff : t.end;
   const end = async (): Promise<void> => {
@@ -150,21 +142,14 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
     reload();
   };
   return (
-    <>
-      <button class="btn" onClick={() => setEnding(true)}>
-        {action}
-      </button>
-      {isEnding && (
-        <Dialog
-          title={isPlanned ? t.callOffTitle : t.endTitle}
-          hint={isPlanned ? t.callOffHint : t.endHint}
-          submitLabel={action}
-          cancelLabel={t.keep}
-          onSubmit={end}
-          closed={() => setEnding(false)}
-        />
-      )}
-    </>
+    <ConfirmButton
+      label={action}
+      title={isPlanned ? t.callOffTitle : t.endTitle}
+      hint={isPlanned ? t.callOffHint : t.endHint}
+      submitLabel={action}
+      cancelLabel={t.keep}
+      onSubmit={end}
+    />
   );
 }
 
@@ -178,18 +163,17 @@ function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
   const { person, state, channel, reached_at: reachedAt, reason, zones } = participant;
   const title = state === 'reached' ? t.reached : state === 'waiting' ? t.waiting : t.unreached;
   return (
-    <li class="row">
-      <Icon name={channel === null ? 'cross' : channelIcon(channel.kind)} />
-      <div>
-        <h3>{isPlanned ? person.name : title(person.name)}</h3>
-        <p>
-          {reachedAt !== null && channel !== null
-            ? t.at(formatClock(Date.parse(reachedAt), reader.value), channel.name)
-            : reason}
-        </p>
-      </div>
+    <ListRow
+      icon={channel === null ? 'cross' : channelIcon(channel.kind)}
+      title={isPlanned ? person.name : title(person.name)}
+      description={
+        reachedAt !== null && channel !== null
+          ? t.at(formatClock(Date.parse(reachedAt), reader.value), channel.name)
+          : reason
+      }
+    >
       {zones !== null && <span class="aside">{zones.map(({ name }) => name).join(', ')}</span>}
-    </li>
+    </ListRow>
   );
 }
 
@@ -197,28 +181,51 @@ function Responses({ participants }: { readonly participants: readonly DrillPart
   const t = texts.value;
   if (participants.length === 0) return null;
   return (
-    <section class="panel" aria-labelledby="answers">
-      <header>
-        <h2 id="answers">{t.drills.who}</h2>
-      </header>
-      <table class="table who">
-        <thead>
-          <tr>
-            <th>{t.drills.person}</th>
-            <th>{t.drills.channel}</th>
-            <th class="num">{t.drills.after}</th>
+    <Panel id="answers" title={t.drills.who}>
+      <Table class="who" columns={[t.drills.person, t.drills.channel, [t.drills.after, 'num']]}>
+        {participants.map(({ person, channel, after_s: afterS }) => (
+          <tr key={person.handle}>
+            <td>{person.name}</td>
+            <td>{channel?.name}</td>
+            <td class="num">{t.span(roundDuration(afterS ?? 0))}</td>
           </tr>
-        </thead>
-        <tbody>
-          {participants.map(({ person, channel, after_s: afterS }) => (
-            <tr key={person.handle}>
-              <td>{person.name}</td>
-              <td>{channel?.name}</td>
-              <td class="num">{t.span(roundDuration(afterS ?? 0))}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
+        ))}
+      </Table>
+    </Panel>
   );
+}
+
+/** Shows the next planned drill, or a link to plan one. */
+function NextDrillPanel() {
+  const t = texts.value.drills;
+  const drills = useDrills();
+  if (drills === undefined) return null;
+  const { next } = drills;
+  return (
+    <Panel id="next" title={t.next}>
+      <div class="row">
+        <Icon name="clock" />
+        <div>
+          <h3>{next === null ? t.noNext : formatDateTime(Date.parse(next.starts_at), reader.value, now.value)}</h3>
+          {next !== null && <p>{t.by(next.people, next.channels)}</p>}
+        </div>
+        <a class="act" href={next === null ? '/drills#start' : `/drills/${next.id}`}>
+          {next === null ? t.plan : t.change}
+        </a>
+      </div>
+    </Panel>
+  );
+}
+
+const COLUMNS = ['handle', 'name', 'zones', 'state', 'channel', 'reached_at', 'after_s', 'reason'];
+
+/** Downloads a drill's results as CSV, one row per participant. */
+function exportDrill({ participants, starts_at: startsAt }: DrillReport): void {
+  const lines = participants.map(
+    ({ person, zones, state, channel, reached_at: reachedAt, after_s: afterS, reason }) => [
+      ...[person.handle, person.name, zones?.map(({ name }) => name).join(', ') ?? '', state, channel?.name ?? ''],
+      ...[reachedAt ?? '', afterS === null ? '' : Math.round(afterS * 10) / 10, reason ?? ''],
+    ],
+  );
+  downloadFile(`drill-${startsAt.slice(0, 10)}.csv`, 'text/csv', formatCsv([COLUMNS, ...lines]));
 }

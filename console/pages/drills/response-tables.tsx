@@ -1,4 +1,5 @@
 import type { DrillParticipant } from '../../../contracts/api/drills.ts';
+import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { reader, texts } from '../../i18n/texts.ts';
@@ -29,30 +30,18 @@ function Groups({ id, title, what, groups }: GroupsProps) {
   const t = texts.value;
   const { locale } = reader.value;
   return (
-    <section class="panel" aria-labelledby={id}>
-      <header>
-        <h2 id={id}>{title}</h2>
-      </header>
-      <table class="table">
-        <thead>
-          <tr>
-            <th>{what}</th>
-            <th class="num">{t.drills.answers}</th>
-            <th class="num">{t.told.half}</th>
+    <Panel id={id} title={title}>
+      <Table columns={[what, [t.drills.answers, 'num'], [t.told.half, 'num']]}>
+        {groups.map(({ name, people, answered, medianS }) => (
+          <tr key={name}>
+            <td>{name}</td>
+            <td class={`num${answered < people ? ' missing' : ''}`}>
+              {t.told.of(formatNumber(answered, locale), formatNumber(people, locale))}
+            </td>
+            <td class="num">{medianS === undefined ? '–' : t.span(roundDuration(medianS))}</td>
           </tr>
-        </thead>
-        <tbody>
-          {groups.map(({ name, people, answered, medianS }) => (
-            <tr key={name}>
-              <td>{name}</td>
-              <td class={`num${answered < people ? ' missing' : ''}`}>
-                {t.told.of(formatNumber(answered, locale), formatNumber(people, locale))}
-              </td>
-              <td class="num">{medianS === undefined ? '–' : t.span(roundDuration(medianS))}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
+        ))}
+      </Table>
+    </Panel>
   );
 }

@@ -4,7 +4,7 @@ import { Plot } from '../../components/plot.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 const MARKS_S = [5, 10, 30, 60, 120, 300, 900, 3600];
-const SHORTEST_S = 4;
+const MIN_S = 4;
 const LANE_PX = 60;
 /** Extra height for a lane's name, which goes above the lane on narrow screens. */
 const NAME_PX = 20;
@@ -34,8 +34,7 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
       {(width, height) => {
         const isNarrow = width < NARROW_PX;
         const [left, right] = [isNarrow ? 12 : 88, isNarrow ? 60 : 84];
-        const share = (s: number): number =>
-          Math.log(Math.max(s, SHORTEST_S) / SHORTEST_S) / Math.log(endS / SHORTEST_S);
+        const share = (s: number): number => Math.log(Math.max(s, MIN_S) / MIN_S) / Math.log(endS / MIN_S);
         const x = (s: number): number => left + share(Math.min(s, endS)) * (width - left - right);
         const foot = height - FOOT_PX;
         return (

@@ -1,25 +1,23 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { ImportResult } from '../../../contracts/api/device-files.ts';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
-import { callApi } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
+import { useDocumentTitle, Panel, Table } from '../../components/layout.tsx';
 import { capitalise } from '../../live/health.ts';
 import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
 
-const EVERY_MS = 1000;
+const REFRESH_INTERVAL_MS = 1000;
 
 /** A background job's progress and result. */
 export function JobPage({ id }: { readonly id: string }) {
   const t = texts.value.jobs;
   const path = `/v1/jobs/${encodeURIComponent(id)}`;
-  const loaded = useResource(id, (signal) => callApi(jobDetailsSchema, path, { signal }), EVERY_MS);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  const loaded = useApi(jobDetailsSchema, path, REFRESH_INTERVAL_MS);
+  useDocumentTitle(t.title);
   const job = loaded.data.value;
   if (job === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const { kind, about, state, progress, problem, result } = job;
@@ -54,20 +52,22 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
     downloadFile('enrolment-tokens.csv', 'text/csv', `${formatCsv(['id', 'enrolment_token'], rows).join('\r\n')}\r\n`);
   };
   return (
-    <section class="panel" aria-labelledby="report">
-      <header>
-        <h2 id="report">{errorCount > 0 ? t.mistakes(errorCount) : t.imported(devices, added, changed)}</h2>
-        {tokens.length > 0 && (
-          <span class="end">
+    <Panel
+      id="report"
+      title={errorCount > 0 ? t.mistakes(errorCount) : t.imported(devices, added, changed)}
+      aside={
+        tokens.length > 0 && (
+          <>
             <button class="btn" aria-expanded={isPrinting} onClick={() => setPrinting(!isPrinting)}>
               {t.showCodes}
             </button>{' '}
             <button class="btn main" onClick={saveTokens}>
               {t.saveTokens}
             </button>
-          </span>
-        )}
-      </header>
+          </>
+        )
+      }
+    >
       {(tokens.length > 0 || ignored.length > 0) && (
         <div class="body soft">
           {tokens.length > 0 && <p>{t.tokensHint}</p>}
@@ -85,25 +85,16 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
         </div>
       )}
       {mistakes.length > 0 && (
-        <table class="table">
-          <thead>
-            <tr>
-              <th class="num">{t.line}</th>
-              <th>{t.column}</th>
-              <th>{t.mistake}</th>
+        <Table columns={[[t.line, 'num'], t.column, t.mistake]}>
+          {mistakes.map(({ line, column, detail }) => (
+            <tr key={`${line} ${column ?? ''} ${detail}`}>
+              <td class="num">{line}</td>
+              <td>{column}</td>
+              <td>{detail}</td>
             </tr>
-          </thead>
-          <tbody>
-            {mistakes.map(({ line, column, detail }) => (
-              <tr key={`${line} ${column ?? ''} ${detail}`}>
-                <td class="num">{line}</td>
-                <td>{column}</td>
-                <td>{detail}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+          ))}
+        </Table>
       )}
-    </section>
+    </Panel>
   );
 }

@@ -1,16 +1,16 @@
-import { useEffect } from 'preact/hooks';
 import { z } from 'zod';
 import { jobSchema, jobsSchema, type Job } from '../../../contracts/api/jobs.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
+import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
-const EVERY_MS = 2000;
+const REFRESH_INTERVAL_MS = 2000;
 
 /** Opens the queue dashboard, which admits a browser only after an authenticated request has granted it access. */
 async function openQueues(): Promise<void> {
@@ -21,47 +21,35 @@ async function openQueues(): Promise<void> {
 /** Lists background jobs, such as imports and backtests, with their state. */
 export function JobsPage() {
   const t = texts.value.jobs;
-  const jobs = useResource('jobs', (signal) => callApi(jobsSchema, '/v1/jobs', { signal }), EVERY_MS);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  const jobs = useApi(jobsSchema, '/v1/jobs', REFRESH_INTERVAL_MS);
   const stop = async ({ id }: Job): Promise<void> => {
     await callApi(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(showErrorToast);
     jobs.reload();
   };
   return (
-    <main id="main" class="page jobs" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
-        {hasGlobalRole('admin') && (
+    <PageLayout
+      class="jobs"
+      title={t.title}
+      header={
+        hasGlobalRole('admin') && (
           <button class="btn end" onClick={() => void openQueues().catch(showErrorToast)}>
             {t.queues}
           </button>
-        )}
-      </header>
+        )
+      }
+    >
       <section class="panel" aria-label={t.title}>
         <AsyncList from={jobs} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
-            <table class="table cards">
-              <thead>
-                <tr>
-                  <th>{t.what}</th>
-                  <th>{t.by}</th>
-                  <th>{t.since}</th>
-                  <th>{t.state}</th>
-                  <td />
-                </tr>
-              </thead>
-              <tbody>
-                {found.map((job) => (
-                  <JobRow key={job.id} job={job} stop={() => void stop(job)} />
-                ))}
-              </tbody>
-            </table>
+            <Table class="cards" columns={[t.what, t.by, t.since, t.state, null]}>
+              {found.map((job) => (
+                <JobRow key={job.id} job={job} stop={() => void stop(job)} />
+              ))}
+            </Table>
           )}
         </AsyncList>
       </section>
-    </main>
+    </PageLayout>
   );
 }
 

@@ -6,7 +6,8 @@ import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { reader, texts } from '../../i18n/texts.ts';
-import { DeliverySummary } from './delivery-summary.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { summariseDeliveries, formatDelay, useDeliveries, isDeliveryDue } from '../../components/use-deliveries.ts';
 
 /** More places would push the buttons off a phone's screen. The alert page lists them all. */
 const MAX_PLACES = 5;
@@ -36,7 +37,7 @@ export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
         {alert.shaking !== undefined && <p class="summary">{summariseEarthquake(alert, now.value, t, locale)}</p>}
         <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
         {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
-        <div class="do">
+        <div class="actions">
           {!alert.warned_only && (
             <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
               {t.alert.take}
@@ -49,5 +50,22 @@ export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
         {showDeliveries && <DeliverySummary alert={alert.id} />}
       </div>
     </article>
+  );
+}
+
+/** One line that says how many of an alert's notifications have been delivered. */
+function DeliverySummary({ alert }: { readonly alert: string }) {
+  const t = texts.value;
+  const known = useDeliveries(alert)?.filter(isDeliveryDue);
+  if (known === undefined || known.length === 0) return null;
+  const { all, arrived, medianS } = summariseDeliveries(known);
+  return (
+    <p class={arrived > 0 ? 'deliveries arrived' : 'deliveries'}>
+      <Icon name={arrived > 0 ? 'check' : 'mail'} />
+      <span>
+        {t.told.title(arrived, all)}
+        {medianS !== undefined && t.told.halfOf(formatDelay(medianS, t, reader.value.locale))}
+      </span>
+    </p>
   );
 }

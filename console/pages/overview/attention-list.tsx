@@ -2,10 +2,11 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
+import { DateTime } from '../../components/badges.tsx';
 import { health } from '../../live/health.ts';
 import { alertStreamStatus } from '../../live/live-alerts.ts';
 import { needsAcknowledgement } from '../../components/alert-banner.tsx';
-import { LoadFailure } from '../../components/load-failure.tsx';
+import { LoadFailure } from '../../components/async-content.tsx';
 import { useDrills } from '../../components/use-drills.ts';
 import { healthTexts } from '../../i18n/health.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -16,8 +17,9 @@ import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { DemoRow } from './demo.tsx';
 import { FindingRow } from './finding-row.tsx';
 import { MapDeviceList } from './map-device-list.tsx';
-import { DrillRow } from './drill-row.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
+import type { Drill } from '../../../contracts/api/drills.ts';
+import { Icon } from '../../components/icon.tsx';
 
 interface Props {
   readonly alerts: readonly Alert[] | undefined;
@@ -46,7 +48,7 @@ export function AttentionList({ alerts, platform, devices, error, isStale, reloa
   const [first, rest] = actual.length > 0 ? [actual, practice] : [practice, []];
   const acknowledged = active.filter((alert) => !needsAcknowledgement(alert));
   const { running = [], next = null } = useDrills() ?? {};
-  const isDisconnected = alertStreamStatus.value.state === 'deaf';
+  const isDisconnected = alertStreamStatus.value.state === 'disconnected';
   const hasNoAlerts = alerts !== undefined && active.length === 0 && !isDisconnected && !isStale;
   return (
     <>
@@ -144,4 +146,22 @@ const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown'];
 function byUrgency(a: Alert, b: Alert): number {
   const severity = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
   return severity === 0 ? Date.parse(b.raised_at) - Date.parse(a.raised_at) : severity;
+}
+
+/** A list row for a running drill. */
+function DrillRow({ drill }: { readonly drill: Drill }) {
+  const t = texts.value;
+  const { id, name, answered, people, starts_at: startsAt } = drill;
+  return (
+    <li class="row exercise striped">
+      <Icon name="severe-o" />
+      <div>
+        <h3>
+          <span class="status status-exercise">{t.status.Exercise}</span> <a href={`/drills/${id}`}>{name}</a>
+        </h3>
+        <p>{t.drills.answered(answered, people)}</p>
+      </div>
+      <DateTime at={startsAt} />
+    </li>
+  );
 }

@@ -24,7 +24,7 @@ export function MapLegend({ hasVotes, hasOrigin, isExercise }: LegendProps) {
         </li>
       )}
       {hasOrigin && (
-        <li class="began">
+        <li class="origin">
           <Icon name="cross" /> {t.earthquake.epicentre}
         </li>
       )}

@@ -8,13 +8,12 @@ import { callApi } from '../../api/api.ts';
 import { hasAccessToken } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
-import { MapView } from '../../map/map-view.tsx';
+import { MapView, type MapBounds } from '../../map/map-view.tsx';
 import { triggeredStationsOf } from '../../map/alert-scene.ts';
 import { Icon } from '../../components/icon.tsx';
 import { compareByImportance } from '../../components/earthquake.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 import { DemoBanner } from './demo.tsx';
-import { saveMapView, readSavedMapView } from './saved-map-view.ts';
 import { MapLegend } from './legend.tsx';
 import { buildOverviewScene } from './overview-scene.ts';
 
@@ -104,4 +103,17 @@ function paddingOf(sheet: string): { top: number; right: number; bottom: number;
   const around = { top: 12, right: 0, bottom: 12, left: 0 };
   if (sheet === 'no') return around;
   return { ...around, bottom: Math.round((innerHeight - 100) * 0.62) + 16 };
+}
+
+/** Storage key of the fleet's last map bounds, so that the map can open before all devices have loaded. */
+const STORAGE_KEY = 'telltale-view';
+
+function readSavedMapView(): MapBounds | undefined {
+  const [west, south, east, north] = (localStorage.getItem(STORAGE_KEY) ?? '').split(' ').map(Number);
+  if (west === undefined || south === undefined || east === undefined || north === undefined) return undefined;
+  return [west, south, east, north].every(Number.isFinite) ? [west, south, east, north] : undefined;
+}
+
+function saveMapView(view: MapBounds | undefined): void {
+  if (view !== undefined) localStorage.setItem(STORAGE_KEY, view.join(' '));
 }

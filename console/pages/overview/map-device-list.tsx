@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
 import { Icon } from '../../components/icon.tsx';
-import { DeviceStateBadge } from '../../components/device-state-badge.tsx';
+import { DeviceStateBadge } from '../../components/badges.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 interface Props {

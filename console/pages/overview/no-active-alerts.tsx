@@ -2,13 +2,13 @@ import type { ComponentChildren } from 'preact';
 import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import type { Drill } from '../../../contracts/api/drills.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
-import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
+import { ListRow } from '../../components/layout.tsx';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { health } from '../../live/health.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
-import { Icon, type IconName } from '../../components/icon.tsx';
+import type { IconName } from '../../components/icon.tsx';
 import { healthTexts } from '../../i18n/health.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -34,7 +34,7 @@ export function NoActiveAlerts({ platform, nextDrill }: Props) {
   }
   return (
     <>
-      <div class="calm">
+      <div class="no-alerts">
         <h2>{t.calm}</h2>
         {counts !== undefined && (
           <p>{counts.online === counts.total ? t.calmAll(counts.total) : t.calmSome(counts.online, counts.total)}</p>
@@ -67,7 +67,7 @@ function Verified() {
 
 function LastAlert() {
   const t = texts.value;
-  const past = useResource('last', (signal) => callApi(alertsSchema, '/v1/alerts?limit=1', { signal })).data.value;
+  const past = useApi(alertsSchema, '/v1/alerts?limit=1').data.value;
   if (past === undefined) return null;
   const [last] = past.items;
   return (
@@ -97,13 +97,8 @@ interface FactProps {
 
 function Fact({ icon, title, at, age, children }: FactProps) {
   return (
-    <li class="row">
-      <Icon name={icon} />
-      <div>
-        <h3>{title}</h3>
-        <p>{children}</p>
-      </div>
+    <ListRow icon={icon} title={title} description={children}>
       {at !== undefined && <time dateTime={at}>{age ?? formatDateTime(Date.parse(at), reader.value, now.value)}</time>}
-    </li>
+    </ListRow>
   );
 }

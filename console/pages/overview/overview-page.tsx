@@ -6,6 +6,7 @@ import { loadPlatform } from '../../api/load-platform.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { health } from '../../live/health.ts';
 import { needsAcknowledgement } from '../../components/alert-banner.tsx';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
@@ -59,9 +60,7 @@ export function OverviewPage() {
 
   const active = alerts ?? [];
   const open = active.filter(needsAcknowledgement).length;
-  useEffect(() => {
-    document.title = `${open > 0 ? `(${open}) ` : ''}${texts.value.frame.now} · Telltale`;
-  }, [open, t]);
+  useDocumentTitle(`${open > 0 ? `(${open}) ` : ''}${texts.value.frame.now}`);
 
   const all = texts.value;
   const findings = health.value?.findings;

@@ -23,7 +23,7 @@ interface SceneInput {
 /** Maximum labelled devices; more labels would crowd out the important ones. */
 const MAX_LABELS = 60;
 /** Maximum alert markers, taken from the top of the list. */
-const MOST_ALERTS = 50;
+const MAX_ALERTS = 50;
 
 export function buildOverviewScene({ focus, alerts, votes, places, devices, notes }: SceneInput): MapScene {
   const wave = focus?.wave ?? null;
@@ -51,7 +51,7 @@ export function buildOverviewScene({ focus, alerts, votes, places, devices, note
     votes,
     alerts: alerts
       .filter(({ id }) => id !== focus?.id)
-      .slice(0, MOST_ALERTS)
+      .slice(0, MAX_ALERTS)
       .flatMap(markOf),
     places: toScenePlaces(focus, places),
     devices: markers,

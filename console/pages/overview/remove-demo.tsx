@@ -36,7 +36,7 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
           hint={t.hint}
           submitLabel={t.remove}
           onSubmit={remove}
-          closed={() => setPreview(undefined)}
+          onClose={() => setPreview(undefined)}
         >
           <Preview removal={preview} />
         </Dialog>

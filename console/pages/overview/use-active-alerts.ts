@@ -7,11 +7,11 @@ import { useResource } from '../../api/use-resource.ts';
 import { alertChanges, latestFrames } from '../../live/live-alerts.ts';
 import { applyAlertFrames } from '../../live/streamed-alerts.ts';
 
-const RELOAD_EVERY_MS = 30_000;
+const RELOAD_INTERVAL_MS = 30_000;
 /** If the alert list takes longer than this to reload after a change, it is treated as stale. */
 const MAX_WAIT_MS = 1500;
 /** Stream frames are applied this long after an outage, while the database catches up. */
-const CATCH_UP_MS = 2 * RELOAD_EVERY_MS;
+const CATCH_UP_MS = 2 * RELOAD_INTERVAL_MS;
 
 async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
   const path = withQuery('/v1/alerts', { state: 'active', limit: 200 });
@@ -30,7 +30,7 @@ export function useActiveAlerts(devices: readonly MapDevice[] | undefined, place
       setLoadedChanges(before);
       return loaded;
     },
-    RELOAD_EVERY_MS,
+    RELOAD_INTERVAL_MS,
   );
   useEffect(() => {
     if (changes > 0) list.refresh();

@@ -1,14 +1,15 @@
 import { useState } from 'preact/hooks';
 import { accountSchema, signInLinkSchema, type Account } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
-import { describeError } from '../../app/toast.tsx';
+import { TextField, Checkbox } from '../../components/form.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 /** Lets an admin edit an account's name and email address, or reset its credentials. */
-export function AccountDialog({ account, closed }: { readonly account: Account; readonly closed: () => void }) {
+export function AccountDialog({ account, onClose }: { readonly account: Account; readonly onClose: () => void }) {
   const { people: t, signIn } = texts.value;
   const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;
   const save = async (data: FormData): Promise<void> => {
@@ -23,26 +24,16 @@ export function AccountDialog({ account, closed }: { readonly account: Account; 
     await callApi(accountSchema, path, { method: 'PATCH', body });
   };
   return (
-    <Dialog title={t.editAccount(account.name)} submitLabel={t.save} onSubmit={save} closed={closed}>
-      <label class="field">
-        {t.name} <input class="input" name="name" maxLength={100} required defaultValue={account.name} />
-      </label>
+    <Dialog title={t.editAccount(account.name)} submitLabel={t.save} onSubmit={save} onClose={onClose}>
+      <TextField label={t.name} name="name" maxLength={100} required defaultValue={account.name} />
       <label class="field">
         {signIn.email}{' '}
         <input class="input" name="email" inputMode="email" autocomplete="off" defaultValue={account.email ?? ''} />
         {account.pending_email !== null && <small>{t.requestedEmail(account.pending_email)}</small>}
         <small>{t.emailHint}</small>
       </label>
-      {account.has_second_factor && (
-        <label>
-          <input type="checkbox" name="reset-factor" /> {t.resetFactor}
-        </label>
-      )}
-      {account.has_sso && (
-        <label>
-          <input type="checkbox" name="unlink-sso" /> {t.unlinkSso}
-        </label>
-      )}
+      {account.has_second_factor && <Checkbox label={t.resetFactor} name="reset-factor" />}
+      {account.has_sso && <Checkbox label={t.unlinkSso} name="unlink-sso" />}
       {!account.disabled && <ResetLink accountPath={path} />}
     </Dialog>
   );
@@ -51,20 +42,16 @@ export function AccountDialog({ account, closed }: { readonly account: Account; 
 function ResetLink({ accountPath }: { readonly accountPath: string }) {
   const t = texts.value.people;
   const [code, setCode] = useState<string>();
-  const [failure, setFailure] = useState<string>();
+  const { run, error } = useAction();
   const create = async (): Promise<void> => {
-    try {
-      setCode((await callApi(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
-    } catch (error) {
-      setFailure(describeError(error));
-    }
+    setCode((await callApi(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
   };
   return code === undefined ? (
     <>
-      <button type="button" class="btn" onClick={() => void create()}>
+      <button type="button" class="btn" onClick={() => void run(create)}>
         {t.createResetLink}
       </button>
-      {failure !== undefined && <p role="alert">{failure}</p>}
+      {error !== undefined && <p role="alert">{error}</p>}
     </>
   ) : (
     <div class="field" role="status">

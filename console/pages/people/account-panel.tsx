@@ -5,6 +5,8 @@ import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import type { Resource } from '../../api/use-resource.ts';
 import { showErrorToast } from '../../app/toast.tsx';
+import { Select } from '../../components/form.tsx';
+import { Table } from '../../components/layout.tsx';
 import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
@@ -75,22 +77,11 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
             </button>
           </EmptyState>
         ) : (
-          <table class="table cards accounts">
-            <thead>
-              <tr>
-                <th>{t.name}</th>
-                <th>{t.roleHead}</th>
-                <th>{t.zones}</th>
-                <th>{t.factor}</th>
-                <th class="num seen">{t.seen}</th>
-              </tr>
-            </thead>
-            <tbody>
-              {shown.map((account) => (
-                <AccountRow key={account.handle} account={account} loaded={loaded} />
-              ))}
-            </tbody>
-          </table>
+          <Table class="cards accounts" columns={[t.name, t.roleHead, t.zones, t.factor, [t.seen, 'num seen']]}>
+            {shown.map((account) => (
+              <AccountRow key={account.handle} account={account} loaded={loaded} />
+            ))}
+          </Table>
         )}
       </section>
     </>
@@ -146,7 +137,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         {isEditing && (
           <AccountDialog
             account={account}
-            closed={() => {
+            onClose={() => {
               setEditing(false);
               loaded.reload();
             }}
@@ -154,19 +145,13 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         )}
       </td>
       <td class="role">
-        <select
-          class="select"
+        <Select
           aria-label={`${t.people.roleHead}: ${name}`}
           value={role}
           disabled={isOwn}
-          onChange={(event) => void change({ role: roleSchema.parse(event.currentTarget.value) })}
-        >
-          {ROLES.map((each) => (
-            <option key={each} value={each}>
-              {t.people.role[each]}
-            </option>
-          ))}
-        </select>
+          options={ROLES.map((each) => [each, t.people.role[each]])}
+          onValueChange={(value) => void change({ role: roleSchema.parse(value) })}
+        />
       </td>
       <td class="zone">
         {isOwn ? (
@@ -184,7 +169,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
           <AccountZonesDialog
             account={account}
             change={(chosen) => void send({ zones: chosen })}
-            closed={() => setChoosing(false)}
+            onClose={() => setChoosing(false)}
           />
         )}
       </td>
@@ -192,7 +177,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         {account.has_second_factor ? (
           t.people.authenticator
         ) : (
-          <span class={lacksTwoFactor(account) ? 'lacks' : 'quiet'} data-label={`${t.people.factor}: `}>
+          <span class={lacksTwoFactor(account) ? 'flagged' : 'quiet'} data-label={`${t.people.factor}: `}>
             {t.people.none}
           </span>
         )}

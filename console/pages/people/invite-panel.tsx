@@ -9,39 +9,32 @@ import {
 } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
+import { Form, Checkbox } from '../../components/form.tsx';
+import { Panel, ListRow } from '../../components/layout.tsx';
 import { formatLongDay } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
-import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
-const EVERY_MS = 15_000;
+const REFRESH_INTERVAL_MS = 15_000;
 
 /** Creates invitation links and lists the unused ones. */
 export function InvitePanel() {
   const t = texts.value.people;
-  const sent = useResource(
-    'invitations',
-    (signal) => callApi(invitationsSchema, '/v1/invitations?limit=100', { signal }),
-    EVERY_MS,
-  );
-  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=1000', { signal }));
+  const sent = useApi(invitationsSchema, '/v1/invitations?limit=100', REFRESH_INTERVAL_MS);
+  const zones = useApi(zonesSchema, '/v1/zones?limit=1000');
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
   const invite = async (): Promise<void> => {
     // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: zones.data.value?.items.length === 0 ? null : chosen };
-    try {
-      const added = await callApi(addedInvitationSchema, '/v1/invitations', { method: 'POST', body });
-      setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
-      sent.reload();
-    } catch (error) {
-      showErrorToast(error);
-    }
+    const added = await callApi(addedInvitationSchema, '/v1/invitations', { method: 'POST', body });
+    setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
+    sent.reload();
   };
   const choose = <T,>(set: (value: T) => void) => {
     return (value: T): void => {
@@ -50,17 +43,8 @@ export function InvitePanel() {
     };
   };
   return (
-    <section class="panel" aria-labelledby="invite">
-      <header>
-        <h2 id="invite">{t.invite}</h2>
-      </header>
-      <form
-        class="form"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void invite();
-        }}
-      >
+    <Panel id="invite" title={t.invite}>
+      <Form class="form" onSubmit={invite}>
         <div class="field">
           {t.as}
           <SegmentedControl
@@ -76,16 +60,14 @@ export function InvitePanel() {
             {t.for}
             <div class="zones">
               {zones.data.value?.items.map(({ id, name }) => (
-                <label key={id}>
-                  <input
-                    type="checkbox"
-                    checked={chosen.includes(id)}
-                    onChange={() =>
-                      choose(setChosen)(chosen.includes(id) ? chosen.filter((each) => each !== id) : [...chosen, id])
-                    }
-                  />
-                  {name}
-                </label>
+                <Checkbox
+                  key={id}
+                  label={name}
+                  checked={chosen.includes(id)}
+                  onToggle={() =>
+                    choose(setChosen)(chosen.includes(id) ? chosen.filter((each) => each !== id) : [...chosen, id])
+                  }
+                />
               ))}
             </div>
           </div>
@@ -99,7 +81,7 @@ export function InvitePanel() {
             <small>{t.linkHint(formatLongDay(Date.parse(created.until), reader.value))}</small>
           </div>
         )}
-      </form>
+      </Form>
       {(sent.data.value?.items.length ?? 0) > 0 && (
         <ul class="sent">
           {sent.data.value?.items.map((invitation) => (
@@ -107,7 +89,7 @@ export function InvitePanel() {
           ))}
         </ul>
       )}
-    </section>
+    </Panel>
   );
 }
 
@@ -119,15 +101,14 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
     reload();
   };
   return (
-    <li class="row">
-      <Icon name="clock" />
-      <div>
-        <h3>{t.invited(t.role[role], formatZoneAccess(zones))}</h3>
-        <p>{t.notOpened(formatLongDay(Date.parse(createdAt), reader.value))}</p>
-      </div>
+    <ListRow
+      icon="clock"
+      title={t.invited(t.role[role], formatZoneAccess(zones))}
+      description={t.notOpened(formatLongDay(Date.parse(createdAt), reader.value))}
+    >
       <button class="link act" onClick={() => void revoke()}>
         {t.takeBack}
       </button>
-    </li>
+    </ListRow>
   );
 }

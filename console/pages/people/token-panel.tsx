@@ -1,3 +1,6 @@
+import { useApi } from '../../api/use-api.ts';
+import { Form, FormActions, TextField, SelectField, type SelectOption } from '../../components/form.tsx';
+import { Panel, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
@@ -5,7 +8,6 @@ import { addedTokenSchema, tokensSchema, type Token } from '../../../contracts/a
 import { TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { formatLongDay, roundDuration } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -14,7 +16,7 @@ import { AsyncList } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
-const EVERY_MS = 15_000;
+const REFRESH_INTERVAL_MS = 15_000;
 /** A token unused for this long is highlighted as probably obsolete. */
 const IDLE_WARNING_MS = 30 * 86_400_000;
 const DAY_MS = 86_400_000;
@@ -23,11 +25,7 @@ const LIFETIMES_DAYS = [30, 90, 365];
 /** Lists, creates and revokes API tokens. */
 export function ApiTokenPanel() {
   const t = texts.value.people;
-  const tokens = useResource(
-    'tokens',
-    (signal) => callApi(tokensSchema, '/v1/tokens?limit=1000', { signal }),
-    EVERY_MS,
-  );
+  const tokens = useApi(tokensSchema, '/v1/tokens?limit=1000', REFRESH_INTERVAL_MS);
   const [isAdding, setAdding] = useState(false);
   const revoke = async ({ id, name }: Token): Promise<void> => {
     tokens.mutate((data) => ({ ...data, items: data.items.filter((each) => each.id !== id) }));
@@ -40,15 +38,15 @@ export function ApiTokenPanel() {
     tokens.reload();
   };
   return (
-    <section class="panel" aria-labelledby="tokens">
-      <header>
-        <h2 id="tokens">{t.tokens}</h2>
-        <span class="end">
-          <button class="btn" aria-expanded={isAdding} onClick={() => setAdding(!isAdding)}>
-            <Icon name="plus" /> {t.newToken}
-          </button>
-        </span>
-      </header>
+    <Panel
+      id="tokens"
+      title={t.tokens}
+      aside={
+        <button class="btn" aria-expanded={isAdding} onClick={() => setAdding(!isAdding)}>
+          <Icon name="plus" /> {t.newToken}
+        </button>
+      }
+    >
       {isAdding && (
         <NewToken
           close={() => {
@@ -59,24 +57,14 @@ export function ApiTokenPanel() {
       )}
       <AsyncList from={tokens} empty={!isAdding && <p class="body soft">{t.noTokens}</p>}>
         {(items) => (
-          <table class="table cards tokens">
-            <thead>
-              <tr>
-                <th>{t.name}</th>
-                <th>{t.tokenMay}</th>
-                <th class="until">{t.until}</th>
-                <th class="num">{t.lastUsed}</th>
-              </tr>
-            </thead>
-            <tbody>
-              {items.map((token) => (
-                <TokenRow key={token.id} token={token} revoke={() => void revoke(token)} />
-              ))}
-            </tbody>
-          </table>
+          <Table class="cards tokens" columns={[t.name, t.tokenMay, [t.until, 'until'], [t.lastUsed, 'num']]}>
+            {items.map((token) => (
+              <TokenRow key={token.id} token={token} revoke={() => void revoke(token)} />
+            ))}
+          </Table>
         )}
       </AsyncList>
-    </section>
+    </Panel>
   );
 }
 
@@ -100,7 +88,7 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
         {expiresAt === null ? t.people.neverEnds : formatLongDay(Date.parse(expiresAt), reader.value)}
       </td>
       <td class="num">
-        <span class={idleMs > IDLE_WARNING_MS ? 'lacks' : undefined}>
+        <span class={idleMs > IDLE_WARNING_MS ? 'flagged' : undefined}>
           {usedAt === null ? t.people.never : t.ago(roundDuration(idleMs / 1000))}
         </span>
         <br />
@@ -115,19 +103,14 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
 function NewToken({ close }: { readonly close: () => void }) {
   const t = texts.value.people;
   const [secret, setSecret] = useState<string | undefined>(undefined);
-  const add = async (form: HTMLFormElement): Promise<void> => {
-    const given = new FormData(form);
-    const days = Number(given.get('days'));
+  const add = async (form: FormData): Promise<void> => {
+    const days = Number(form.get('days'));
     const body = {
-      name: getFormText(given, 'name'),
-      scopes: [getFormText(given, 'scope')],
+      name: getFormText(form, 'name'),
+      scopes: [getFormText(form, 'scope')],
       expires_at: days === 0 ? null : new Date(now.value + days * DAY_MS).toISOString(),
     };
-    try {
-      setSecret((await callApi(addedTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
-    } catch (error) {
-      showErrorToast(error);
-    }
+    setSecret((await callApi(addedTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
   };
   if (secret !== undefined) {
     return (
@@ -143,43 +126,16 @@ function NewToken({ close }: { readonly close: () => void }) {
     );
   }
   return (
-    <form
-      class="form"
-      onSubmit={(event) => {
-        event.preventDefault();
-        void add(event.currentTarget);
-      }}
-    >
-      <label class="field">
-        {t.tokenName} <input class="input" name="name" maxLength={100} required autofocus />
-      </label>
-      <label class="field">
-        {t.tokenMay}{' '}
-        <select class="select" name="scope">
-          {TOKEN_SCOPES.map((scope) => (
-            <option key={scope} value={scope}>
-              {t.scope[scope]}
-            </option>
-          ))}
-        </select>
-      </label>
-      <label class="field">
-        {t.until}{' '}
-        <select class="select" name="days">
-          {LIFETIMES_DAYS.map((days) => (
-            <option key={days} value={days} selected={days === LIFETIMES_DAYS[1]}>
-              {t.days(days)}
-            </option>
-          ))}
-          <option value="0">{t.neverEnds}</option>
-        </select>
-      </label>
-      <div class="do">
-        <button type="button" class="btn" onClick={close}>
-          {texts.value.frame.cancel}
-        </button>
-        <button class="btn main">{t.make}</button>
-      </div>
-    </form>
+    <Form class="form" onSubmit={add}>
+      <TextField label={t.tokenName} name="name" maxLength={100} required autofocus />
+      <SelectField label={t.tokenMay} name="scope" options={TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])} />
+      <SelectField
+        label={t.until}
+        name="days"
+        defaultValue={LIFETIMES_DAYS[1]}
+        options={[...LIFETIMES_DAYS.map((days): SelectOption => [days, t.days(days)]), ['0', t.neverEnds]]}
+      />
+      <FormActions submitLabel={t.make} onCancel={close} />
+    </Form>
   );
 }

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import type { Account } from '../../../contracts/api/sessions.ts';
 import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { callApi } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { Dialog } from '../../components/dialog.tsx';
+import { Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
@@ -11,32 +11,30 @@ interface ZonesDialogProps {
   readonly account: Account;
   /** Receives the selected zone ids; null for all zones. */
   readonly change: (zones: readonly string[] | null) => void;
-  readonly closed: () => void;
+  readonly onClose: () => void;
 }
 
 /** Selects the zones that an account can access. */
-export function AccountZonesDialog({ account, change, closed }: ZonesDialogProps) {
+export function AccountZonesDialog({ account, change, onClose }: ZonesDialogProps) {
   const t = texts.value.people;
-  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=1000', { signal }));
+  const zones = useApi(zonesSchema, '/v1/zones?limit=1000');
   const [chosen, setChosen] = useState(account.zones?.map(({ id }) => id) ?? null);
   const toggle = (id: string): void => {
     const known = chosen ?? [];
     setChosen(known.includes(id) ? known.filter((each) => each !== id) : [...known, id]);
   };
   return (
-    <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={() => change(chosen)} closed={closed}>
+    <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={() => change(chosen)} onClose={onClose}>
       <div class="zones">
         {hasGlobalRole('admin') && (
-          <label>
-            <input type="checkbox" checked={chosen === null} onChange={() => setChosen(chosen === null ? [] : null)} />
-            {t.everywhere}
-          </label>
+          <Checkbox
+            label={t.everywhere}
+            checked={chosen === null}
+            onToggle={() => setChosen(chosen === null ? [] : null)}
+          />
         )}
         {zones.data.value?.items.map(({ id, name }) => (
-          <label key={id}>
-            <input type="checkbox" checked={chosen?.includes(id) === true} onChange={() => toggle(id)} />
-            {name}
-          </label>
+          <Checkbox key={id} label={name} checked={chosen?.includes(id) === true} onToggle={() => toggle(id)} />
         ))}
       </div>
     </Dialog>

@@ -2,16 +2,21 @@ import { z } from 'zod';
 import { callApi } from '../../api/api.ts';
 import { loadCurrentUser, currentUser } from '../../api/session.ts';
 import { showToast } from '../../app/toast.tsx';
+import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 
 export function NewPasswordField({ label }: { readonly label: string }) {
   return (
-    <label class="field">
-      {label}{' '}
-      <input class="input" type="password" name="password" autocomplete="new-password" required minLength={12} />
-      <small>{texts.value.people.passwordHint}</small>
-    </label>
+    <TextField
+      label={label}
+      hint={texts.value.people.passwordHint}
+      type="password"
+      name="password"
+      autocomplete="new-password"
+      required
+      minLength={12}
+    />
   );
 }
 
@@ -21,10 +26,7 @@ export function ReauthenticationField() {
   if (currentUser.value?.reauthentication === 'sign-in') return <p>{profile.signInAgain}</p>;
   if (currentUser.value?.reauthentication !== 'password') return null;
   return (
-    <label class="field">
-      {people.passwordNow}{' '}
-      <input class="input" type="password" name="current" autocomplete="current-password" required />
-    </label>
+    <TextField label={people.passwordNow} type="password" name="current" autocomplete="current-password" required />
   );
 }
 

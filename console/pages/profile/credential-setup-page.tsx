@@ -1,6 +1,6 @@
-import { useEffect } from 'preact/hooks';
 import { currentUser, missingCredential, type MissingCredential } from '../../api/session.ts';
 import { startSession } from '../../app/start.ts';
+import { PageLayout } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
 import { PasswordPanel } from './password-panel.tsx';
@@ -11,18 +11,12 @@ export function CredentialSetupPage({ missing }: { readonly missing: MissingCred
   const t = texts.value.people;
   const isPassword = missing === 'password-missing';
   const isSetUp = isPassword ? currentUser.value?.has_password : currentUser.value?.has_second_factor;
-  useEffect(() => {
-    document.title = `${t.owedTitle} · Telltale`;
-  }, [t]);
   const proceed = (): void => {
     missingCredential.value = undefined;
     void startSession();
   };
   return (
-    <main id="main" class="page people owed" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.owedTitle}</h1>
-      </header>
+    <PageLayout class="people credential-setup" title={t.owedTitle}>
       <p>{t.owed[missing]}</p>
       {isPassword ? <PasswordPanel isOpen={isSetUp !== true} /> : <TwoFactorPanel />}
       {isSetUp === true && (
@@ -30,6 +24,6 @@ export function CredentialSetupPage({ missing }: { readonly missing: MissingCred
           {t.goOn}
         </button>
       )}
-    </main>
+    </PageLayout>
   );
 }

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
 import { changedEmailSchema, type Me } from '../../../contracts/api/sessions.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { TextField } from '../../components/form.tsx';
+import { Panel, ListRow } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
-import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
 
@@ -18,55 +19,44 @@ export function EmailPanel({ account, canSend }: { readonly account: Me; readonl
   const [isEditing, setEditing] = useState(false);
   const action = (email ?? pending) === null ? t.addEmail : t.changeEmail;
   return (
-    <section class="panel" aria-labelledby="email">
-      <header>
-        <h2 id="email">{signIn.email}</h2>
-      </header>
-      <div class="row">
-        <Icon name={email === null ? 'late' : 'check'} />
-        <div>
-          <h3>{email ?? t.noEmail}</h3>
-          <p>{email === null ? t.noEmailHint : t.emailHint}</p>
-        </div>
+    <Panel id="email" title={signIn.email}>
+      <ListRow
+        as="div"
+        icon={email === null ? 'late' : 'check'}
+        title={email ?? t.noEmail}
+        description={email === null ? t.noEmailHint : t.emailHint}
+      >
         <button class="link act" onClick={() => setEditing(true)}>
           {action}
         </button>
-      </div>
+      </ListRow>
       {pending !== null && (
-        <div class="row">
-          <Icon name="clock" />
-          <div>
-            <h3>{pending}</h3>
-            <p>{canSend ? t.pendingHint : t.pendingNoChannel}</p>
-          </div>
+        <ListRow as="div" icon="clock" title={pending} description={canSend ? t.pendingHint : t.pendingNoChannel}>
           {canSend && (
             <button class="link act" onClick={() => void saveEmail(pending).catch(showErrorToast)}>
               {t.resend}
             </button>
           )}
-        </div>
+        </ListRow>
       )}
       {isEditing && (
         <Dialog
           title={action}
           submitLabel={people.save}
           onSubmit={(data) => saveEmail(getFormText(data, 'email').trim() || null, data)}
-          closed={() => setEditing(false)}
+          onClose={() => setEditing(false)}
         >
-          <label class="field">
-            {signIn.email}{' '}
-            <input
-              class="input"
-              name="email"
-              inputMode="email"
-              autocomplete="email"
-              defaultValue={pending ?? email ?? ''}
-            />
-            <small>{t.changeEmailHint}</small>
-          </label>
+          <TextField
+            label={signIn.email}
+            hint={t.changeEmailHint}
+            name="email"
+            inputMode="email"
+            autocomplete="email"
+            defaultValue={pending ?? email ?? ''}
+          />
           <ReauthenticationField />
         </Dialog>
       )}
-    </section>
+    </Panel>
   );
 }

@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks';
 import { currentUser } from '../../api/session.ts';
-import { describeError } from '../../app/toast.tsx';
-import { Icon } from '../../components/icon.tsx';
+import { Form, FormActions } from '../../components/form.tsx';
+import { Panel, ListRow } from '../../components/layout.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField, ReauthenticationField, savePassword } from './credential-fields.tsx';
 
@@ -9,53 +10,35 @@ import { NewPasswordField, ReauthenticationField, savePassword } from './credent
 export function PasswordPanel({ isOpen = false }: { readonly isOpen?: boolean }) {
   const t = texts.value.people;
   const [isEditing, setEditing] = useState(isOpen);
-  const [problem, setProblem] = useState<string | undefined>(undefined);
+  const { run, error } = useAction();
   const hasPassword = currentUser.value?.has_password === true;
-  const send = async (given: FormData): Promise<void> => {
-    try {
-      await savePassword(given);
-    } catch (error) {
-      setProblem(describeError(error));
-      return;
-    }
-    setProblem(undefined);
-    setEditing(false);
+  const send = async (form: FormData): Promise<void> => {
+    if (await run(() => savePassword(form))) setEditing(false);
   };
   return (
-    <section class="panel" aria-labelledby="password">
-      <header>
-        <h2 id="password">{t.passwordTitle}</h2>
-      </header>
+    <Panel id="password" title={t.passwordTitle}>
       {isEditing ? (
-        <form
-          class="form"
-          onSubmit={(event) => {
-            event.preventDefault();
-            void send(new FormData(event.currentTarget));
-          }}
-        >
-          {problem !== undefined && <p role="alert">{problem}</p>}
+        <Form class="form" onSubmit={send}>
+          {error !== undefined && <p role="alert">{error}</p>}
           <ReauthenticationField />
           <NewPasswordField label={t.passwordNew} />
-          <div class="do">
-            <button type="button" class="btn" onClick={() => setEditing(false)}>
-              {texts.value.frame.cancel}
-            </button>
-            <button class="btn main">{hasPassword ? t.passwordChange : t.passwordChoose}</button>
-          </div>
-        </form>
+          <FormActions
+            submitLabel={hasPassword ? t.passwordChange : t.passwordChoose}
+            onCancel={() => setEditing(false)}
+          />
+        </Form>
       ) : (
-        <div class="row">
-          <Icon name={hasPassword ? 'check' : 'late'} />
-          <div>
-            <h3>{hasPassword ? t.passwordOn : t.passwordOff}</h3>
-            <p>{hasPassword ? t.passwordOnHint : t.passwordOffHint}</p>
-          </div>
+        <ListRow
+          as="div"
+          icon={hasPassword ? 'check' : 'late'}
+          title={hasPassword ? t.passwordOn : t.passwordOff}
+          description={hasPassword ? t.passwordOnHint : t.passwordOffHint}
+        >
           <button class="link act" onClick={() => setEditing(true)}>
             {hasPassword ? t.passwordChange : t.passwordChoose}
           </button>
-        </div>
+        </ListRow>
       )}
-    </section>
+    </Panel>
   );
 }

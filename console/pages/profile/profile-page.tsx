@@ -1,7 +1,7 @@
-import { useEffect } from 'preact/hooks';
 import { loadCurrentUser, currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
+import { PageLayout } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { EmailPanel } from './email-panel.tsx';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
@@ -17,16 +17,13 @@ export function ProfilePage() {
   const t = texts.value.profile;
   const methods = useSignInMethods();
   useResource('me', loadCurrentUser, REFRESH_MS);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
   const account = currentUser.value;
   return (
-    <main id="main" class="page people" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
-        {account && <span class="soft">{`${account.name} (${account.handle})`}</span>}
-      </header>
+    <PageLayout
+      class="people"
+      title={t.title}
+      header={account && <span class="soft">{`${account.name} (${account.handle})`}</span>}
+    >
       {account && (
         <div class="cols">
           <div>
@@ -40,6 +37,6 @@ export function ProfilePage() {
           </div>
         </div>
       )}
-    </main>
+    </PageLayout>
   );
 }

@@ -27,7 +27,7 @@ export function PasswordResetDialog({ username }: { readonly username: string })
       submitLabel={people.passwordChoose}
       cancelLabel={t.later}
       onSubmit={save}
-      closed={() => setOpen(false)}
+      onClose={() => setOpen(false)}
     >
       <input hidden readOnly autocomplete="username" value={username} />
       <NewPasswordField label={people.passwordNew} />

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { Panel } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { describeSsoError } from '../sign-in/auth-errors.ts';
 import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
@@ -19,17 +20,14 @@ export function SsoPanel({ provider, isLinked }: { readonly provider: string; re
     else location.assign((await changeCredential(ssoRedirectSchema, 'POST', PATH, data)).url);
   };
   return (
-    <section class="panel" aria-labelledby="sso">
-      <header>
-        <h2 id="sso">{t.sso}</h2>
-      </header>
+    <Panel id="sso" title={t.sso}>
       <div class="row">
         <Icon name={isLinked ? 'check' : 'late'} />
         <div>
           <h3>{isLinked ? t.linked : t.notLinked}</h3>
           <p>{isLinked ? t.linkedHint(provider) : t.linkHint(provider)}</p>
           {rejection !== undefined && (
-            <p class="lacks" role="alert">
+            <p class="flagged" role="alert">
               {rejection}
             </p>
           )}
@@ -39,10 +37,10 @@ export function SsoPanel({ provider, isLinked }: { readonly provider: string; re
         </button>
       </div>
       {isConfirming && (
-        <Dialog title={action} submitLabel={people.goOn} onSubmit={run} closed={() => setConfirming(false)}>
+        <Dialog title={action} submitLabel={people.goOn} onSubmit={run} onClose={() => setConfirming(false)}>
           <ReauthenticationField />
         </Dialog>
       )}
-    </section>
+    </Panel>
   );
 }

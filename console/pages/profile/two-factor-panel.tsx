@@ -4,8 +4,9 @@ import { z } from 'zod';
 import { totpSecretSchema, recoveryCodesSchema } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-import { showErrorToast } from '../../app/toast.tsx';
-import { Icon } from '../../components/icon.tsx';
+import { withErrorToast } from '../../app/toast.tsx';
+import { FormActions, TextField } from '../../components/form.tsx';
+import { Panel, ListRow } from '../../components/layout.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -20,41 +21,26 @@ export function TwoFactorPanel() {
   const [pending, setPending] = useState<PendingAction | undefined>(undefined);
   const [codes, setCodes] = useState<readonly string[]>([]);
   const isEnabled = currentUser.value?.has_second_factor === true;
-  const begin = async (): Promise<void> => {
-    try {
-      setPending({ what: 'enable', secret: await callApi(totpSecretSchema, PATH, { method: 'POST' }) });
-    } catch (error) {
-      showErrorToast(error);
-    }
-  };
-  const send = async (code: string): Promise<void> => {
+  const begin = withErrorToast(async () => {
+    setPending({ what: 'enable', secret: await callApi(totpSecretSchema, PATH, { method: 'POST' }) });
+  });
+  const send = withErrorToast(async (code: string) => {
     const body = { code };
-    try {
-      if (pending?.what === 'remove') await callApi(z.unknown(), PATH, { method: 'DELETE', body });
-      else if (pending?.what === 'renew') {
-        setCodes(
-          (await callApi(recoveryCodesSchema, '/v1/me/recovery-codes', { method: 'POST', body })).recovery_codes,
-        );
-      } else setCodes((await callApi(recoveryCodesSchema, PATH, { method: 'PUT', body })).recovery_codes);
-      if (currentUser.value)
-        currentUser.value = { ...currentUser.value, has_second_factor: pending?.what !== 'remove' };
-      setPending(undefined);
-    } catch (error) {
-      showErrorToast(error);
-    }
-  };
+    if (pending?.what === 'remove') await callApi(z.unknown(), PATH, { method: 'DELETE', body });
+    else if (pending?.what === 'renew') {
+      setCodes((await callApi(recoveryCodesSchema, '/v1/me/recovery-codes', { method: 'POST', body })).recovery_codes);
+    } else setCodes((await callApi(recoveryCodesSchema, PATH, { method: 'PUT', body })).recovery_codes);
+    if (currentUser.value) currentUser.value = { ...currentUser.value, has_second_factor: pending?.what !== 'remove' };
+    setPending(undefined);
+  });
   return (
-    <section class="panel factors" aria-labelledby="factors">
-      <header>
-        <h2 id="factors">{t.factors}</h2>
-      </header>
+    <Panel id="factors" class="factors" title={t.factors}>
       <ul>
-        <li class="row">
-          <Icon name={isEnabled ? 'check' : 'late'} />
-          <div>
-            <h3>{isEnabled ? t.authenticator : t.factorOff}</h3>
-            <p>{isEnabled ? t.factorOnHint : t.factorOffHint}</p>
-          </div>
+        <ListRow
+          icon={isEnabled ? 'check' : 'late'}
+          title={isEnabled ? t.authenticator : t.factorOff}
+          description={isEnabled ? t.factorOnHint : t.factorOffHint}
+        >
           {isEnabled ? (
             <button class="link act" onClick={() => setPending({ what: 'remove' })}>
               {t.remove}
@@ -64,18 +50,13 @@ export function TwoFactorPanel() {
               {t.add}
             </button>
           )}
-        </li>
+        </ListRow>
         {isEnabled && (
-          <li class="row">
-            <Icon name="copy" />
-            <div>
-              <h3>{t.recovery}</h3>
-              <p>{t.recoveryHint}</p>
-            </div>
+          <ListRow icon="copy" title={t.recovery} description={t.recoveryHint}>
             <button class="link act" onClick={() => setPending({ what: 'renew' })}>
               {t.renew}
             </button>
-          </li>
+          </ListRow>
         )}
       </ul>
       {pending !== undefined && (
@@ -102,7 +83,7 @@ export function TwoFactorPanel() {
           </button>
         </div>
       )}
-    </section>
+    </Panel>
   );
 }
 
@@ -124,23 +105,8 @@ function CodeForm({ send, close, children }: CodeFormProps) {
       }}
     >
       {children}
-      <label class="field">
-        {t.code}{' '}
-        <input
-          class="input"
-          autocomplete="one-time-code"
-          required
-          autofocus
-          value={code}
-          onInput={(event) => setCode(event.currentTarget.value)}
-        />
-      </label>
-      <div class="do">
-        <button type="button" class="btn" onClick={close}>
-          {texts.value.frame.cancel}
-        </button>
-        <button class="btn main">{t.send}</button>
-      </div>
+      <TextField label={t.code} autocomplete="one-time-code" required autofocus value={code} onValueChange={setCode} />
+      <FormActions submitLabel={t.send} onCancel={close} />
     </form>
   );
 }

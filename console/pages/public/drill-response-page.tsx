@@ -30,7 +30,7 @@ export function DrillResponsePage() {
     }
   };
   return (
-    <main id="main" class="open-page is-exercise" tabIndex={-1}>
+    <main id="main" class="link-page is-exercise" tabIndex={-1}>
       <div class="band band-exercise">{t.got.title}</div>
       {answer !== undefined ? (
         <div role="status">

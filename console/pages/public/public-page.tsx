@@ -5,6 +5,8 @@ import type { Position } from '../../../core/geo/position.ts';
 import { now } from '../../api/clock.ts';
 import { Logo } from '../../app/logo.tsx';
 import { toggleTheme } from '../../app/theme.ts';
+import { SeverityBadge } from '../../components/badges.tsx';
+import { useDocumentTitle, Panel, Table } from '../../components/layout.tsx';
 import { formatClock, formatDateTime, formatTimeZone } from '../../format/times.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
@@ -16,7 +18,7 @@ import { describeQuorum } from '../../components/alert-text.ts';
 import { describeMagnitude } from '../../components/earthquake.ts';
 import { selectLandmarks } from '../../components/landmarks.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
-import { Icon, severityIcon } from '../../components/icon.tsx';
+import { Icon } from '../../components/icon.tsx';
 import { PlaceAttribution } from '../../components/place-credit.tsx';
 import { language, languages, reader, speak, texts } from '../../i18n/texts.ts';
 import { resolveArea, type SubscriptionArea, type AreaSelection } from './area.ts';
@@ -42,9 +44,7 @@ export function PublicPage() {
     current === undefined
       ? t.open[cancelled === undefined ? network : 'cancelled']
       : formatPublicAlertTitle(current, t);
-  useEffect(() => {
-    document.title = `${title} · Telltale`;
-  }, [title]);
+  useDocumentTitle(title);
   const hint = {
     loading: '',
     unavailable: t.open.unavailableHint,
@@ -123,15 +123,12 @@ export function PublicPage() {
           {known !== undefined && (
             <AlertHistory alerts={known.alerts} isComplete={known.history_complete && network !== 'unavailable'} />
           )}
-          <section class="panel" aria-labelledby="embed">
-            <header>
-              <h2 id="embed">{t.open.embed}</h2>
-            </header>
+          <Panel id="embed" title={t.open.embed}>
             <div class="body embed">
               <PublicStatusLine status={status} />
               <CopyableCode text={EMBED} />
             </div>
-          </section>
+          </Panel>
         </div>
         <PlaceAttribution />
       </main>
@@ -206,51 +203,35 @@ function AlertHistory({
 }) {
   const t = texts.value;
   return (
-    <section class="panel" aria-labelledby="past">
-      <header>
-        <h2 id="past">{t.open.past}</h2>
-        <span class="end">{t.open.days}</span>
-      </header>
+    <Panel id="past" title={t.open.past} aside={t.open.days}>
       {!isComplete && <p class="body soft">{t.open.incomplete}</p>}
       {alerts.length === 0 ? (
         isComplete && <p class="body soft">{t.open.none}</p>
       ) : (
-        <table class="table cards past">
-          <thead>
-            <tr>
-              <th>{t.open.when}</th>
-              <th>{t.open.severity}</th>
-              <th>{t.open.alert}</th>
-              <th>{t.open.what}</th>
+        <Table class="cards past" columns={[t.open.when, t.open.severity, t.open.alert, t.open.what]}>
+          {alerts.map((alert) => (
+            <tr key={alert.id}>
+              <td>{formatDateTime(Date.parse(alert.began_at), reader.value, now.value)}</td>
+              <td>
+                <SeverityBadge severity={alert.severity} />
+              </td>
+              <td>
+                {formatPublicAlertTitle(alert, t)}
+                <small>
+                  {describeMagnitude(alert, t, reader.value.locale)} {describeQuorum(alert, t, reader.value.locale)}
+                </small>
+              </td>
+              <td>
+                {alert.state === 'active'
+                  ? t.open.goesOn
+                  : alert.state === 'cancelled'
+                    ? t.open.wrong(alert.reason)
+                    : t.open.over}
+              </td>
             </tr>
-          </thead>
-          <tbody>
-            {alerts.map((alert) => (
-              <tr key={alert.id}>
-                <td>{formatDateTime(Date.parse(alert.began_at), reader.value, now.value)}</td>
-                <td>
-                  <span class={`sev sev-${alert.severity.toLowerCase()}`}>
-                    <Icon name={severityIcon(alert.severity)} /> {t.severity[alert.severity]}
-                  </span>
-                </td>
-                <td>
-                  {formatPublicAlertTitle(alert, t)}
-                  <small>
-                    {describeMagnitude(alert, t, reader.value.locale)} {describeQuorum(alert, t, reader.value.locale)}
-                  </small>
-                </td>
-                <td>
-                  {alert.state === 'active'
-                    ? t.open.goesOn
-                    : alert.state === 'cancelled'
-                      ? t.open.wrong(alert.reason)
-                      : t.open.over}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+          ))}
+        </Table>
       )}
-    </section>
+    </Panel>
   );
 }

@@ -12,7 +12,7 @@ export function PublicStatusLine({ status: { network, earthquake } }: { readonly
   if (earthquake === undefined) {
     const isDown = network !== 'loading' && network !== 'quiet';
     return (
-      <a class={isDown ? 'line deaf' : 'line'} href="/public" target="_top">
+      <a class={isDown ? 'line degraded' : 'line'} href="/public" target="_top">
         {network !== 'loading' && <Icon name={isDown ? 'silent' : 'online'} />}
         <span>{t.open[network]}</span>
       </a>

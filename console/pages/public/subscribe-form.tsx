@@ -4,6 +4,7 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { request } from '../../api/request.ts';
 import { describeError } from '../../app/toast.tsx';
+import { Form, Field, TextField } from '../../components/form.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 import { language, reader, texts } from '../../i18n/texts.ts';
 import { countWarnings, sortPlacesForMenu, type SubscriptionArea, type AreaSelection } from './area.ts';
@@ -42,17 +43,10 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
     }
   };
   return (
-    <form
-      class="area"
-      onSubmit={(event) => {
-        event.preventDefault();
-        void send();
-      }}
-    >
+    <Form class="area" onSubmit={send}>
       <h2>{t.tellMe}</h2>
       <div class="pair">
-        <label class="field">
-          {t.around}{' '}
+        <Field label={t.around}>
           <select
             class="select"
             value={townId ?? ''}
@@ -68,9 +62,8 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
               </option>
             ))}
           </select>
-        </label>
-        <label class="field">
-          {t.within}{' '}
+        </Field>
+        <Field label={t.within}>
           <select
             class="select"
             value={radiusKm}
@@ -86,27 +79,16 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
               </option>
             ))}
           </select>
-        </label>
+        </Field>
       </div>
-      <label class="field">
-        {texts.value.routes.minIntensity.ofSubscription}{' '}
+      <Field label={texts.value.routes.minIntensity.ofSubscription}>
         <MinIntensitySelect isOptional value={minIntensity} change={setMinIntensity} />
-      </label>
+      </Field>
       <div class="mail">
-        <label class="field">
-          {t.email}{' '}
-          <input
-            class="input"
-            type="email"
-            autocomplete="email"
-            required
-            value={email}
-            onInput={(event) => setEmail(event.currentTarget.value)}
-          />
-        </label>
+        <TextField label={t.email} type="email" autocomplete="email" required value={email} onValueChange={setEmail} />
         <button class="btn main">{t.subscribe}</button>
       </div>
       <small role="status">{message ?? `${t.would(countWarnings(alerts, area, minIntensity))} ${t.twice}`}</small>
-    </form>
+    </Form>
   );
 }

@@ -28,7 +28,7 @@ function Step({ title, text, button, act }: StepProps) {
     }
   };
   return (
-    <main id="main" class="open-page" tabIndex={-1}>
+    <main id="main" class="link-page" tabIndex={-1}>
       <div>
         <h1>{title}</h1>
         <p role="status">{message ?? text}</p>

@@ -1,5 +1,4 @@
-import { fetchApiText } from '../../api/fetch-text.ts';
-import { withQuery } from '../../api/api.ts';
+import { fetchApiText, withQuery } from '../../api/api.ts';
 import { downloadFile } from '../../components/files.ts';
 
 /** Downloads the request log as CSV, with the given filters. */

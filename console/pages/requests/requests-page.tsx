@@ -1,20 +1,19 @@
-import { useEffect } from 'preact/hooks';
 import { loggedRequestsSchema, type LoggedRequest } from '../../../contracts/api/security.ts';
-import { callApi, withQuery } from '../../api/api.ts';
-import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { withQuery } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
+import { DateTime } from '../../components/badges.tsx';
+import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatDateTime } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { LoadFailure } from '../../components/load-failure.tsx';
+import { LoadFailure } from '../../components/async-content.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { formatCountry } from '../security/describe-anomaly.ts';
 import { exportRequests } from './export-requests.ts';
 import './requests.css';
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 const FILTERS = ['address', 'who', 'route', 'country'] as const;
 const ONLY = ['all', 'refused', 'failed-sign-ins'] as const;
 
@@ -27,23 +26,24 @@ export function RequestsPage() {
     ...Object.fromEntries(FILTERS.map((name) => [name, query.get(name) ?? undefined])),
     only: only === 'all' ? undefined : only,
   };
-  const path = withQuery('/v1/requests', { ...choice, after: query.get('after') ?? undefined, limit: PAGE });
-  const loaded = useResource(path, (signal) => callApi(loggedRequestsSchema, path, { signal }));
-  useEffect(() => {
-    document.title = `${t.requests} · Telltale`;
-  }, [t]);
+  const path = withQuery('/v1/requests', { ...choice, after: query.get('after') ?? undefined, limit: PAGE_SIZE });
+  const loaded = useApi(loggedRequestsSchema, path);
   const found = loaded.data.value;
   return (
-    <main id="main" class="page requests" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.requests}</h1>
-        <span class="soft">{t.requestsHint}</span>
-        <div class="end">
-          <button class="btn" onClick={() => void exportRequests(choice).catch(showErrorToast)}>
-            {t.export}
-          </button>
-        </div>
-      </header>
+    <PageLayout
+      class="requests"
+      title={t.requests}
+      header={
+        <>
+          <span class="soft">{t.requestsHint}</span>
+          <div class="end">
+            <button class="btn" onClick={() => void exportRequests(choice).catch(showErrorToast)}>
+              {t.export}
+            </button>
+          </div>
+        </>
+      }
+    >
       <div class="toolbar" role="search">
         {FILTERS.map((name) => (
           <input
@@ -70,22 +70,11 @@ export function RequestsPage() {
             <h2>{t.none}</h2>
           </div>
         ) : (
-          <table class="table cards">
-            <thead>
-              <tr>
-                <th>{t.when}</th>
-                <th>{t.from}</th>
-                <th>{t.who}</th>
-                <th>{t.what}</th>
-                <th class="num">{t.answer}</th>
-              </tr>
-            </thead>
-            <tbody>
-              {found.items.map((request, index) => (
-                <RequestRow key={`${request.at} ${index}`} request={request} />
-              ))}
-            </tbody>
-          </table>
+          <Table class="cards" columns={[t.when, t.from, t.who, t.what, [t.answer, 'num']]}>
+            {found.items.map((request, index) => (
+              <RequestRow key={`${request.at} ${index}`} request={request} />
+            ))}
+          </Table>
         )}
       </section>
       {typeof found?.next === 'string' && (
@@ -93,7 +82,7 @@ export function RequestsPage() {
           {t.older}
         </button>
       )}
-    </main>
+    </PageLayout>
   );
 }
 
@@ -106,7 +95,7 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
   return (
     <tr>
       <td>
-        <time dateTime={at}>{formatDateTime(Date.parse(at), read, now.value)}</time>
+        <DateTime at={at} />
       </td>
       <td>
         <span class="mono">{from ?? t.unknownPlace}</span> <small>{place}</small>

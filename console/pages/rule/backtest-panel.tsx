@@ -1,6 +1,7 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
 import { now } from '../../api/clock.ts';
 import { describeError } from '../../app/toast.tsx';
+import { Table } from '../../components/layout.tsx';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
@@ -20,7 +21,7 @@ interface BacktestPanelProps {
 }
 
 const PERIODS = ['day', 'week', 'month'] as const satisfies readonly BacktestPeriod[];
-const MOST_ROWS = 20;
+const MAX_ROWS = 20;
 
 export function BacktestPanel({
   backtest,
@@ -120,34 +121,22 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
   const read = reader.value;
   if (alerts.length === 0) return null;
   return (
-    <table class="table cards diff">
-      <thead>
-        <tr>
-          <th>{title}</th>
-          <th class="num">{t.measured}</th>
-          <th>{t.itWas}</th>
-          <td />
+    <Table class="cards diff" columns={[title, [t.measured, 'num'], t.itWas, null]}>
+      {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
+        <tr key={`${at}${device ?? ''}`}>
+          <td>
+            {formatDateTime(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
+            <span class="quiet">{texts.value.severity[severity]}</span>
+          </td>
+          <td class="num">
+            {magnitude === undefined
+              ? strongest !== null && formatQuantity(strongest, unit, read.locale)
+              : t.magnitude(magnitude.toFixed(1))}
+          </td>
+          <td>{cause ?? <span class="quiet">{t.nobodyKnows}</span>}</td>
+          <td class="num">{device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}</td>
         </tr>
-      </thead>
-      <tbody>
-        {alerts.slice(0, MOST_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
-          <tr key={`${at}${device ?? ''}`}>
-            <td>
-              {formatDateTime(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
-              <span class="quiet">{texts.value.severity[severity]}</span>
-            </td>
-            <td class="num">
-              {magnitude === undefined
-                ? strongest !== null && formatQuantity(strongest, unit, read.locale)
-                : t.magnitude(magnitude.toFixed(1))}
-            </td>
-            <td>{cause ?? <span class="quiet">{t.nobodyKnows}</span>}</td>
-            <td class="num">
-              {device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </Table>
   );
 }

@@ -1,5 +1,6 @@
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { Icon, severityIcon } from '../../components/icon.tsx';
+import { SeverityBadge } from '../../components/badges.tsx';
+import { Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { getField, withField, type RuleDraft } from './definition.ts';
 import { intensityLevelOf, withIntensityLevel, type RuleField } from './fields.ts';
@@ -22,34 +23,25 @@ export function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFiel
   const error = errorAt('intensity_levels');
   return (
     <>
-      <label class="option">
-        <input
-          type="checkbox"
-          checked={draft['adaptive'] === true}
-          onChange={({ currentTarget }) => change(withField(draft, 'adaptive', currentTarget.checked || undefined))}
-        />{' '}
-        {t.adaptive}
-      </label>
-      <label class="option">
-        <input
-          type="checkbox"
-          checked={hasStrongMotion}
-          onChange={({ currentTarget }) =>
-            change(withField(draft, 'strong_motion', currentTarget.checked ? { intensity: 3 } : undefined))
-          }
-        />{' '}
-        {t.strongMotion}
-      </label>
+      <Checkbox
+        class="option"
+        label={t.adaptive}
+        checked={draft['adaptive'] === true}
+        onToggle={(isChecked) => change(withField(draft, 'adaptive', isChecked || undefined))}
+      />
+      <Checkbox
+        class="option"
+        label={t.strongMotion}
+        checked={hasStrongMotion}
+        onToggle={(isChecked) => change(withField(draft, 'strong_motion', isChecked ? { intensity: 3 } : undefined))}
+      />
       {hasStrongMotion && row(INTENSITY)}
       <div class="field">
         {t.intensityLevels}
         <ul class="levels">
           {SEVERITIES.map((severity) => (
             <li key={severity}>
-              <span class={`sev sev-${severity.toLowerCase()}`}>
-                <Icon name={severityIcon(severity)} />
-                {texts.value.severity[severity]}
-              </span>
+              <SeverityBadge severity={severity} />
               <RuleFieldInput
                 label={t.fromIntensity(texts.value.severity[severity])}
                 value={intensityLevelOf(draft, severity)}
@@ -61,7 +53,7 @@ export function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFiel
           ))}
         </ul>
         {error !== undefined && (
-          <small class="mistake" role="status">
+          <small class="field-error" role="status">
             {error}
           </small>
         )}

@@ -5,7 +5,8 @@ import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { navigate } from '../../app/router.ts';
 import { showToast } from '../../app/toast.tsx';
-import { Dialog } from '../../components/dialog.tsx';
+import { ConfirmButton } from '../../components/dialog.tsx';
+import { Field } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
 import type { RuleDraft } from './definition.ts';
 import { FieldDifferences } from './differences.tsx';
@@ -25,7 +26,7 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
   const errors = check?.errors ?? [];
   const isValid = check !== undefined && errors.length === 0;
   const backtest = useBacktest(isValid && mayChange ? definition : undefined, period);
-  const [isDeleting, setDeleting] = useState(false);
+
   const remove = async (): Promise<void> => {
     await callApi(deletedRuleSchema, `/v1/rules/${encodeURIComponent(known.id)}`, { method: 'DELETE' });
     navigate('/rules');
@@ -46,9 +47,14 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
                 {t.discard}
               </button>
             ) : (
-              <button class="btn" onClick={() => setDeleting(true)}>
-                {t.delete}
-              </button>
+              <ConfirmButton
+                label={t.delete}
+                title={t.deleteTitle(known.headline)}
+                hint={t.deleteHint}
+                submitLabel={t.deleteDo}
+                cancelLabel={t.keep}
+                onSubmit={remove}
+              />
             )}
             {known.enabled && (
               <button class="btn" disabled={isSaving} onClick={() => void draft.save(false)}>
@@ -75,21 +81,11 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
                 </button>
               </>
             )}
-            {isDeleting && (
-              <Dialog
-                title={t.deleteTitle(known.headline)}
-                hint={t.deleteHint}
-                submitLabel={t.deleteDo}
-                cancelLabel={t.keep}
-                onSubmit={remove}
-                closed={() => setDeleting(false)}
-              />
-            )}
           </div>
         )}
       </header>
       {conflict !== undefined && (
-        <section class="panel meanwhile" role="alert">
+        <section class="panel conflict" role="alert">
           <header>
             <h2>{t.meanwhile(conflict.version)}</h2>
           </header>
@@ -143,8 +139,7 @@ function JsonEditor({ definition, change }: JsonEditorProps) {
   return (
     <details class="panel as-text">
       <summary>{t.asText}</summary>
-      <label class="field">
-        {isInvalid ? t.noJson : t.asTextHint}
+      <Field label={isInvalid ? t.noJson : t.asTextHint}>
         <textarea
           class="input mono"
           rows={16}
@@ -155,7 +150,7 @@ function JsonEditor({ definition, change }: JsonEditorProps) {
           }}
           onInput={(event) => set(event.currentTarget.value)}
         />
-      </label>
+      </Field>
     </details>
   );
 }

@@ -1,6 +1,7 @@
 import { capStatusSchema, severitySchema, type Severity } from '../../../core/alerts/alert.ts';
+import { SeverityBadge } from '../../components/badges.tsx';
+import { Form, Select, SelectField } from '../../components/form.tsx';
 import { unitSymbol } from '../../format/measures.ts';
-import { Icon, severityIcon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { isJsonEqual, getField, withField, type RuleDraft } from './definition.ts';
@@ -41,13 +42,13 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
       field={field}
       draft={draft}
       isChanged={!isJsonEqual(getField(draft, field.path), getField(stored, field.path))}
-      mistake={errorAt(field.path)}
+      error={errorAt(field.path)}
       change={change}
     />
   );
   const status = capStatusSchema.catch('Actual').parse(draft['status']);
   return (
-    <form class="panel" onSubmit={(event) => event.preventDefault()}>
+    <Form class="panel">
       <header>
         <h2>{t.tellWhen}</h2>
       </header>
@@ -72,7 +73,7 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
           />
         </div>
       </div>
-    </form>
+    </Form>
   );
 }
 
@@ -80,11 +81,11 @@ interface LabelledFieldProps {
   readonly field: RuleField;
   readonly draft: RuleDraft;
   readonly isChanged: boolean;
-  readonly mistake: string | undefined;
+  readonly error: string | undefined;
   readonly change: (draft: RuleDraft) => void;
 }
 
-function LabelledField({ field, draft, isChanged, mistake: error, change }: LabelledFieldProps) {
+function LabelledField({ field, draft, isChanged, error, change }: LabelledFieldProps) {
   const t = texts.value.rule;
   const { path, label, input, after, choices, isHalf = false } = field;
   const value = getField(draft, path);
@@ -99,13 +100,11 @@ function LabelledField({ field, draft, isChanged, mistake: error, change }: Labe
     <label class={className}>
       {t.fields[label]}{' '}
       {input === 'choice' ? (
-        <select class="select" value={formatFieldText(value)} onChange={(event) => set(event.currentTarget.value)}>
-          {(choices ?? []).map((choice) => (
-            <option key={choice} value={choice}>
-              {t.choices[choice] ?? choice}
-            </option>
-          ))}
-        </select>
+        <Select
+          value={formatFieldText(value)}
+          options={(choices ?? []).map((choice) => [choice, t.choices[choice] ?? choice])}
+          onValueChange={set}
+        />
       ) : (
         <span class="with-unit">
           <RuleFieldInput value={value} field={field} isInvalid={error !== undefined} set={set} />
@@ -113,7 +112,7 @@ function LabelledField({ field, draft, isChanged, mistake: error, change }: Labe
         </span>
       )}
       {error !== undefined && (
-        <small class="mistake" role="status">
+        <small class="field-error" role="status">
           {error}
         </small>
       )}
@@ -138,28 +137,17 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
   };
   return (
     <div class="field">
-      <label class="field">
-        {t.severity}{' '}
-        <select
-          class="select"
-          value={own}
-          onChange={(event) => change(withField(draft, 'severity', event.currentTarget.value))}
-        >
-          {severitySchema.options.map((severity) => (
-            <option key={severity} value={severity}>
-              {texts.value.severity[severity]}
-            </option>
-          ))}
-        </select>
-      </label>
+      <SelectField
+        label={t.severity}
+        value={own}
+        options={severitySchema.options.map((severity) => [severity, texts.value.severity[severity]])}
+        onValueChange={(value) => change(withField(draft, 'severity', value))}
+      />
       {worse.length > 0 && (
         <ul class="levels">
           {worse.toReversed().map((severity) => (
             <li key={severity}>
-              <span class={`sev sev-${severity.toLowerCase()}`}>
-                <Icon name={severityIcon(severity)} />
-                {texts.value.severity[severity]}
-              </span>
+              <SeverityBadge severity={severity} />
               <RuleFieldInput
                 label={t.severeFrom(texts.value.severity[severity])}
                 value={levels.find((level) => level.severity === severity)?.limit}

@@ -1,8 +1,8 @@
-import { useEffect } from 'preact/hooks';
 import { ruleResourceSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { RuleEditor } from './rule-editor.tsx';
 import './rule.css';
 
@@ -12,9 +12,7 @@ export function RulePage({ id }: { readonly id: string }) {
   const loaded = useResource(id, (signal) => callApiWithEtag(ruleResourceSchema, path, { signal }));
   const known = loaded.data.value;
   const title = known?.data.headline ?? id;
-  useEffect(() => {
-    document.title = `${title} · Telltale`;
-  }, [title]);
+  useDocumentTitle(title);
   if (known !== undefined) return <RuleEditor key={id} known={known} />;
   return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
 }

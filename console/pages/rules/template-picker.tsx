@@ -7,7 +7,7 @@ import {
 } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { navigate } from '../../app/router.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { AsyncContent } from '../../components/async-content.tsx';
@@ -21,9 +21,7 @@ const isTriggerRule = ({ emits }: Readonly<Record<string, unknown>>): boolean =>
 /** Creates rules from a template. Rules that raise alerts start disabled, so that they can be backtested first. */
 export function RuleTemplatePicker({ known }: { readonly known: readonly RuleResource[] }) {
   const t = texts.value.rules;
-  const templates = useResource('templates', (signal) =>
-    callApi(ruleTemplatesSchema, '/v1/rule-templates', { signal }),
-  );
+  const templates = useApi(ruleTemplatesSchema, '/v1/rule-templates');
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const add = async ({ id, rules }: RuleTemplate): Promise<void> => {
     setChosen(id);

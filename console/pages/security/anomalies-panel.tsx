@@ -1,10 +1,8 @@
-import type { Anomaly } from '../../../contracts/api/security.ts';
-import { endedSessionsSchema } from '../../../contracts/api/security.ts';
+import { type Anomaly, endedSessionsSchema } from '../../../contracts/api/security.ts';
 import { callApi } from '../../api/api.ts';
-import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
-import { formatDateTime } from '../../format/times.ts';
-import { Icon } from '../../components/icon.tsx';
+import { DateTime } from '../../components/badges.tsx';
+import { Panel, ListRow } from '../../components/layout.tsx';
 import { reader, texts } from '../../i18n/texts.ts';
 import { describeAnomaly } from './describe-anomaly.ts';
 
@@ -17,16 +15,13 @@ interface AnomaliesProps {
 /** Lists security anomalies, each with an explanation and a suggested action. */
 export function AnomaliesPanel({ id, title, anomalies }: AnomaliesProps) {
   return (
-    <section class="panel look" aria-labelledby={id}>
-      <header>
-        <h2 id={id}>{title}</h2>
-      </header>
+    <Panel id={id} class="look" title={title}>
       <ul>
         {anomalies.map((anomaly) => (
           <AnomalyRow key={`${anomaly.kind} ${anomaly.at} ${anomaly.address ?? anomaly.who ?? ''}`} anomaly={anomaly} />
         ))}
       </ul>
-    </section>
+    </Panel>
   );
 }
 
@@ -34,13 +29,8 @@ function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
   const t = texts.value;
   const { icon, title, means, link, signOut } = describeAnomaly(anomaly, t, reader.value.locale);
   return (
-    <li class="row">
-      <Icon name={icon} />
-      <div>
-        <h3>{title}</h3>
-        <p>{means}</p>
-      </div>
-      <time dateTime={anomaly.at}>{formatDateTime(Date.parse(anomaly.at), reader.value, now.value)}</time>
+    <ListRow icon={icon} title={title} description={means}>
+      <DateTime at={anomaly.at} />
       {signOut !== undefined && (
         <button class="link act" onClick={() => void signOutEverywhere(signOut)}>
           {t.security.signOut(signOut)}
@@ -51,7 +41,7 @@ function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
           {link.text}
         </a>
       )}
-    </li>
+    </ListRow>
   );
 }
 

@@ -1,8 +1,10 @@
 import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
 import type { AuditIntegrity } from '../../../contracts/api/security.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
+import { DateTime } from '../../components/badges.tsx';
+import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -18,15 +20,9 @@ const MAX_FIELDS = 4;
 export function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }) {
   const t = texts.value.security;
   const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
-  const entries = useResource('changes', (signal) => callApi(auditSchema, path, { signal })).data.value;
+  const entries = useApi(auditSchema, path).data.value;
   return (
-    <section class="panel" aria-labelledby="changes">
-      <header>
-        <h2 id="changes">{t.changes}</h2>
-        <span class="end">
-          <a href="/security/audit">{t.allChanges}</a>
-        </span>
-      </header>
+    <Panel id="changes" title={t.changes} aside={<a href="/security/audit">{t.allChanges}</a>}>
       <ol>
         {entries?.items
           .filter(isConfigurationChange)
@@ -36,7 +32,7 @@ export function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity |
           ))}
       </ol>
       {proof !== null && <ChainVerification proof={proof} />}
-    </section>
+    </Panel>
   );
 }
 
@@ -46,7 +42,7 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
   const page = auditSubjectPath(subject);
   return (
     <li class="change">
-      <time dateTime={at}>{formatDateTime(Date.parse(at), reader.value, now.value)}</time>
+      <DateTime at={at} />
       <span class="who">{actor.replace(/^operator:/, '')}</span>
       <div>
         {formatAuditSubject(subject, t.things)}

@@ -1,9 +1,9 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { securitySummarySchema, type Anomaly, type SecuritySummary } from '../../../contracts/api/security.ts';
-import { callApi } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
-import { LoadFailure } from '../../components/load-failure.tsx';
+import { LoadFailure } from '../../components/async-content.tsx';
+import { PageLayout } from '../../components/layout.tsx';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import { exportRequests } from '../requests/export-requests.ts';
 import { AnomaliesPanel } from './anomalies-panel.tsx';
@@ -12,25 +12,19 @@ import { RecentChangesPanel } from './recent-changes-panel.tsx';
 import { TrafficPanel } from './traffic-panel.tsx';
 import './security.css';
 
-const EVERY_MS = 15_000;
+const REFRESH_INTERVAL_MS = 15_000;
 
 /** Security overview: anomalies, API traffic and recent changes. */
 export function SecurityPage() {
   const t = texts.value.security;
   const [isBlocking, setBlocking] = useState(false);
-  const loaded = useResource(
-    'security',
-    (signal) => callApi(securitySummarySchema, '/v1/security', { signal }),
-    EVERY_MS,
-  );
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
+  const loaded = useApi(securitySummarySchema, '/v1/security', REFRESH_INTERVAL_MS);
   const security = loaded.data.value;
   return (
-    <main id="main" class="page security" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
+    <PageLayout
+      class="security"
+      title={t.title}
+      header={
         <div class="end">
           <button class="btn" onClick={() => setBlocking(true)}>
             {t.block}
@@ -39,15 +33,16 @@ export function SecurityPage() {
             {t.export}
           </button>
         </div>
-      </header>
+      }
+    >
       {security === undefined ? (
         loaded.error.value !== undefined && <LoadFailure error={loaded.error.value} reload={loaded.reload} />
       ) : (
         <Overview security={security} reload={loaded.reload} />
       )}
       <RecentChangesPanel proof={security?.audit ?? null} />
-      {isBlocking && <BlockClientDialog reload={loaded.reload} closed={() => setBlocking(false)} />}
-    </main>
+      {isBlocking && <BlockClientDialog reload={loaded.reload} onClose={() => setBlocking(false)} />}
+    </PageLayout>
   );
 }
 
@@ -56,7 +51,7 @@ function Overview({ security, reload }: { readonly security: SecuritySummary; re
   const [stopped, open] = [security.anomalies.filter(isHandled), security.anomalies.filter((each) => !isHandled(each))];
   return (
     <>
-      <p class="gist">
+      <p class="page-summary">
         <b>{summarise(stopped, t)}</b> {open.length > 0 && t.security.needs(open.length)}{' '}
         {stopped.length > 0 && t.security.devicesGoOn}
       </p>

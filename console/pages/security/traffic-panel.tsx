@@ -3,6 +3,7 @@ import type { SecuritySummary, ClientTraffic, ClientBlock } from '../../../contr
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -18,30 +19,16 @@ interface Props {
 export function TrafficPanel({ security: { hours, visitors }, reload }: Props) {
   const t = texts.value.security;
   return (
-    <section class="panel" aria-labelledby="came">
-      <header>
-        <h2 id="came">{t.came}</h2>
-        <span class="end">{t.cameHint}</span>
-      </header>
+    <Panel id="came" title={t.came} aside={t.cameHint}>
       <div class="hours">
         <HourlyRequestsPlot hours={hours} />
       </div>
-      <table class="table cards came">
-        <thead>
-          <tr>
-            <th>{t.from}</th>
-            <th>{t.who}</th>
-            <th class="num">{t.refused}</th>
-            <th class="num">{t.done}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {visitors.map((visitor) => (
-            <ClientRow key={visitor.address} visitor={visitor} reload={reload} />
-          ))}
-        </tbody>
-      </table>
-    </section>
+      <Table class="cards traffic" columns={[t.from, t.who, [t.refused, 'num'], [t.done, 'num']]}>
+        {visitors.map((visitor) => (
+          <ClientRow key={visitor.address} visitor={visitor} reload={reload} />
+        ))}
+      </Table>
+    </Panel>
   );
 }
 

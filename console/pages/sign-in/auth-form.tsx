@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { describeAuthError } from './auth-errors.ts';
 
 interface AuthFormProps {
@@ -16,22 +17,13 @@ interface AuthFormProps {
 }
 
 export function AuthForm({ title, action, submit, messages = {}, problem, children }: AuthFormProps) {
-  const [failure, setFailure] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
+  const { run, isBusy, error } = useAction((failure) => describeAuthError(failure, messages));
   const element = useRef<HTMLFormElement>(null);
   // `autofocus` works only once per document, and these forms replace each other.
   useLayoutEffect(() => element.current?.querySelector('input')?.focus(), []);
   const attempt = async (form: HTMLFormElement): Promise<void> => {
-    setBusy(true);
-    try {
-      await submit(new FormData(form));
-      setFailure(undefined);
-    } catch (error) {
-      setFailure(describeAuthError(error, messages));
-      form.querySelector<HTMLInputElement>('[autocomplete=current-password]')?.select();
-    } finally {
-      setBusy(false);
-    }
+    const hasSucceeded = await run(() => submit(new FormData(form)));
+    if (!hasSucceeded) form.querySelector<HTMLInputElement>('[autocomplete=current-password]')?.select();
   };
   return (
     <form
@@ -42,7 +34,7 @@ export function AuthForm({ title, action, submit, messages = {}, problem, childr
       }}
     >
       <h1>{title}</h1>
-      <AuthError text={failure ?? problem} />
+      <AuthError text={error ?? problem} />
       {children}
       {action !== undefined && (
         <button class="btn main" disabled={isBusy}>

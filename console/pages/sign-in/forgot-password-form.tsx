@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { request } from '../../api/request.ts';
+import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -20,9 +21,7 @@ export function ForgotPasswordForm({ canSend }: { readonly canSend: boolean }) {
     <>
       <AuthForm title={t.resetTitle} action={canSend ? t.sendReset : undefined} submit={submit}>
         {canSend ? (
-          <label class="field">
-            {t.email} <input class="input" name="email" inputMode="email" autocomplete="email" required />
-          </label>
+          <TextField label={t.email} name="email" inputMode="email" autocomplete="email" required />
         ) : (
           <p>{t.cannotSend}</p>
         )}

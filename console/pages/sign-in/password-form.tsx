@@ -3,6 +3,7 @@ import { signIn } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { hasEmailCode } from '../../app/confirm-email.ts';
 import { twoFactorChallenge, startFailure } from '../../app/start.ts';
+import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
@@ -29,12 +30,8 @@ export function PasswordForm() {
       problem={problem}
     >
       {hasEmailCode() && <p>{t.toConfirm}</p>}
-      <label class="field">
-        {t.login} <input class="input" name="email" autocomplete="username" autocapitalize="none" required />
-      </label>
-      <label class="field">
-        {t.password} <input class="input" name="password" type="password" autocomplete="current-password" required />
-      </label>
+      <TextField label={t.login} name="email" autocomplete="username" autocapitalize="none" required />
+      <TextField label={t.password} name="password" type="password" autocomplete="current-password" required />
     </AuthForm>
   );
 }

@@ -3,6 +3,7 @@ import { invitationPreviewSchema, ssoRedirectSchema, type InvitationPreview } fr
 import { request } from '../../api/request.ts';
 import { signUp } from '../../api/session.ts';
 import { showToast } from '../../app/toast.tsx';
+import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { NewPasswordField } from '../profile/credential-fields.tsx';
@@ -46,21 +47,16 @@ export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
   return (
     <AuthForm title={t.joinTitle} action={t.join} submit={submit} messages={messages}>
       {code !== undefined && <InvitationGrant code={code} />}
-      <label class="field">
-        {people.name} <input class="input" name="name" autocomplete="name" maxLength={100} required />
-      </label>
-      <label class="field">
-        {t.username}{' '}
-        <input
-          class="input"
-          name="handle"
-          autocomplete="username"
-          autocapitalize="none"
-          pattern={USERNAME_PATTERN}
-          required
-        />
-        <small>{t.usernameHint}</small>
-      </label>
+      <TextField label={people.name} name="name" autocomplete="name" maxLength={100} required />
+      <TextField
+        label={t.username}
+        hint={t.usernameHint}
+        name="handle"
+        autocomplete="username"
+        autocapitalize="none"
+        pattern={USERNAME_PATTERN}
+        required
+      />
       {provider !== undefined && (
         <>
           <AuthError text={ssoProblem} />
@@ -70,10 +66,7 @@ export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
           <p class="or">{t.orPassword}</p>
         </>
       )}
-      <label class="field">
-        {t.email} <input class="input" name="email" inputMode="email" autocomplete="email" />
-        <small>{t.emailHint}</small>
-      </label>
+      <TextField label={t.email} hint={t.emailHint} name="email" inputMode="email" autocomplete="email" />
       <NewPasswordField label={t.password} />
     </AuthForm>
   );

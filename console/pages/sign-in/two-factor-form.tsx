@@ -1,4 +1,5 @@
 import { signIn } from '../../api/session.ts';
+import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AuthForm } from './auth-form.tsx';
@@ -14,10 +15,7 @@ export function TwoFactorForm({ challenge }: { readonly challenge: string }) {
       submit={submit}
       messages={{ unauthorized: t.codeExpired, 'code-wrong': t.codeWrong }}
     >
-      <label class="field">
-        {people.code} <input class="input code" name="code" autocomplete="one-time-code" required />
-        <small>{t.codeHint}</small>
-      </label>
+      <TextField label={people.code} hint={t.codeHint} class="code" name="code" autocomplete="one-time-code" required />
     </AuthForm>
   );
 }

@@ -1,21 +1,23 @@
-import { useEffect } from 'preact/hooks';
 import { statisticsSchema, type Statistics } from '../../../contracts/api/statistics.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { nowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
+import { PageLayout, Panel } from '../../components/layout.tsx';
 import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
 import { formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { reader, texts, type Texts } from '../../i18n/texts.ts';
-import { exportStatistics } from './export-csv.ts';
 import { StatisticsTimeline } from './statistics-timeline.tsx';
 import { RejectionCodesPanel, ZoneStatisticsPanel } from './tables.tsx';
+import { severitySchema } from '../../../core/alerts/alert.ts';
+import { formatCsv } from '../../format/csv.ts';
+import { downloadFile } from '../../components/files.ts';
 import './statistics.css';
 
-const EVERY_MS = 30_000;
+const REFRESH_INTERVAL_MS = 30_000;
 
 /** Uptime, alerts, notification delay and rejected messages over a selectable period. */
 export function StatisticsPage() {
@@ -31,16 +33,14 @@ export function StatisticsPage() {
       const query = { from, to: new Date(to).toISOString(), time_zone: timeZone };
       return callApi(statisticsSchema, withQuery('/v1/statistics', query), { signal });
     },
-    EVERY_MS,
+    REFRESH_INTERVAL_MS,
   );
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
   const statistics = loaded.data.value;
   return (
-    <main id="main" class="page statistics" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
+    <PageLayout
+      class="statistics"
+      title={t.title}
+      header={
         <div class="end">
           <SegmentedControl
             label={t.length}
@@ -56,23 +56,24 @@ export function StatisticsPage() {
             {t.export}
           </button>
         </div>
-      </header>
+      }
+    >
       <AsyncContent from={loaded}>
         {(statistics) => (
           <>
-            <p class="gist">
+            <p class="page-summary">
               <b>{describeUptime(statistics, texts.value)}</b> {describeAlerts(statistics, texts.value)}{' '}
               {describeNotificationDelay(statistics, texts.value)}
             </p>
-            <section class="panel" aria-labelledby="time">
-              <header>
-                <h2 id="time">{rangeOf(statistics, texts.value)}</h2>
-                <span class="end">{(statistics.step === 'day' ? t.daysOf : t.hoursOf)(cityOf(timeZone))}</span>
-              </header>
+            <Panel
+              id="time"
+              title={rangeOf(statistics, texts.value)}
+              aside={(statistics.step === 'day' ? t.daysOf : t.hoursOf)(cityOf(timeZone))}
+            >
               <div class="lanes">
                 <StatisticsTimeline statistics={statistics} />
               </div>
-            </section>
+            </Panel>
             <div class="cols">
               <ZoneStatisticsPanel statistics={statistics} />
               <RejectionCodesPanel statistics={statistics} />
@@ -80,7 +81,7 @@ export function StatisticsPage() {
           </>
         )}
       </AsyncContent>
-    </main>
+    </PageLayout>
   );
 }
 
@@ -116,4 +117,23 @@ function rangeOf({ from, to, step }: Statistics, t: Texts): string {
 /** Formats `America/Mexico_City` as "Mexico City". */
 function cityOf(timeZone: string): string {
   return (timeZone.split('/').at(-1) ?? timeZone).replaceAll('_', ' ');
+}
+
+const COLUMNS = ['from', 'devices_heard', 'readings', 'packs', 'refused_packs'];
+
+/** Downloads the statistics as CSV, one row per hour or day. */
+function exportStatistics({ steps, from }: Statistics): void {
+  const severities = severitySchema.options;
+  const lines = [
+    [...COLUMNS, ...severities.map((severity) => `alerts_${severity.toLowerCase()}`)],
+    ...steps.map((step) => [
+      step.from,
+      step.devices,
+      step.readings,
+      step.packs,
+      step.refused,
+      ...severities.map((severity) => step.alerts[severity] ?? 0),
+    ]),
+  ];
+  downloadFile(`telltale-${from.slice(0, 10)}.csv`, 'text/csv', formatCsv(lines));
 }

@@ -110,7 +110,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
       more: t.now,
       draw: (place) => (
         <>
-          <StepArea values={online} most={maxDevices} place={place} />
+          <StepArea values={online} max={maxDevices} place={place} />
           {notes.silent !== null && (
             <Note
               at={stepAt(notes.silent.from) + 0.5}
@@ -131,7 +131,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
       name: t.readings,
       value: number(now.readings_per_s),
       more: t.now,
-      draw: (place) => <StepArea values={rates} most={Math.max(...rates, 1)} place={place} />,
+      draw: (place) => <StepArea values={rates} max={Math.max(...rates, 1)} place={place} />,
     },
     {
       name: t.alertsLane,
@@ -189,11 +189,11 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
 
 interface StepAreaProps {
   readonly values: readonly number[];
-  readonly most: number;
+  readonly max: number;
   readonly place: LaneLayout;
 }
 
-function StepArea({ values, most: max, place: { x, floor } }: StepAreaProps) {
+function StepArea({ values, max, place: { x, floor } }: StepAreaProps) {
   const y = (value: number): number => floor - (value / max) * HEIGHT;
   const line = values
     .map((value, at) => `${at === 0 ? `M${x(0)} ` : 'V'}${y(value).toFixed(1)}H${x(at + 1).toFixed(1)}`)
@@ -210,7 +210,7 @@ function Baseline({ x, floor, count }: Pick<LaneLayout, 'x' | 'floor'> & { reado
   return <path class="floor" d={`M${x(0)} ${floor}H${x(count)}`} />;
 }
 
-function Bars({ values, place: { x, floor } }: Omit<StepAreaProps, 'most'>) {
+function Bars({ values, place: { x, floor } }: Omit<StepAreaProps, 'max'>) {
   const max = Math.max(...values, 1);
   return (
     <>

@@ -1,4 +1,5 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
+import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
 import { reader, texts } from '../../i18n/texts.ts';
 
@@ -7,43 +8,32 @@ export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statis
   const { locale } = reader.value;
   const number = (value: number): string => formatNumber(value, locale);
   return (
-    <section class="panel" aria-labelledby="zones">
-      <header>
-        <h2 id="zones">{t.byZone}</h2>
-      </header>
-      <table class="table cards zones">
-        <thead>
-          <tr>
-            <th>{t.zone}</th>
-            <th class="num">{t.devicesOf}</th>
-            <th class="num">{t.heard}</th>
-            <th class="num">{t.alertsLane}</th>
-            <th class="num">{t.refused}</th>
+    <Panel id="zones" title={t.byZone}>
+      <Table
+        class="cards zones"
+        columns={[t.zone, [t.devicesOf, 'num'], [t.heard, 'num'], [t.alertsLane, 'num'], [t.refused, 'num']]}
+      >
+        {zones.map(({ zone, devices, availability, alerts, refused }) => (
+          <tr key={zone?.id ?? ''}>
+            <td>
+              {zone === null ? (
+                t.noZone
+              ) : (
+                <a class="name" href={`/devices?zone=${encodeURIComponent(zone.id)}`}>
+                  {zone.name}
+                </a>
+              )}
+            </td>
+            <td class="num">{number(devices)}</td>
+            <td class="num" data-word={t.heard.toLowerCase()}>
+              {availability === null ? '–' : formatPercent(availability, locale)}
+            </td>
+            <td class="num">{number(alerts)}</td>
+            <td class="num">{number(refused)}</td>
           </tr>
-        </thead>
-        <tbody>
-          {zones.map(({ zone, devices, availability, alerts, refused }) => (
-            <tr key={zone?.id ?? ''}>
-              <td>
-                {zone === null ? (
-                  t.noZone
-                ) : (
-                  <a class="name" href={`/devices?zone=${encodeURIComponent(zone.id)}`}>
-                    {zone.name}
-                  </a>
-                )}
-              </td>
-              <td class="num">{number(devices)}</td>
-              <td class="num" data-word={t.heard.toLowerCase()}>
-                {availability === null ? '–' : formatPercent(availability, locale)}
-              </td>
-              <td class="num">{number(alerts)}</td>
-              <td class="num">{number(refused)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
+        ))}
+      </Table>
+    </Panel>
   );
 }
 
@@ -53,10 +43,7 @@ export function RejectionCodesPanel({ statistics: { refusals } }: { readonly sta
   const t = texts.value;
   const maxCount = Math.max(1, ...refusals.map(({ count }) => count));
   return (
-    <section class="panel" aria-labelledby="codes">
-      <header>
-        <h2 id="codes">{refusals.length === 0 ? t.statistics.noneRefused : t.statistics.why}</h2>
-      </header>
+    <Panel id="codes" title={refusals.length === 0 ? t.statistics.noneRefused : t.statistics.why}>
       {refusals.length > 0 && (
         <table class="table codes">
           <tbody>
@@ -77,6 +64,6 @@ export function RejectionCodesPanel({ statistics: { refusals } }: { readonly sta
           </tbody>
         </table>
       )}
-    </section>
+    </Panel>
   );
 }

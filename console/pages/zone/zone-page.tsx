@@ -12,7 +12,9 @@ import { callApi, callApiWithEtag } from '../../api/api.ts';
 import type { ApiResponse } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
-import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { Form, Field, TextField } from '../../components/form.tsx';
+import { useDocumentTitle } from '../../components/layout.tsx';
 import { AreaLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
@@ -53,9 +55,7 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
   const layer = useRef<AreaLayer | undefined>(undefined);
   const latest = useRef(corners);
   latest.current = corners;
-  useEffect(() => {
-    document.title = `${known?.data.name ?? t.draw} · Telltale`;
-  }, [known, t]);
+  useDocumentTitle(known?.data.name ?? t.draw);
   // A multi-part polygon, or one with holes, is left unchanged until the user redraws it.
   const area =
     corners.length === 0 ? known?.data.area : { type: 'Polygon' as const, coordinates: [toClosedRing(corners)] };
@@ -71,46 +71,31 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
     const id = known?.data.id ?? idOf(name);
     const precondition = known === undefined ? { 'if-none-match': '*' } : { 'if-match': known.etag ?? '*' };
     const body = { name: name.trim(), area };
-    try {
-      const saved = await callApiWithEtag(savedZoneSchema, `/v1/zones/${id}`, {
-        method: 'PUT',
-        body,
-        headers: precondition,
-      });
-      navigate('/settings/zones');
-      showToast([t.saved(saved.data.name), ...saved.data.changes].join(' '));
-    } catch (error) {
-      showErrorToast(error);
-    }
+    const saved = await callApiWithEtag(savedZoneSchema, `/v1/zones/${id}`, {
+      method: 'PUT',
+      body,
+      headers: precondition,
+    });
+    navigate('/settings/zones');
+    showToast([t.saved(saved.data.name), ...saved.data.changes].join(' '));
   };
-  const remove = async (): Promise<void> => {
-    try {
-      await callApi(deletedZoneSchema, `/v1/zones/${known?.data.id ?? ''}`, { method: 'DELETE' });
-      navigate('/settings/zones');
-    } catch (error) {
-      showErrorToast(error);
-    }
-  };
+  const remove = withErrorToast(async () => {
+    await callApi(deletedZoneSchema, `/v1/zones/${known?.data.id ?? ''}`, { method: 'DELETE' });
+    navigate('/settings/zones');
+  });
   const isReady = idOf(name) !== '' && (corners.length >= 3 || (corners.length === 0 && known !== undefined));
   return (
     <main id="main" class="zone-editor" tabIndex={-1}>
-      <form
-        class="say"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void save();
-        }}
-      >
+      <Form class="sidebar" onSubmit={save}>
         <p class="crumb">
           <a href="/settings/zones">{t.title}</a>
         </p>
         <h1>{known?.data.name ?? t.draw}</h1>
-        <label class="field">
-          {t.name}{' '}
-          <input class="input" value={name} maxLength={200} onInput={(event) => setName(event.currentTarget.value)} />
-        </label>
-        <label class="field">
-          {t.corners}
+        <TextField label={t.name} value={name} maxLength={200} onValueChange={setName} />
+        <Field
+          label={t.corners}
+          hint={known !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.cornersHint}
+        >
           <textarea
             class="input mono"
             rows={8}
@@ -120,10 +105,7 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
             }}
             onInput={(event) => setCorners(parseVertices(event.currentTarget.value) ?? corners)}
           />
-          <small>
-            {known !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.cornersHint}
-          </small>
-        </label>
+        </Field>
         <div class="toolbar">
           <button class="btn main" disabled={!isReady}>
             {t.save}
@@ -142,7 +124,7 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
             </button>
           )}
         </div>
-      </form>
+      </Form>
       <MapView devices={devices} scene={scene} view={view} padding={PADDING} label={t.mapLabel} onReady={start} />
     </main>
   );

@@ -1,25 +1,23 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { importedZonesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { currentUser } from '../../api/session.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { FileButton } from '../../components/file-button.tsx';
 import { readBase64 } from '../../components/files.ts';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
+import { PageLayout, Table } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** Lists and imports zones, the named areas that scope accounts and rules. */
 export function ZonesPage() {
   const t = texts.value.zones;
-  const zones = useResource('zones', (signal) => callApi(zonesSchema, '/v1/zones?limit=2000', { signal }));
+  const zones = useApi(zonesSchema, '/v1/zones?limit=2000');
   /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
-  useEffect(() => {
-    document.title = `${t.title} · Telltale`;
-  }, [t]);
   const mayChange = currentUser.value?.role === 'admin';
   const load = async (file: File): Promise<void> => {
     const body = { name: file.name, content: await readBase64(file) };
@@ -35,10 +33,11 @@ export function ZonesPage() {
     }
   };
   return (
-    <main id="main" class="page zones" tabIndex={-1}>
-      <header class="page-head">
-        <h1>{t.title}</h1>
-        {mayChange && (
+    <PageLayout
+      class="zones"
+      title={t.title}
+      header={
+        mayChange && (
           <div class="end">
             <FileButton
               text={t.import}
@@ -51,8 +50,9 @@ export function ZonesPage() {
               </a>
             )}
           </div>
-        )}
-      </header>
+        )
+      }
+    >
       {notes.length > 0 && (
         <ul class="panel body" role="alert">
           {notes.map((note) => (
@@ -63,30 +63,22 @@ export function ZonesPage() {
       <section class="panel" aria-label={t.title}>
         <AsyncList from={zones} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
-            <table class="table cards">
-              <thead>
-                <tr>
-                  <th>{t.zone}</th>
-                  <th class="num">{t.devices}</th>
+            <Table class="cards" columns={[t.zone, [t.devices, 'num']]}>
+              {found.map(({ id, name, devices }) => (
+                <tr key={id}>
+                  <td>
+                    <a class="name" href={`/settings/zones/${id}`}>
+                      {name}
+                    </a>{' '}
+                    <span class="mono quiet">{id}</span>
+                  </td>
+                  <td class="num">{devices}</td>
                 </tr>
-              </thead>
-              <tbody>
-                {found.map(({ id, name, devices }) => (
-                  <tr key={id}>
-                    <td>
-                      <a class="name" href={`/settings/zones/${id}`}>
-                        {name}
-                      </a>{' '}
-                      <span class="mono quiet">{id}</span>
-                    </td>
-                    <td class="num">{devices}</td>
-                  </tr>
-                ))}
-              </tbody>
-            </table>
+              ))}
+            </Table>
           )}
         </AsyncList>
       </section>
-    </main>
+    </PageLayout>
   );
 }

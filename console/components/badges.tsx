@@ -1,0 +1,31 @@
+import { now } from '../api/clock.ts';
+import type { CapStatus, Severity } from '../../core/alerts/alert.ts';
+import { formatDateTime } from '../format/times.ts';
+import { reader, texts } from '../i18n/texts.ts';
+import { Icon, severityIcon } from './icon.tsx';
+import type { DeviceState } from '../../contracts/api/devices.ts';
+
+/** A severity as a coloured icon and label. */
+export function SeverityBadge({ severity, status }: { readonly severity: Severity; readonly status?: CapStatus }) {
+  return (
+    <span class={`sev sev-${severity.toLowerCase()}`}>
+      <Icon name={severityIcon(severity, status)} />
+      {texts.value.severity[severity]}
+    </span>
+  );
+}
+
+/** An ISO timestamp in the user's time zone; the date is omitted if it is today. */
+export function DateTime({ at }: { readonly at: string }) {
+  return <time dateTime={at}>{formatDateTime(Date.parse(at), reader.value, now.value)}</time>;
+}
+
+/** A device's state as an icon and a label. */
+export function DeviceStateBadge({ state }: { readonly state: DeviceState }) {
+  return (
+    <span class={`state state-${state}`}>
+      <Icon name={state} />
+      {texts.value.state[state]}
+    </span>
+  );
+}

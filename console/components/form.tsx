@@ -1,0 +1,127 @@
+import type { ComponentChildren, ComponentProps } from 'preact';
+import { withErrorToast } from '../app/toast.tsx';
+import { texts } from '../i18n/texts.ts';
+
+interface FormProps {
+  readonly class?: string;
+  /** Receives the form's named fields. If it throws, the error is shown in a toast. */
+  readonly onSubmit?: (form: FormData) => Promise<void> | void;
+  readonly children: ComponentChildren;
+}
+
+/** A form that is submitted by script, without a page load. */
+export function Form({ onSubmit = () => undefined, ...props }: FormProps) {
+  return (
+    <form
+      {...props}
+      onSubmit={(event) => {
+        event.preventDefault();
+        void withErrorToast(onSubmit)(new FormData(event.currentTarget));
+      }}
+    />
+  );
+}
+
+/** The Cancel and submit buttons at the end of an inline form. */
+export function FormActions({
+  submitLabel,
+  onCancel,
+}: {
+  readonly submitLabel: string;
+  readonly onCancel: () => void;
+}) {
+  return (
+    <div class="actions">
+      <button type="button" class="btn" onClick={onCancel}>
+        {texts.value.frame.cancel}
+      </button>
+      <button class="btn main">{submitLabel}</button>
+    </div>
+  );
+}
+
+interface LabelProps {
+  readonly label: string;
+  /** Help text below the control. */
+  readonly hint?: string | undefined;
+}
+
+/** Wraps any form control in a label with optional help text. */
+export function Field({ label, hint, children }: LabelProps & { readonly children: ComponentChildren }) {
+  return (
+    <label class="field">
+      {label} {children}
+      {hint !== undefined && <small>{hint}</small>}
+    </label>
+  );
+}
+
+/** An element's attributes, with a callback for its value in place of the raw event handlers. */
+type ControlProps<Tag extends 'input' | 'textarea' | 'select'> = Omit<
+  ComponentProps<Tag>,
+  'class' | 'label' | 'ref' | 'onInput' | 'onChange'
+> & {
+  readonly class?: string;
+  readonly onValueChange?: (value: string) => void;
+};
+
+/** A labelled `<input>`. Other props become its attributes. */
+export function TextField({
+  label,
+  hint,
+  class: className = '',
+  onValueChange,
+  ...props
+}: LabelProps & ControlProps<'input'>) {
+  return (
+    <Field label={label} hint={hint}>
+      <input {...props} class={`input ${className}`} onInput={(event) => onValueChange?.(event.currentTarget.value)} />
+    </Field>
+  );
+}
+
+export type SelectOption = readonly [value: string | number, label: string | undefined];
+
+type SelectProps = Omit<ControlProps<'select'>, 'class' | 'defaultValue'> & {
+  /** Listed after any `<option>` children. */
+  readonly options: readonly SelectOption[];
+  /** The initially selected option of an uncontrolled select. */
+  readonly defaultValue?: string | number | undefined;
+};
+
+/** A `<select>` without a visible label; give it an `aria-label`. */
+export function Select({ options, defaultValue, onValueChange, children, ...props }: SelectProps) {
+  return (
+    <select {...props} class="select" onChange={(event) => onValueChange?.(event.currentTarget.value)}>
+      {children}
+      {options.map(([value, label]) => (
+        <option key={value} value={value} selected={value === defaultValue || undefined}>
+          {label}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+/** A labelled `<select>`. */
+export function SelectField({ label, hint, ...props }: LabelProps & SelectProps) {
+  return (
+    <Field label={label} hint={hint}>
+      <Select {...props} />
+    </Field>
+  );
+}
+
+interface CheckboxProps extends Pick<ComponentProps<'input'>, 'name' | 'checked' | 'disabled'> {
+  readonly label: string;
+  readonly class?: string;
+  readonly onToggle?: (isChecked: boolean) => void;
+}
+
+export function Checkbox({ label, class: className, onToggle, ...props }: CheckboxProps) {
+  return (
+    <label class={className}>
+      <input {...props} type="checkbox" onChange={(event) => onToggle?.(event.currentTarget.checked)} /> {label}
+    </label>
+  );
+}
