@@ -80,13 +80,13 @@ test('an operator gives a device a status and tags, mutes a rule, and looks afte
       [['alert', 'cancel', 'nobody', '--by', 'ana'], /no alert has the id nobody/],
       [['alert', 'cancel', id], /--by/],
       [['alert', 'acknowledge', id, '--by', 'two words'], /--by is a name/],
-      [['alert', 'acknowledge', id, '--by', 'ana', '--note', 'two\nlines'], /--note is one line/],
+      [['alert', 'acknowledge', id, '--by', 'ana', '--note', 'two\nlines'], /--note must be one line/],
       [['mute', 'strong-motion'], /--for <duration> is missing/],
       [['mute', 'strong-motion', '--for', 'soon'], /soon/],
       [['mute', 'no-rule', '--for', '1h'], /no rule has the id no-rule/],
       [['describe', 'dev-1'], /nothing to change/],
       [['describe', 'dev-1', '--status', 'Serious'], /none of Actual, Exercise, Test/],
-      [['describe', 'dev-1', '--tag', 'two words'], /is no tag/],
+      [['describe', 'dev-1', '--tag', 'two words'], /is not a valid tag/],
       [['describe', 'nobody', '--no-tags'], /no device has the id nobody/],
     ] as const) {
       const { code, lines } = await admin(...args);

@@ -126,7 +126,7 @@ test('device keys are added, rotated and revoked, two of them active at most', a
   await json('keys', 'add', 'dev-k', '--key-id', '2', '--new-key', 'k2.pem');
   await assertRefused(
     1,
-    /3 active keys, and 2 is the most/,
+    /3 active keys, but the maximum is 2/,
     'keys',
     'add',
     'dev-k',
@@ -135,8 +135,8 @@ test('device keys are added, rotated and revoked, two of them active at most', a
     '--new-key',
     'k3.pem',
   );
-  await assertRefused(1, /2 is the most/, 'keys', 'rotate', 'dev-k', '--key-id', '3', '--new-key', 'k3.pem');
-  await assertRefused(1, /dev-k\/2 is a key already/, 'keys', 'add', 'dev-k', '--key-id', '2', '--new-key', 'k3.pem');
+  await assertRefused(1, /the maximum is 2/, 'keys', 'rotate', 'dev-k', '--key-id', '3', '--new-key', 'k3.pem');
+  await assertRefused(1, /dev-k\/2 already exists/, 'keys', 'add', 'dev-k', '--key-id', '2', '--new-key', 'k3.pem');
   await assertRefused(1, /there is no device nobody/, 'keys', 'add', 'nobody', '--key-id', '2', '--new-key', 'k3.pem');
   await json('keys', 'revoke', 'dev-k', '1');
   await json('keys', 'rotate', 'dev-k', '--key-id', '3', '--new-key', 'k3.pem', '--overlap', '1h');
@@ -337,7 +337,7 @@ test('a place is named, moved, listed and deleted, and the services know each ch
   const norcia = { place: 'norcia', name: 'Norcia', lat: 42.792, lon: 13.093 };
   assert.deepEqual(await json('places', 'add', 'Norcia', '--lat', '42.792', '--lon', '13.093'), norcia);
   await assertRefused(1, /already exists/, 'places', 'add', 'norcia', '--lat', '1', '--lon', '1');
-  await assertRefused(2, /--lat 98 is not on the globe/, 'places', 'add', 'Preci', '--lat', '98', '--lon', '1');
+  await assertRefused(2, /--lat 98 is out of range/, 'places', 'add', 'Preci', '--lat', '98', '--lon', '1');
   await json('places', 'change', 'norcia', '--lat', '42.8', '--lon', '13.1');
   assert.deepEqual(await json('places', 'list'), { places: [{ ...norcia, lat: 42.8, lon: 13.1 }] });
   assert.match((await stores.redis.hget(redisKeys.places, 'norcia')) ?? '', /"lat":42.8,/);

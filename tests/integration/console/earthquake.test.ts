@@ -38,7 +38,7 @@ test('an operator names a place, and is told what is wrong with a position', asy
   await type(page, 'Latitude', '-98.3');
   await type(page, 'Longitude', '-98,3');
   await press(page, 'Save');
-  await says(page, 'is not on the globe');
+  await says(page, 'is out of range');
   await type(page, 'Latitude', '19.06');
   await press(page, 'Save');
   await says(page, '19.060° N 98.300° W');

@@ -11,10 +11,10 @@ test('each mistake of an input is named by its place, and told without the name 
   assert.deepEqual(parsed.error, {
     code: 'schema-invalid',
     detail:
-      'status Tset is none of Actual, Exercise, Test; tags 1 a b is no tag: letters, digits and _ . -, at most 64; lat 91 is out of range: use degrees from -90 to 90',
+      'status Tset is not one of Actual, Exercise, Test; tags 1 a b is not a valid tag: letters, digits and _ . -, at most 64; lat 91 is out of range: use degrees from -90 to 90',
     errors: [
-      { pointer: '/status', detail: 'Tset is none of Actual, Exercise, Test' },
-      { pointer: '/tags/1', detail: 'a b is no tag: letters, digits and _ . -, at most 64' },
+      { pointer: '/status', detail: 'Tset is not one of Actual, Exercise, Test' },
+      { pointer: '/tags/1', detail: 'a b is not a valid tag: letters, digits and _ . -, at most 64' },
       { pointer: '/lat', detail: '91 is out of range: use degrees from -90 to 90' },
     ],
   });

@@ -10,6 +10,6 @@ test('no device enrols under the name of the platform', () => {
 });
 
 test('an operator is told whether an id is that of the platform or none at all', () => {
-  assert.throws(() => deviceSchema.parse(PROBE_DEVICE_ID), /is the platform itself/);
+  assert.throws(() => deviceSchema.parse(PROBE_DEVICE_ID), /is reserved for the platform/);
   assert.throws(() => deviceSchema.parse('gauge 1'), /is not a device id/);
 });
