@@ -1,5 +1,5 @@
 import type { Evidence } from '../../core/alerts/alert.ts';
-import { withUnitOfMeasure, withUnitOfReading } from '../../core/alerts/evidence-text.ts';
+import { appendMeasureUnit, appendReadingUnit } from '../../core/alerts/evidence-text.ts';
 
 type PrintedEvidence = Pick<Evidence, 'limit' | 'measure' | 'unit'> & {
   readonly shaking?: { readonly magnitude?: number | undefined } | undefined;
@@ -25,9 +25,9 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
   }
   const last = readings.at(-1);
   return [
-    ...(last === undefined ? [] : [`${last.metric} ${withUnitOfReading(String(last.value), evidence)}`]),
-    ...(measure === undefined ? [] : [`measure ${withUnitOfMeasure(round(measure), ruleKind, evidence)}`]),
-    ...(limit === undefined ? [] : [`limit ${withUnitOfMeasure(String(limit), ruleKind, evidence)}`]),
+    ...(last === undefined ? [] : [`${last.metric} ${appendReadingUnit(String(last.value), evidence)}`]),
+    ...(measure === undefined ? [] : [`measure ${appendMeasureUnit(round(measure), ruleKind, evidence)}`]),
+    ...(limit === undefined ? [] : [`limit ${appendMeasureUnit(String(limit), ruleKind, evidence)}`]),
   ];
 }
 

@@ -10,7 +10,7 @@ import { LocalPlane } from '../geo/local-plane.ts';
 import { destination, type Position } from '../geo/position.ts';
 import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
 import { shakingParameters, type Circle } from './cap-shaking.ts';
-import { withUnitOfMeasure, withUnitOfReading } from './evidence-text.ts';
+import { appendMeasureUnit, appendReadingUnit } from './evidence-text.ts';
 
 /** The transition fields that a CAP message uses. */
 export interface CapTransition {
@@ -102,8 +102,8 @@ export function writeCap(
     xmlElement('severity', last.severity),
     xmlElement('certainty', last.kind === 'cancelled' ? 'Unlikely' : 'Observed'),
     xmlElement('effective', sentOf(last)),
-    xmlElement('onset', capTime(last.at_us)),
-    xmlElement('expires', capTime(last.decided_us + source.expiresAfterS * 1e6)),
+    xmlElement('onset', formatCapTime(last.at_us)),
+    xmlElement('expires', formatCapTime(last.decided_us + source.expiresAfterS * 1e6)),
     source.senderName === undefined ? '' : xmlElement('senderName', source.senderName),
     xmlElement('headline', last.headline),
     xmlElement('description', source.description),
@@ -137,7 +137,7 @@ export function circleAround(centre: Position, radiusM: number): readonly Positi
  * A polygon that contains the circle, as more consumers support polygons. Falls back to the circle across the
  * antimeridian or a pole, where a polygon is ambiguous.
  */
-export function areaCovering(circle: Circle, description: string): CapArea {
+export function capAreaOfCircle(circle: Circle, description: string): CapArea {
   const radiusM = circle.radiusM / Math.cos(Math.PI / POLYGON_VERTICES);
   if (boxesAround(circle, radiusM).some(({ east }) => east === 180)) return { description, circle };
   const polygon = Array.from({ length: POLYGON_VERTICES }, (_, corner) =>
@@ -147,7 +147,7 @@ export function areaCovering(circle: Circle, description: string): CapArea {
 }
 
 /** Formats a time in whole UTC seconds. CAP requires the offset -00:00 and forbids Z. */
-export function capTime(unixUs: number): string {
+export function formatCapTime(unixUs: number): string {
   return `${new Date(Math.floor(unixUs / 1e6) * 1000).toISOString().slice(0, 19)}-00:00`;
 }
 
@@ -156,7 +156,7 @@ function identifierOf({ alert_id: id, version }: Pick<CapTransition, 'alert_id' 
 }
 
 function sentOf({ decided_us: decidedUs }: Pick<CapTransition, 'decided_us'>): string {
-  return capTime(decidedUs);
+  return formatCapTime(decidedUs);
 }
 
 function parametersOf({ rule, rule_kind: kind, evidence }: CapTransition): readonly (readonly [string, string])[] {
@@ -164,15 +164,15 @@ function parametersOf({ rule, rule_kind: kind, evidence }: CapTransition): reado
   const reading = evidence.readings.at(-1);
   return [
     ['rule', `${rule} version ${version}`],
-    ...(measure === undefined ? [] : [['measure', withUnitOfMeasure(String(measure), kind, evidence)] as const]),
+    ...(measure === undefined ? [] : [['measure', appendMeasureUnit(String(measure), kind, evidence)] as const]),
     // Thresholds and readings are omitted unless their unit is known.
     ...(unit === undefined || limit === undefined
       ? []
-      : [['limit', withUnitOfMeasure(String(limit), kind, evidence)] as const]),
+      : [['limit', appendMeasureUnit(String(limit), kind, evidence)] as const]),
     ...(unit === undefined || reading === undefined
       ? []
-      : [['reading', `${reading.metric} ${withUnitOfReading(String(reading.value), evidence)}`] as const]),
-    ...(origin === undefined ? [] : [['originTime', capTime(origin.time_us)] as const]),
+      : [['reading', `${reading.metric} ${appendReadingUnit(String(reading.value), evidence)}`] as const]),
+    ...(origin === undefined ? [] : [['originTime', formatCapTime(origin.time_us)] as const]),
     ...(origin === undefined ? [] : [['epicentreErrorMetres', String(Math.round(origin.error_m))] as const]),
     ...(evidence.shaking === undefined ? [] : shakingParameters(evidence.shaking)),
   ];

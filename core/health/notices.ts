@@ -5,7 +5,7 @@ import { findingKey, type Finding, type FindingCode } from './finding.ts';
 export const CHECKS_TO_CONFIRM = 3;
 export const CHECKS_TO_RECOVER = 12;
 /** Longer recovery period after a relapse, so that a flapping fault counts as one incident. */
-export const CHECKS_TO_RECOVER_AGAIN = 180;
+export const CHECKS_TO_RECOVER_AFTER_RELAPSE = 180;
 /** Minimum interval before the same kind of problem is reported for another rule, route, channel or zone. */
 export const CHECKS_BETWEEN_NOTICES = 30;
 const RELAPSE_WITHIN_CHECKS = 360;
@@ -67,7 +67,7 @@ export function advanceNoticeState(before: NoticeState, problems: readonly strin
     const sent = { ...state, pending: {}, reported: [...reported, ...unreported], checksSinceNotice: 0, isRelapse };
     return { state, notice: { kind: 'degraded', state: sent } };
   }
-  if (isOpen && state.clearChecks >= (state.isRelapse ? CHECKS_TO_RECOVER_AGAIN : CHECKS_TO_RECOVER)) {
+  if (isOpen && state.clearChecks >= (state.isRelapse ? CHECKS_TO_RECOVER_AFTER_RELAPSE : CHECKS_TO_RECOVER)) {
     return { state, notice: { kind: 'recovered', state: { ...INITIAL_NOTICE_STATE, checksSinceNotice: 0 } } };
   }
   return { state };

@@ -3,7 +3,7 @@ import type { QuorumRule } from '../detection/rules/rule.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
-import { centreOf, type Station } from './quorum-rule.ts';
+import { centroidOf, type QuorumStation } from './quorum-rule.ts';
 
 const MAX_ZONES = 20;
 const MAX_NAMED = 5;
@@ -11,13 +11,13 @@ const MAX_NAMED = 5;
 const NEAREST_PER_VOTE = 4;
 const MAX_CACHED_PLACES = 100;
 
-export interface OfflineInput {
+export interface OfflineZonesInput {
   readonly devices: readonly FleetDevice[];
   /** The zones to report; null for all zones and for devices outside any zone. */
   readonly zones: readonly string[] | null;
   readonly hasZones: boolean;
   readonly nameOfZone: (zone: string) => string;
-  readonly quorums: readonly { readonly rule: QuorumRule; readonly stations: readonly Station[] }[];
+  readonly quorums: readonly { readonly rule: QuorumRule; readonly stations: readonly QuorumStation[] }[];
   readonly states: DeviceStates;
 }
 
@@ -29,7 +29,7 @@ export function findOfflineZones({
   nameOfZone,
   quorums,
   states,
-}: OfflineInput): readonly Finding[] {
+}: OfflineZonesInput): readonly Finding[] {
   const groups = new Map<string | null, { total: number; offline: FleetDevice[] }>();
   for (const device of devices) {
     const isOffline = states.connection(device.id) === 'offline';
@@ -47,7 +47,7 @@ export function findOfflineZones({
     .map(([zone, { total, offline }]) => {
       const placed = offline.flatMap(({ position }) => (position === null ? [] : [{ position }]));
       const times =
-        placed.length === 0 || quorums.length === 0 ? undefined : detectionTimes(centreOf(placed), quorums, states);
+        placed.length === 0 || quorums.length === 0 ? undefined : detectionTimes(centroidOf(placed), quorums, states);
       const sinceMs = offline.reduce((least, { id }) => Math.min(least, states.lastSeenMs(id) ?? Infinity), Infinity);
       const facts = {
         zone: zone === null ? null : { id: zone, name: nameOfZone(zone) },
@@ -80,13 +80,13 @@ const weightOf = (facts: { isUndetected: boolean; delayS: number | null; offline
 /** Seconds until the first quorum is reached, with all stations and with only those online; Infinity if never. */
 function detectionTimes(
   place: Position,
-  quorums: OfflineInput['quorums'],
+  quorums: OfflineZonesInput['quorums'],
   states: DeviceStates,
 ): { readonly withAllS: number; readonly nowS: number } {
   let [withAllS, nowS] = [Infinity, Infinity];
   for (const { rule, stations } of quorums) {
     const all = nearestFirst(stations, place, rule.within_m);
-    const timeOf = (some: readonly Station[]): number =>
+    const timeOf = (some: readonly QuorumStation[]): number =>
       noticeTimeS(rule, place, some.slice(0, NEAREST_PER_VOTE * rule.k)) ?? noticeTimeS(rule, place, some) ?? Infinity;
     withAllS = Math.min(withAllS, timeOf(all));
     nowS = Math.min(nowS, timeOf(all.filter(({ device }) => states.connection(device) !== 'offline')));
@@ -95,10 +95,10 @@ function detectionTimes(
 }
 
 /** Cache of nearby stations, by network and place: the same devices are usually offline in consecutive checks. */
-const neighbourhoods = new WeakMap<readonly Station[], Map<string, readonly Station[]>>();
+const neighbourhoods = new WeakMap<readonly QuorumStation[], Map<string, readonly QuorumStation[]>>();
 
-function nearestFirst(stations: readonly Station[], place: Position, radiusM: number): readonly Station[] {
-  const known = neighbourhoods.get(stations) ?? new Map<string, readonly Station[]>();
+function nearestFirst(stations: readonly QuorumStation[], place: Position, radiusM: number): readonly QuorumStation[] {
+  const known = neighbourhoods.get(stations) ?? new Map<string, readonly QuorumStation[]>();
   neighbourhoods.set(stations, known);
   const key = `${place.lat}|${place.lon}`;
   const degrees = radiusM / 110_000;

@@ -15,14 +15,14 @@ const METRES_PER_DEGREE = 111_195;
 /** Measured offsets include network delay and up to a second of rounding, so smaller differences are noise. */
 const CLOCK_RESOLUTION_MS = 600;
 
-export interface Station extends PossibleVoter {
+export interface QuorumStation extends PossibleVoter {
   readonly record: FleetDevice;
 }
 
 /** A quorum rule's stations and configuration findings, derived from the registry alone. */
 export interface QuorumNetwork {
   /** Devices that can vote, including those that have not sent anything yet. */
-  readonly stations: readonly Station[];
+  readonly stations: readonly QuorumStation[];
   readonly findings: readonly Finding[];
   readonly canReachQuorum: boolean;
 }
@@ -88,7 +88,7 @@ function explainTooFew(
   return { code: 'no-devices', level, facts: { metrics: [...new Set(metrics)] } };
 }
 
-function explainLayout(rule: QuorumRule, stations: readonly Station[]): Finding | undefined {
+function explainLayout(rule: QuorumRule, stations: readonly QuorumStation[]): Finding | undefined {
   const needed = rule.k;
   const independent = votersAmong(stations).length;
   if (independent < needed) {
@@ -110,16 +110,16 @@ function explainLayout(rule: QuorumRule, stations: readonly Station[]): Finding 
  * Explains why a correctly configured network cannot reach its quorum now: the first filter that leaves too few
  * stations.
  */
-export function checkStations(
+export function checkStationAvailability(
   rule: QuorumRule,
-  stations: readonly Station[],
+  stations: readonly QuorumStation[],
   states: DeviceStates,
 ): readonly Finding[] {
   const skipped = new Set(rule.triggers.flatMap((id) => states.skipped.get(id) ?? []).map(({ device }) => device));
   const stages = [
-    ['voters-offline', ({ device }: Station) => states.connection(device) !== 'online'],
-    ['voters-faulty', ({ device }: Station) => states.isFaulty(device) || skipped.has(device)],
-    ['voters-quarantined', ({ device }: Station) => states.isQuarantined(rule, device)],
+    ['voters-offline', ({ device }: QuorumStation) => states.connection(device) !== 'online'],
+    ['voters-faulty', ({ device }: QuorumStation) => states.isFaulty(device) || skipped.has(device)],
+    ['voters-quarantined', ({ device }: QuorumStation) => states.isQuarantined(rule, device)],
   ] as const;
   let left = stations;
   for (const [code, isLost] of stages) {
@@ -134,7 +134,7 @@ export function checkStations(
 }
 
 /** Fast path: every clock is measured, and none differs measurably. */
-function areClocksAlike(stations: readonly Station[], states: DeviceStates): boolean {
+function areClocksAlike(stations: readonly QuorumStation[], states: DeviceStates): boolean {
   let [lowestMs, highestMs] = [Infinity, -Infinity];
   for (const { device } of stations) {
     const offsetMs = states.clockOffsetMs(device);
@@ -149,19 +149,19 @@ function areClocksAlike(stations: readonly Station[], states: DeviceStates): boo
  * An adaptive quorum requires an extra vote only where it has spare stations, so only its time window can cause a
  * fault.
  */
-function adaptTo(rule: QuorumRule, stations: readonly Station[]): QuorumRule {
+function adaptTo(rule: QuorumRule, stations: readonly QuorumStation[]): QuorumRule {
   const around = stations[0]?.position;
   if (rule.adaptive !== true || around === undefined) return rule;
   return effectiveQuorum(rule, around, stations);
 }
 
-const sampleOfStations = (stations: readonly Station[]) => sampleDevices(stations.map(({ record }) => record));
+const sampleOfStations = (stations: readonly QuorumStation[]) => sampleDevices(stations.map(({ record }) => record));
 
 /**
  * Only differences between clocks matter. A station that is out of sync cannot vote, and also counts against
  * `fraction`.
  */
-function checkClocks(rule: QuorumRule, stations: readonly Station[], states: DeviceStates): readonly Finding[] {
+function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], states: DeviceStates): readonly Finding[] {
   const toleranceMs = Math.max(CLOCK_RESOLUTION_MS, toleranceS(rule) * 1000);
   const measured = stations.flatMap((station) => {
     const offsetMs = states.clockOffsetMs(station.device);
@@ -203,7 +203,7 @@ function densestCentre(values: readonly number[], width: number): number {
 }
 
 /** The maximum number of independent votes that an event can get anywhere, capped at `k`. */
-function maxVotes(rule: QuorumRule, stations: readonly Station[]): number {
+function maxVotes(rule: QuorumRule, stations: readonly QuorumStation[]): number {
   const [first] = stations;
   if (first === undefined) return 0;
   // Fast path for large networks, where a few stations usually suffice.
@@ -224,13 +224,13 @@ function maxVotes(rule: QuorumRule, stations: readonly Station[]): number {
     most = Math.max(most, votesAt(position));
     // With a wave, distances count from the epicentre, which may lie between the stations.
     if (most < limit && rule.wave)
-      most = Math.max(most, votesAt(centreOf([...index.within(position, 2 * rule.within_m)])));
+      most = Math.max(most, votesAt(centroidOf([...index.within(position, 2 * rule.within_m)])));
     if (most >= limit) return limit;
   }
   return most;
 }
 
-export function centreOf(placed: readonly { readonly position: Position }[]): Position {
+export function centroidOf(placed: readonly { readonly position: Position }[]): Position {
   const origin = placed[0]?.position ?? { lat: 0, lon: 0 };
   let [lat, east] = [0, 0];
   for (const { position } of placed) {

@@ -7,7 +7,7 @@ import type { AlertLocation } from './delivery.ts';
 import { canRaiseAlert, checkDeviceRule } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
-import { checkQuorumNetwork, checkStations, type QuorumNetwork } from './quorum-rule.ts';
+import { checkQuorumNetwork, checkStationAvailability, type QuorumNetwork } from './quorum-rule.ts';
 import { strongEarthquakeShaking } from './strong-earthquake.ts';
 import { ignoresBooleans, type UnmonitoredDevices } from './unwatched-devices.ts';
 
@@ -109,7 +109,7 @@ export class RuleModel {
     const { stations, findings, canReachQuorum: canAgree } = this.networkOf(rule);
     if (!canAgree || states === undefined) return findings;
     const isNew = this.#isNewFor(rule.status);
-    const live = checkStations(rule, stations, states).map((each): Finding =>
+    const live = checkStationAvailability(rule, stations, states).map((each): Finding =>
       isNew ? { ...each, level: 'setup' } : each,
     );
     return [...live, ...findings];

@@ -71,7 +71,7 @@ export interface AddressResults {
 }
 
 /** The outcome of one attempt. */
-export type Sent = { readonly ok: true } | ({ readonly ok: false } & SendFailure);
+export type SendResult = { readonly ok: true } | ({ readonly ok: false } & SendFailure);
 
 export interface SendFailure {
   /** Error text shown to operators, without a full stop. Never contains a secret. */
@@ -104,7 +104,7 @@ export const abandonAttempt = (delivery: Delivery, wasStarted: boolean): Deliver
   arrived: delivery.arrived ?? (wasStarted ? 'maybe' : undefined),
 });
 
-export function finishAttempt(delivery: Delivery, sent: Sent, tookMs: number, nowMs: number): Delivery {
+export function finishAttempt(delivery: Delivery, sent: SendResult, tookMs: number, nowMs: number): Delivery {
   const attempts = delivery.attempts + 1;
   const attempted = { ...delivery, attempts, lastAttempt: { atMs: nowMs, tookMs }, inFlightSinceMs: undefined };
   if (sent.ok) {

@@ -17,7 +17,7 @@ export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, aler
 }
 
 /** The next time at which a mute may begin or a schedule may close. */
-export function nextQuietEdgeMs({ mutes, routes }: Routing, alert: TrackedAlert, nowMs: number): number {
+export function nextQuietStartMs({ mutes, routes }: Routing, alert: TrackedAlert, nowMs: number): number {
   const starts = (mutes.get(alert.rule) ?? []).map(({ from }) => (from === undefined ? 0 : Date.parse(from)));
   const hasSchedule = routes.some(({ route }) => route.schedule !== undefined);
   const minuteMs = hasSchedule ? (Math.floor(nowMs / MINUTE_MS) + 1) * MINUTE_MS : Infinity;

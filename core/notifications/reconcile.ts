@@ -5,7 +5,7 @@ import type { AlertProgress, NotificationLog } from './notification-log.ts';
 import { planMandatoryEnds } from './plan-ends.ts';
 import { planRoute, type PlanContext } from './plan-route.ts';
 import { planSubscribers } from './plan-subscribers.ts';
-import { nextQuietEdgeMs } from './quiet-hours.ts';
+import { nextQuietStartMs } from './quiet-hours.ts';
 import type { Routing } from './routing.ts';
 import { settleDeliveries } from './settle.ts';
 import type { StormWindow, StormWindows } from './storm.ts';
@@ -69,7 +69,7 @@ export function reconcileNotifications({ alerts, routing, log, storms, nowMs, id
   const { sends, wakeMs } = chooseSends(deliveries, alerts, routing, nowMs);
   const last = alerts.at(-1);
   // A queued notification must be withdrawn if a mute begins or the schedule closes before it is sent.
-  if (sends.length > 0 && last !== undefined) plan.wakeAt(nextQuietEdgeMs(routing, last, nowMs));
+  if (sends.length > 0 && last !== undefined) plan.wakeAt(nextQuietStartMs(routing, last, nowMs));
   return { log: { deliveries, progress }, sends, wakeMs: Math.min(wakeMs, plan.wakeMs), storms: changedStorms };
 }
 

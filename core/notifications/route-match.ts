@@ -35,7 +35,7 @@ export const overlapsZones = (zones: readonly string[] | null, others: readonly 
  * @param zones null for all zones
  * @param minIntensity ignored by an alert without an estimate of shaking
  */
-export function concernsZones(zones: readonly string[] | null, alert: ZonedAlert, minIntensity?: number): boolean {
+export function alertAffectsZones(zones: readonly string[] | null, alert: ZonedAlert, minIntensity?: number): boolean {
   if (zones !== null) return matchZones(zones, alert, minIntensity) !== undefined;
   return (
     minIntensity === undefined || alert.shaking === undefined || peakWarnedIntensity(alert.shaking) >= minIntensity
@@ -54,13 +54,13 @@ export function passesRouteFilters(route: RouteFilters, reach: readonly string[]
     (minimum === undefined || isSeverityAtLeast(alert.severity, minimum)) &&
     (rules === undefined || rules.includes(alert.rule)) &&
     (kinds === undefined || kinds.includes(alert.rule_kind)) &&
-    concernsZones(zones ?? null, alert, minIntensity) &&
-    concernsZones(reach, alert, minIntensity)
+    alertAffectsZones(zones ?? null, alert, minIntensity) &&
+    alertAffectsZones(reach, alert, minIntensity)
   );
 }
 
 /** Whether an alert passes a route's filters and its schedule is open. */
-export const isRouted = (
+export const matchesRouteAt = (
   route: RouteFilters,
   reach: readonly string[] | null,
   alert: RoutedAlert,

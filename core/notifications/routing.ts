@@ -2,7 +2,7 @@ import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Mute } from '../detection/rules/active-hours.ts';
 import type { Position } from '../geo/position.ts';
 import { ROLES, type Role } from '../roles.ts';
-import { concernsZones, overlapsZones, type RouteFilters } from './route-match.ts';
+import { alertAffectsZones, overlapsZones, type RouteFilters } from './route-match.ts';
 
 type Zones = readonly string[] | null;
 
@@ -107,7 +107,7 @@ export function findFallbackChains(
 ): readonly FallbackChain[] {
   const channels = channelIds
     .flatMap((id) => routing.channels.get(id) ?? [])
-    .filter((channel) => concernsZones(channel.zones, alert, route.route.min_intensity));
+    .filter((channel) => alertAffectsZones(channel.zones, alert, route.route.min_intensity));
   const own = channels.filter(({ hasRecipients }) => hasRecipients).map(toOwnHop);
   const people = own.length === channels.length ? [] : findPeople(routing, route, to, alert);
   const personal = people
@@ -121,7 +121,7 @@ export function findFallbackChains(
 
 /** Whether the recipient still exists and may receive at least the alert's public view through this channel. */
 export function mayReceiveAlert(routing: Routing, hop: ChannelRecipient, alert: ZonedAlert): boolean {
-  return concernsZones(accessibleZonesOf(routing, hop, null), alert);
+  return alertAffectsZones(accessibleZonesOf(routing, hop, null), alert);
 }
 
 /**
@@ -173,7 +173,7 @@ function findPeople(
   return [...routing.people.values()].filter(
     (person) =>
       (handles.has(person.handle) || ROLES.indexOf(person.role) >= lowestRole) &&
-      concernsZones(person.zones, alert, route.min_intensity) &&
+      alertAffectsZones(person.zones, alert, route.min_intensity) &&
       (person.zones === null || overlapsZones(reach, person.zones)),
   );
 }

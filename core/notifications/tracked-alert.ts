@@ -115,7 +115,7 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
 }
 
 /** Backfills the earlier transitions of an alert whose start the notifier missed. */
-export function withEarlierChanges(known: TrackedAlert, changes: readonly AlertChange[]): TrackedAlert {
+export function backfillEarlierChanges(known: TrackedAlert, changes: readonly AlertChange[]): TrackedAlert {
   const earlier = changes.filter(({ decided_us: decidedUs }) => decidedUs / 1000 < known.raisedMs);
   if (earlier.length === 0) return known;
   const seen = [known.peak, ...known.recent, known.latest].sort((a, b) => a.version - b.version);

@@ -1,8 +1,12 @@
-import type { SendFailure, Sent } from '../../core/notifications/delivery.ts';
+import type { SendFailure, SendResult } from '../../core/notifications/delivery.ts';
 
-export type { SendFailure, Sent };
+export type { SendFailure, SendResult as Sent };
 
-export const failed = (failure: string, concerns: SendFailure['concerns'], more: Partial<SendFailure> = {}): Sent => ({
+export const failed = (
+  failure: string,
+  concerns: SendFailure['concerns'],
+  more: Partial<SendFailure> = {},
+): SendResult => ({
   ok: false,
   failure,
   concerns,

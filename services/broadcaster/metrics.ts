@@ -19,7 +19,7 @@ export interface BroadcasterMetrics {
   readonly gaps: Counter<'reason'>;
 }
 
-export interface BroadcasterSizes {
+export interface BroadcasterGauges {
   readonly sockets: () => number;
   readonly eventStreams: () => number;
   readonly filterSets: () => number;
@@ -78,21 +78,21 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
 }
 
 /** Registers gauges that are computed at scrape time. */
-export function registerBroadcasterSizes(registry: Registry, sizes: BroadcasterSizes): void {
+export function registerBroadcasterGauges(registry: Registry, gauges: BroadcasterGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.reading('ws_connections', 'WebSocket subscribers connected.', sizes.sockets);
-  metrics.reading('sse_connections', 'Subscribers of server-sent events connected.', sizes.eventStreams);
-  metrics.reading('ws_waiting_connections', 'Connections queued for admission.', sizes.waiting);
-  metrics.reading('ws_filter_sets', 'Distinct filter sets in use.', sizes.filterSets);
-  metrics.reading('alert_window_transitions', 'Alert transitions retained for resuming subscribers.', sizes.window);
-  metrics.reading('alerts_active', 'Alerts that are active.', sizes.active);
+  metrics.reading('ws_connections', 'WebSocket subscribers connected.', gauges.sockets);
+  metrics.reading('sse_connections', 'Subscribers of server-sent events connected.', gauges.eventStreams);
+  metrics.reading('ws_waiting_connections', 'Connections queued for admission.', gauges.waiting);
+  metrics.reading('ws_filter_sets', 'Distinct filter sets in use.', gauges.filterSets);
+  metrics.reading('alert_window_transitions', 'Alert transitions retained for resuming subscribers.', gauges.window);
+  metrics.reading('alerts_active', 'Alerts that are active.', gauges.active);
   metrics.reading('alert_stream_up', '1 while this broadcaster is connected to the alert stream, else 0.', () =>
-    sizes.isAlive() ? 1 : 0,
+    gauges.isAlive() ? 1 : 0,
   );
 }
 
 /** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createBroadcasterMetrics(registry);
-  registerBroadcasterSizes(registry, UNREAD);
+  registerBroadcasterGauges(registry, UNREAD);
 }

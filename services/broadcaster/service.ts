@@ -21,11 +21,11 @@ import { FilterSets } from './delivery/filter-sets.ts';
 import { AlertDocuments } from './documents/alert-documents.ts';
 import { addDocumentRoutes } from './documents/document-routes.ts';
 import { ReceivedProbes } from './stream/received-probes.ts';
-import { addActiveRoute } from './http/active-route.ts';
+import { addActiveAlertsRoute } from './http/active-route.ts';
 import { EventStreams } from './http/event-streams.ts';
-import { addPreflight } from './http/preflight.ts';
+import { addCorsPreflight } from './http/preflight.ts';
 import { addProbeRoute } from './http/probe-route.ts';
-import { createBroadcasterMetrics, registerBroadcasterSizes } from './metrics.ts';
+import { createBroadcasterMetrics, registerBroadcasterGauges } from './metrics.ts';
 import { AlertSockets } from './sockets/alert-sockets.ts';
 import { AlertStream } from './stream/alert-stream.ts';
 import { AlertStreamReader } from './stream/stream-reader.ts';
@@ -118,7 +118,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     metrics,
   });
   const streams = new EventStreams({ app, log, stream, sets, policy, reconnect: RECONNECT, metrics });
-  registerBroadcasterSizes(registry, {
+  registerBroadcasterGauges(registry, {
     sockets: () => sockets.size,
     eventStreams: () => streams.size,
     filterSets: () => sets.size,
@@ -154,9 +154,9 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     publicUrl: (config.TELLTALE_BROADCASTER_PUBLIC_URL ?? `http://${host}:${port}`).replace(/\/+$/, ''),
   });
   addDocumentRoutes(app, documents, policy, log);
-  addActiveRoute(app, stream, policy);
+  addActiveAlertsRoute(app, stream, policy);
   addProbeRoute(app, probes, policy);
-  addPreflight(app, policy);
+  addCorsPreflight(app, policy);
   app.any('/*', (response) => {
     response
       .writeStatus('404 Not Found')

@@ -1,5 +1,5 @@
 import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
-import type { Delivery, Sent } from '../../core/notifications/delivery.ts';
+import type { Delivery, SendResult } from '../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { OutgoingMessage } from './messages/message.ts';
 
@@ -31,7 +31,7 @@ export interface SendJob {
 }
 
 export interface SendAttempt {
-  readonly sent: Sent;
+  readonly sent: SendResult;
   readonly tookMs: number;
   readonly channelVersion: number;
 }
@@ -51,7 +51,7 @@ export interface JobMessageResult {
  *
  * @param accountZones the receiving account's zones; null for a global account, empty for other recipients
  */
-export type AttemptSend = (
+export type SendAttemptFunction = (
   channel: StoredChannel,
   accountZones: readonly string[] | null,
   compose: () => Promise<OutgoingMessage> | OutgoingMessage,

@@ -19,7 +19,7 @@ import { NotifierDirectory } from './directory/directory.ts';
 import { RegistryView } from './directory/registry-view.ts';
 import { Coordinator } from './dispatch/coordinator.ts';
 import { AdminNotices } from './health/admin-notices.ts';
-import { HealthWatch } from './health/health-watch.ts';
+import { HealthReporter } from './health/health-watch.ts';
 import { HeartbeatPinger } from './health/heartbeat.ts';
 import { openMaps } from './map/open-maps.ts';
 import { createNotifierMetrics, registerHealthGauges, registerNotifierGauges } from './metrics.ts';
@@ -129,7 +129,7 @@ export async function startNotifier({
         isCoordinator: () => coordinator.isCoordinating,
       })
     : undefined;
-  const health = new HealthWatch(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat);
+  const health = new HealthReporter(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat);
   const backlog = new BacklogMetrics(stores, redis);
   const loops = (
     [

@@ -5,7 +5,7 @@ import type { StoredChannel } from '../../control/notifications/channels/stored-
 import type { StoredRoute } from '../../control/notifications/routes/stored-route.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Mute } from '../../core/detection/rules/active-hours.ts';
-import type { Sent } from '../../core/notifications/delivery.ts';
+import type { SendResult } from '../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../core/notifications/route-match.ts';
 import type { RoutingAccount, Subscriber } from '../../core/notifications/routing.ts';
 import { snapshotAt, type AlertChange, type AlertSnapshot } from '../../core/notifications/tracked-alert.ts';
@@ -35,7 +35,7 @@ const CHANNELS = {
   horn: HOOK,
 };
 
-export const OUTAGE: Sent = { ok: false, failure: 'it answers 503', concerns: 'channel' };
+export const OUTAGE: SendResult = { ok: false, failure: 'it answers 503', concerns: 'channel' };
 export const ORIGIN = { lat: 17, lon: -98 };
 const metrics = createNotifierMetrics(new Registry());
 
@@ -51,7 +51,7 @@ interface InFlight {
   readonly message: AlertJobMessage;
   readonly attempted: readonly Attempted[];
   readonly endsMs: number;
-  readonly sent: Sent;
+  readonly sent: SendResult;
 }
 
 /** The notifier's real dispatcher on a manual clock, with receivers in memory. It restarts from what it has committed. */
@@ -66,7 +66,7 @@ export class NotificationWorld {
   readonly people = new Map<string, RoutingAccount>();
   readonly stoppedMails = new Set<string>();
   /** What each channel answers, and how many milliseconds that takes. */
-  readonly replies = new Map<string, Sent | ((message: AlertJobMessage) => Sent)>();
+  readonly replies = new Map<string, SendResult | ((message: AlertJobMessage) => SendResult)>();
   readonly delays = new Map<string, number>();
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, Subscriber[]>();

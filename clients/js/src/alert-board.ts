@@ -1,6 +1,6 @@
 import type { AlertClient, ClientEvents } from './alert-client.ts';
 import { Backoff } from './backoff.ts';
-import { isBehind, type ActiveAlerts, type AlertMessage, type Transition } from './messages.ts';
+import { isPositionBefore, type ActiveAlerts, type AlertMessage, type Transition } from './messages.ts';
 import { Timers } from './timers.ts';
 
 /** The part of `AlertClient` that `AlertBoard` uses. */
@@ -77,7 +77,7 @@ export class AlertBoard {
       (snapshot) => {
         if (this.#buffered !== buffered) return;
         // Retry if the snapshot comes from a server that lags behind this client's stream position.
-        if (place?.epoch === snapshot.epoch && isBehind(snapshot, place)) this.#scheduleRefresh();
+        if (place?.epoch === snapshot.epoch && isPositionBefore(snapshot, place)) this.#scheduleRefresh();
         else this.#applySnapshot(snapshot, buffered);
       },
       () => {
@@ -95,7 +95,7 @@ export class AlertBoard {
     this.#buffered = undefined;
     this.#alerts = new Map(snapshot.alerts.map((alert) => [alert.alert_id, alert]));
     for (const alert of buffered) {
-      if (alert.epoch !== snapshot.epoch || isBehind(snapshot, alert)) apply(this.#alerts, alert);
+      if (alert.epoch !== snapshot.epoch || isPositionBefore(snapshot, alert)) apply(this.#alerts, alert);
     }
     this.#isComplete = true;
     this.#onChange(this);

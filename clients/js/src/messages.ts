@@ -208,7 +208,7 @@ function matches(value: unknown, shape: RegExp): boolean {
 }
 
 /** Whether position `one` is before `other`. Both must be in the same epoch. */
-export function isBehind(one: Place, other: Place): boolean {
+export function isPositionBefore(one: Place, other: Place): boolean {
   const [ms, seq] = partsOf(one);
   const [otherMs, otherSeq] = partsOf(other);
   return ms < otherMs || (ms === otherMs && seq < otherSeq);

@@ -1,4 +1,4 @@
-import { isBehind, parsePlace, type Place } from './messages.ts';
+import { isPositionBefore, parsePlace, type Place } from './messages.ts';
 
 /** The position up to which the client has received the alert stream. It never moves back within an epoch. */
 export class StreamPosition {
@@ -20,7 +20,7 @@ export class StreamPosition {
   /** Advances the position. Returns the new one, or undefined if it is not ahead of the current one. */
   moveTo({ epoch, cursor }: Place): Place | undefined {
     const place = { epoch, cursor };
-    if (this.#current?.epoch === epoch && !isBehind(this.#current, place)) return undefined;
+    if (this.#current?.epoch === epoch && !isPositionBefore(this.#current, place)) return undefined;
     this.#current = place;
     return place;
   }

@@ -3,7 +3,7 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { summariseShaking, warnedCircles } from '../../../core/alerts/cap-shaking.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import {
-  areaCovering,
+  capAreaOfCircle,
   circleAround,
   writeCap,
   type CapArea,
@@ -81,7 +81,7 @@ function areasOf({ position, zones, evidence }: CapAlertTransition, rule: Rule |
   const warned = evidence.shaking === undefined ? [] : warnedCircles(evidence.shaking);
   if (warned.length > 0) {
     return warned.map((circle) =>
-      areaCovering(circle, `Warned area: within ${describeCircle(circle, circle.radiusM)}`),
+      capAreaOfCircle(circle, `Warned area: within ${describeCircle(circle, circle.radiusM)}`),
     );
   }
   if (position === null) return [];

@@ -10,7 +10,7 @@ import { coversZones, type Zones } from '../../zone-scope.ts';
 import { noSuchChannel, type StoredChannel } from './stored-channel.ts';
 
 /** SQL condition on `channels`: an enabled mail server that global admins manage and that has no fixed recipients. */
-export const IS_SHARED_MAIL_SERVER = `kind = 'email' AND NOT disabled AND zones IS NULL
+export const IS_SHARED_EMAIL_CHANNEL = `kind = 'email' AND NOT disabled AND zones IS NULL
   AND coalesce((settings->>'recipients')::int, 0) = 0`;
 
 const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id

@@ -28,16 +28,19 @@ export async function loadPushTargets(
     'SELECT id, sealed FROM push_subscriptions WHERE account_id = $1 ORDER BY created_at DESC LIMIT $2',
     [accountId, MAX_PUSH_TARGETS],
   );
-  return rows.map((row) => openPushTarget(row, keyRing));
+  return rows.map((row) => decryptPushTarget(row, keyRing));
 }
 
-export const openPushTarget = (
+export const decryptPushTarget = (
   { id, sealed }: { readonly id: string; readonly sealed: string },
   keyRing: KeyRing,
 ): StoredPushTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, sealContextOf(id)))) });
 
 /** Lists the push channels' public keys and the actor's subscribed browsers. */
-export async function listOwnPush({ database }: DatabaseStore, { name }: Actor): Promise<Outcome<OwnPush>> {
+export async function listOwnPushSubscriptions(
+  { database }: DatabaseStore,
+  { name }: Actor,
+): Promise<Outcome<OwnPush>> {
   const { rows: channels } = await database.query<OwnPush['channels'][number]>(
     `SELECT id, name, settings->>'public_key' AS public_key FROM channels WHERE kind = 'push' AND NOT disabled ORDER BY id`,
   );

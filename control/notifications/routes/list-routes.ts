@@ -1,7 +1,7 @@
 import type { ListedRoute } from '../../../contracts/api/notifications.ts';
 import type { Route } from '../../../contracts/operations/routes.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
-import { isRouted, type RoutedAlert } from '../../../core/notifications/route-match.ts';
+import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
 import { accept } from '../../../core/result.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
 import { checkRole, type Actor } from '../../actor.ts';
@@ -71,7 +71,7 @@ async function loadDescriber(
 }
 
 const countRouted = (route: Route, reach: readonly string[] | null, past: readonly PastAlert[]): number =>
-  past.filter((alert) => isRouted(route, reach, alert, alert.at_ms)).length;
+  past.filter((alert) => matchesRouteAt(route, reach, alert, alert.at_ms)).length;
 
 async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
   const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: Shaking | null }>(

@@ -12,7 +12,7 @@ import { PUBLIC_HISTORY_MS, MAX_PUBLIC_ALERTS, MAX_PUBLIC_PLACES, type PublicHis
 const AROUND_EPICENTRE_M = 150_000;
 
 /** The public page: the current state from Redis, on top of the last known history. */
-export class PublicPages {
+export class PublicPageService {
   readonly #stores: DeviceStores;
   readonly #history: PublicHistory;
   readonly #health: PublicHealth;

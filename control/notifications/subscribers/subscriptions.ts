@@ -8,7 +8,7 @@ import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { IS_SHARED_MAIL_SERVER } from '../channels/channel-scope.ts';
+import { IS_SHARED_EMAIL_CHANNEL } from '../channels/channel-scope.ts';
 import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { nameSubscriptionArea } from './name-place.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
@@ -147,7 +147,7 @@ const noSuchSubscription = () => rejectWith('not-found', 'this link has expired:
 /** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
 async function findEmailChannels(client: PoolClient): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string; is_plain: boolean }>(
-    `SELECT id, ${IS_SHARED_MAIL_SERVER} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
+    `SELECT id, ${IS_SHARED_EMAIL_CHANNEL} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
      ORDER BY failing_since IS NOT NULL, id`,
   );
   const plain = rows.filter((row) => row.is_plain);

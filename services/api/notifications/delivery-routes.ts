@@ -9,7 +9,7 @@ import {
 import { newPushTargetSchema } from '../../../contracts/operations/channels.ts';
 import {
   addPushTarget,
-  listOwnPush,
+  listOwnPushSubscriptions,
   removePushTarget,
 } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
@@ -69,7 +69,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
     needs: 'viewer',
     scope: 'self',
     reply: ownPushSchema,
-    handle: async ({ actor }) => await listOwnPush(stores, actor),
+    handle: async ({ actor }) => await listOwnPushSubscriptions(stores, actor),
   });
 
   operations.add({

@@ -5,7 +5,7 @@ import type { BroadcasterMetrics } from '../metrics.ts';
 import type { Audience } from '../views/audience.ts';
 import type { ConnectQueue } from './connect-queue.ts';
 import type { ConnectionLimits, ConnectionLimitReason } from './connection-limits.ts';
-import type { TokenAccount, TokenVerdict, TokenVerifier } from './token-verifier.ts';
+import type { TokenAccount, TokenVerification, TokenVerifier } from './token-verifier.ts';
 
 export interface ConnectionPolicyOptions {
   /** What clients without a token get: everything, the public view of earthquakes, or nothing. */
@@ -175,7 +175,7 @@ export class ConnectionPolicy {
   }
 
   /** @param verdict undefined if the client sent no token */
-  observeToken(verdict: TokenVerdict | undefined): void {
+  observeToken(verdict: TokenVerification | undefined): void {
     const { authentications } = this.#options.metrics;
     authentications.inc({ outcome: verdict?.ok === true ? 'accepted' : (verdict?.code ?? 'unauthorized') });
   }

@@ -21,7 +21,7 @@ export interface TokenAccount {
   readonly zones: ReadonlySet<string> | undefined;
 }
 
-export type TokenVerdict =
+export type TokenVerification =
   | { readonly ok: true; readonly account: TokenAccount }
   | { readonly ok: false; readonly code: 'unauthorized' | 'token-expired'; readonly detail: string };
 
@@ -74,11 +74,11 @@ export class TokenVerifier {
   }
 
   /** Whether a verified token is still valid: it has not expired and its key has not been removed. */
-  check({ expiresAtMs, keyId }: TokenAccount, nowMs: number): TokenVerdict['ok'] {
+  check({ expiresAtMs, keyId }: TokenAccount, nowMs: number): TokenVerification['ok'] {
     return expiresAtMs + CLOCK_TOLERANCE_S * 1000 > nowMs && this.#jwks.keys.some(({ kid }) => kid === keyId);
   }
 
-  async verify(token: string): Promise<TokenVerdict> {
+  async verify(token: string): Promise<TokenVerification> {
     const { audience, issuer } = this.#settings;
     try {
       const { payload, protectedHeader } = await jwtVerify(token, this.#getKey, {
@@ -105,7 +105,7 @@ export class TokenVerifier {
   }
 }
 
-function unauthorized(detail: string): TokenVerdict {
+function unauthorized(detail: string): TokenVerification {
   return { ok: false, code: 'unauthorized', detail };
 }
 

@@ -7,7 +7,7 @@ import { parseFilterQuery } from './filter-query.ts';
 const JSON_TYPE = 'application/json';
 
 /** `GET /v1/alerts/active`: the active alerts, with the stream position at which they were read. */
-export function addActiveRoute(app: TemplatedApp, stream: AlertStream, policy: ConnectionPolicy): void {
+export function addActiveAlertsRoute(app: TemplatedApp, stream: AlertStream, policy: ConnectionPolicy): void {
   app.get('/v1/alerts/active', (response, request) => {
     const exchange = new HttpExchange(response, request, policy);
     void (async () => {

@@ -5,7 +5,7 @@ const PATHS = ['/v1/alerts/*', '/alerts/stream'];
 const MAX_AGE_S = 600;
 
 /** Responds to CORS preflight requests, which browsers send before a cross-origin request with a token. */
-export function addPreflight(app: TemplatedApp, policy: ConnectionPolicy): void {
+export function addCorsPreflight(app: TemplatedApp, policy: ConnectionPolicy): void {
   for (const path of PATHS) {
     app.options(path, (response, request) => {
       const origin = policy.allowedOrigin(request);

@@ -12,7 +12,7 @@ import { DEFAULT_FILTERS, type MatchChange } from '../../../core/alerts/alert-fi
 import type { WebSocket } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
-import { MessageBudget } from '../access/message-budget.ts';
+import { MessageRateLimiter } from '../access/message-rate-limiter.ts';
 import type { TokenAccount } from '../access/token-verifier.ts';
 import type { FilterSet, FilterSets } from '../delivery/filter-sets.ts';
 import { Subscription, type SubscriberTransport } from '../delivery/subscription.ts';
@@ -61,7 +61,7 @@ export class SocketSession implements SubscriberTransport {
   readonly #socket: WebSocket<SocketData>;
   readonly #context: SessionContext;
   readonly #subscription: Subscription;
-  readonly #budget: MessageBudget;
+  readonly #rateLimiter: MessageRateLimiter;
   readonly #openedAtMs: number;
   /** Messages received during token verification. Bounded by the message rate limit. */
   readonly #queued: ClientMessage[] = [];
@@ -77,7 +77,7 @@ export class SocketSession implements SubscriberTransport {
     this.#context = context;
     this.#openedAtMs = performance.now();
     this.#quietSinceMs = this.#openedAtMs;
-    this.#budget = new MessageBudget(this.#openedAtMs);
+    this.#rateLimiter = new MessageRateLimiter(this.#openedAtMs);
     this.#subscription = new Subscription(context.stream, context.sets, this, context.metrics);
     const { anonymousAudience, allowsAnonymous, isPublic } = context.policy;
     this.#subscription.limitTo(anonymousAudience);
@@ -108,7 +108,7 @@ export class SocketSession implements SubscriberTransport {
     if (message.byteLength > MAX_MESSAGE_BYTES) {
       return this.fail('message-too-large', `a message has at most ${MAX_MESSAGE_BYTES} bytes`, closeCodes.tooBig);
     }
-    if (!this.#budget.spend(MESSAGE_COST, nowMs)) return this.#failForFlood();
+    if (!this.#rateLimiter.consume(MESSAGE_COST, nowMs)) return this.#failForFlood();
     let value: unknown;
     try {
       value = JSON.parse(Buffer.from(message).toString('utf8'));
@@ -120,7 +120,7 @@ export class SocketSession implements SubscriberTransport {
       this.#context.metrics.messages.inc({ type: parsed.data.type });
       return this.#handleOrQueue(parsed.data);
     }
-    if (!this.#budget.spend(BAD_MESSAGE_COST - MESSAGE_COST, nowMs)) return this.#failForFlood();
+    if (!this.#rateLimiter.consume(BAD_MESSAGE_COST - MESSAGE_COST, nowMs)) return this.#failForFlood();
     const type: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, 'type') : undefined;
     if (typeof type === 'string' && !CLIENT_MESSAGE_TYPES.includes(type)) {
       this.#sendError('unknown-type', `the types are ${CLIENT_MESSAGE_TYPES.join(', ')}`);
@@ -132,7 +132,7 @@ export class SocketSession implements SubscriberTransport {
 
   /** Rate-limits pings. uWebSockets sends the pong itself. */
   pinged(): void {
-    if (!this.#isClosed && !this.#budget.spend(PING_COST, performance.now())) this.#failForFlood();
+    if (!this.#isClosed && !this.#rateLimiter.consume(PING_COST, performance.now())) this.#failForFlood();
   }
 
   /** Enforces token expiry and timeouts; called periodically. Returns whether further checks are needed. */

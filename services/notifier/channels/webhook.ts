@@ -12,13 +12,13 @@ import { NtfyQuota } from './presets/ntfy-quota.ts';
 import { ntfy } from './presets/ntfy.ts';
 import type { WebhookPreset } from './presets/preset.ts';
 import { slack } from './presets/slack.ts';
-import { standard } from './presets/standard.ts';
+import { standardPreset } from './presets/standard.ts';
 import { teams } from './presets/teams.ts';
 import { JSON_HEADERS } from './requests.ts';
 import type { ChannelTypeDefinition } from './type-definition.ts';
 
 const PRESETS: Readonly<Record<Preset, WebhookPreset>> = {
-  standard,
+  standard: standardPreset,
   'home-assistant': homeAssistant,
   ntfy,
   slack,

@@ -1,5 +1,5 @@
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
-import type { Sent } from '../../../core/notifications/delivery.ts';
+import type { SendResult } from '../../../core/notifications/delivery.ts';
 
 /** Health of a channel under one version of its settings. Times are Unix milliseconds. */
 export interface ChannelHealth {
@@ -41,7 +41,7 @@ export function initialChannelHealth(channel: StoredChannel, isEdited: boolean, 
 }
 
 /** The channel's health after a send. Returns the same object if nothing changes. */
-export function healthAfterSend(health: ChannelHealth, sent: Sent, nowMs: number): ChannelHealth {
+export function healthAfterSend(health: ChannelHealth, sent: SendResult, nowMs: number): ChannelHealth {
   // A rejected recipient still proves that connecting and authenticating work.
   if (sent.ok || sent.concerns === 'recipient') {
     return sent.ok || health.failure?.isAtConnect === true ? recover(health, nowMs) : health;
@@ -63,7 +63,7 @@ export function healthAfterSend(health: ChannelHealth, sent: Sent, nowMs: number
 }
 
 /** The channel's health after a connection check. Success clears only connection failures, not send failures. */
-export function healthAfterCheck(health: ChannelHealth, checked: Sent, nowMs: number): ChannelHealth {
+export function healthAfterCheck(health: ChannelHealth, checked: SendResult, nowMs: number): ChannelHealth {
   const { failure } = health;
   if (checked.ok) return failure?.isAtConnect === true ? recover(health, nowMs) : health;
   if (failure !== null && (!failure.isAtConnect || failure.reason === checked.failure)) return health;

@@ -4,7 +4,7 @@ import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import {
   endAsLost,
   applyAlertChange,
-  withEarlierChanges,
+  backfillEarlierChanges,
   type AlertChange,
   type TrackedAlert,
 } from '../../../core/notifications/tracked-alert.ts';
@@ -17,9 +17,9 @@ import { AlertLogs, type StoredProgress } from './alert-logs.ts';
 import { UncommittedChanges } from './changes.ts';
 import type { ChannelHealth } from './channel-health.ts';
 import { ChannelScheduler } from './channel-scheduler.ts';
-import { JobsInFlight, type JobRecord, type ReadyOutbox } from './jobs-in-flight.ts';
+import { JobsInFlight, type JobRecord, type QueuedOutboxMessage } from './jobs-in-flight.ts';
 import { LiveRouting, type RoutingSources } from './live-routing.ts';
-import { Reconciler, type ReadyAlert } from './reconciler.ts';
+import { Reconciler, type QueuedAlertMessage } from './reconciler.ts';
 
 export interface DispatcherContext extends RoutingSources {
   readonly metrics: NotifierMetrics;
@@ -44,8 +44,8 @@ export class Dispatcher {
   readonly routing: LiveRouting;
   readonly jobs: JobsInFlight;
   /** Queued or in-flight outbox messages by id. The value is undefined for one from an earlier term. */
-  readonly outbox = new Map<string, ReadyOutbox | undefined>();
-  readonly #scheduler = new ChannelScheduler<ReadyAlert | ReadyOutbox>();
+  readonly outbox = new Map<string, QueuedOutboxMessage | undefined>();
+  readonly #scheduler = new ChannelScheduler<QueuedAlertMessage | QueuedOutboxMessage>();
   readonly #reconciler: Reconciler;
   #sweptMs = 0;
   #yieldUntilMs = 0;
@@ -87,7 +87,7 @@ export class Dispatcher {
     const known = this.logs.findAlert(history[0]?.change.alert_id ?? '');
     const backfilled =
       known &&
-      withEarlierChanges(
+      backfillEarlierChanges(
         known,
         history.map(({ change }) => change),
       );
@@ -173,7 +173,7 @@ export class Dispatcher {
       this.#sweptMs = nowMs;
       for (const partition of this.logs.sweep(nowMs)) reconciler.forget(partition);
     }
-    const isCurrent = (ready: ReadyAlert | ReadyOutbox): boolean =>
+    const isCurrent = (ready: QueuedAlertMessage | QueuedOutboxMessage): boolean =>
       !('send' in ready) || reconciler.isCurrent(ready.partition);
     const take = () => this.#scheduler.take(nowMs, this.routing.stateOf, isCurrent);
     const first = take();

@@ -9,10 +9,10 @@ import type { AlertLogs } from './alert-logs.ts';
 import type { UncommittedChanges } from './changes.ts';
 import type { ChannelScheduler, QueuedMessage } from './channel-scheduler.ts';
 import type { LiveRouting } from './live-routing.ts';
-import type { ReadyAlert, Reconciler } from './reconciler.ts';
+import type { QueuedAlertMessage, Reconciler } from './reconciler.ts';
 
 /** A test, drill or account email, which its sender reads from PostgreSQL. */
-export interface ReadyOutbox extends QueuedMessage {
+export interface QueuedOutboxMessage extends QueuedMessage {
   readonly dueMs: number;
 }
 
@@ -48,7 +48,7 @@ export interface JobsContext {
   readonly onOutboxDone: (id: string) => void;
 }
 
-type Released = readonly [ReadyAlert | ReadyOutbox, ...(ReadyAlert | ReadyOutbox)[]];
+type Released = readonly [QueuedAlertMessage | QueuedOutboxMessage, ...(QueuedAlertMessage | QueuedOutboxMessage)[]];
 
 /** Turns released messages into jobs, and their results into entries of the notification log. */
 export class JobsInFlight {
@@ -156,8 +156,8 @@ export class JobsInFlight {
   }
 
   #startAlertMessage(
-    first: ReadyAlert,
-    sends: readonly ReadyAlert[],
+    first: QueuedAlertMessage,
+    sends: readonly QueuedAlertMessage[],
     nowMs: number,
     activeEarthquakes: () => readonly TrackedAlert[],
   ): AlertJobMessage {

@@ -1,4 +1,4 @@
-import type { Sent } from '../../../core/notifications/delivery.ts';
+import type { SendResult } from '../../../core/notifications/delivery.ts';
 import type { Routing, RoutingChannel } from '../../../core/notifications/routing.ts';
 import { channelTraitsOf } from '../channels/channel-type.ts';
 import type { NotifierDirectory } from '../directory/directory.ts';
@@ -72,7 +72,7 @@ export class LiveRouting {
   };
 
   /** @param version the version of the channel's settings that was used */
-  observe(channel: string, version: number, source: 'send' | 'check', sent: Sent, nowMs: number): void {
+  observe(channel: string, version: number, source: 'send' | 'check', sent: SendResult, nowMs: number): void {
     const known = this.#health.get(channel);
     if (version < (known?.version ?? 1)) return;
     // A test message reads its channel from PostgreSQL, and can be ahead of the directory.

@@ -9,7 +9,7 @@ import { hasWaitingDeliveries, type AlertLogs, type LogPartition, type AlertSeri
 import type { ChannelScheduler, QueuedMessage } from './channel-scheduler.ts';
 import { ROUTES_PARTITION, type LiveRouting } from './live-routing.ts';
 
-export interface ReadyAlert extends QueuedMessage {
+export interface QueuedAlertMessage extends QueuedMessage {
   readonly partition: LogPartition;
   readonly send: ReadySend;
 }
@@ -18,7 +18,7 @@ export interface ReconcilerContext {
   readonly logs: AlertLogs;
   readonly routing: LiveRouting;
   readonly directory: NotifierDirectory;
-  readonly scheduler: Pick<ChannelScheduler<ReadyAlert>, 'put' | 'remove'>;
+  readonly scheduler: Pick<ChannelScheduler<QueuedAlertMessage>, 'put' | 'remove'>;
   readonly metrics: NotifierMetrics;
   readonly log: Logger;
 }
@@ -36,7 +36,7 @@ export class Reconciler {
   /** Partitions to reconcile at low priority: those of subscribers, and all of them after a configuration change. */
   readonly #background = new Set<LogPartition>();
   readonly #timers = new Map<LogPartition, number>();
-  readonly #offered = new Map<LogPartition, readonly ReadyAlert[]>();
+  readonly #offered = new Map<LogPartition, readonly QueuedAlertMessage[]>();
   readonly #storms = new Map<string, StormWindow>();
   #nextTimerMs = Infinity;
 
@@ -168,7 +168,7 @@ export class Reconciler {
   }
 }
 
-function toReady(partition: LogPartition, send: ReadySend): ReadyAlert {
+function toReady(partition: LogPartition, send: ReadySend): QueuedAlertMessage {
   const { id, channel, attempts, purpose, route, recipient, addresses } = send.delivery;
   const group = purpose === 'summary' ? JSON.stringify([route, recipient, addresses]) : undefined;
   const { priority, deadlineMs, reason } = send;

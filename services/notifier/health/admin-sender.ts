@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { emailSealContext } from '../../../control/identity/accounts/stored-account.ts';
-import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { decryptPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -72,7 +72,7 @@ async function send(
       contents: [],
     },
     email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
-    pushTargets: (account?.push ?? []).map((row) => openPushTarget(row, keyRing)),
+    pushTargets: (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing)),
     notice: writeHealthNotice(problems, language, publicUrl),
   });
   return sent.ok;

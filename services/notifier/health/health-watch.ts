@@ -7,7 +7,7 @@ import type { AdminNotices } from './admin-notices.ts';
 import type { HeartbeatPinger } from './heartbeat.ts';
 
 /** Checks health periodically, for the metrics, the heartbeat and the admins. */
-export class HealthWatch implements HealthGauges {
+export class HealthReporter implements HealthGauges {
   readonly #monitor: HealthMonitor;
   readonly #notices: AdminNotices | undefined;
   readonly #heartbeat: HeartbeatPinger | undefined;

@@ -4,10 +4,10 @@ import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { NotificationFacts, EarthquakeFacts } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeMeasurement, describeQuorum, describeRecovery } from './describe-evidence.ts';
-import { describeShaking, SHAKING_LASTS_MS, type SendTiming } from './describe-shaking.ts';
+import { describeShaking, ASSUMED_SHAKING_DURATION_MS, type SendTiming } from './describe-shaking.ts';
 import { describeTimeline, describeEnd, describeReason, outcomeOf, alertTitle } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatDuration, formatTimestamp, joinPresent, stripControlCharacters } from './format.ts';
+import { formatDuration, formatTimestamp, joinNonEmpty, stripControlCharacters } from './format.ts';
 import type { Locale } from './format.ts';
 import { exerciseDisclaimer } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
@@ -99,7 +99,7 @@ export function buildAlertContent(
     urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: isStale && lateByMs > 0 }),
     severity: NOTIFICATION_TEXTS[language].severities[alert.severity],
     outcome: outcome && texts.outcomes[outcome],
-    remark: joinPresent(remarks, ' ') || undefined,
+    remark: joinNonEmpty(remarks, ' ') || undefined,
     otherActive,
     timeline: end && describeTimeline(alert, end, began, language),
     evidenceText: describeEvidence(alert, facts, context),
@@ -116,7 +116,7 @@ export function buildAlertContent(
 }
 
 const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeFacts): number =>
-  Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + SHAKING_LASTS_MS);
+  Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + ASSUMED_SHAKING_DURATION_MS);
 
 /** Whether the expected intensity is below III at the recipient's location or, without one, everywhere. */
 const isBelowWarningLevel = ({ places: [first], peakIntensity }: EarthquakeFacts): boolean =>
@@ -137,7 +137,7 @@ function describeEvidence(
     end?.cause === 'resolved' ? describeRecovery(alert, language) : undefined,
     isPeakValue && evidence !== undefined ? ALERT_TEXTS[language].atPeak(evidence) : evidence,
   ];
-  return stripControlCharacters(joinPresent(sentences, ' ')) || undefined;
+  return stripControlCharacters(joinNonEmpty(sentences, ' ')) || undefined;
 }
 
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
@@ -154,5 +154,5 @@ export function renderAlertBody(content: Omit<AlertContent, 'text'>, timing: Sen
   const lines = isWarning
     ? [instruction, headline, remark, ...places, lead, evidenceText]
     : [remark, headline, ...places, lead, evidenceText, instruction];
-  return joinPresent([exerciseDisclaimer(alert.status, timing.language), ...lines, disclaimer], '\n');
+  return joinNonEmpty([exerciseDisclaimer(alert.status, timing.language), ...lines, disclaimer], '\n');
 }

@@ -4,23 +4,23 @@ import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeIntensityClasses, describeShaking, summariseShaking } from './describe-shaking.ts';
 import { alertTitle } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatTime, joinPresent } from './format.ts';
+import { formatTime, joinNonEmpty } from './format.ts';
 import {
-  button,
-  buttons,
+  emailButton,
+  emailButtonRow,
   EMAIL_FONT,
-  emphasis,
+  emailCallout,
   ENDED_STYLE,
-  footer,
-  heading,
+  emailFooter,
+  emailHeading,
   alertStyleOf,
-  link,
+  emailLink,
   renderEmailPage,
   exerciseBanner,
-  paragraph,
+  emailParagraph,
 } from './email-layout.ts';
 import { exerciseDisclaimer } from './notice.ts';
-import { namesPlaces, placeCredit } from './place-credit.ts';
+import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 const PREVIEW_LENGTH = 200;
@@ -63,7 +63,7 @@ export function renderAlertEmail(content: AlertContent, frame: EmailContext): Re
 
 function writeSubject(content: AlertContent, language: Language): string {
   const { alert, title, severity, reason, earthquake, isWarning, otherActive } = content;
-  if (alert.state !== 'active') return joinPresent([title, otherActive], '. ');
+  if (alert.state !== 'active') return joinNonEmpty([title, otherActive], '. ');
   const subject =
     reason === 'reminder' || reason === 'escalation'
       ? alertTitle(alert, ALERT_TEXTS[language].subjectPrefixes[reason], language)
@@ -89,10 +89,10 @@ function writeText(
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
       ...(unsubscribeUrl === undefined ? [] : [`${texts.unsubscribe}: ${unsubscribeUrl}`]),
-      ...placeCredit(namesPlaces(content), language).text,
+      ...placeNameAttribution(mentionsPlaceNames(content), language).text,
     ].join('\n'),
   ];
-  return `${joinPresent(blocks, '\n\n')}\n`;
+  return `${joinNonEmpty(blocks, '\n\n')}\n`;
 }
 
 function writeHtml(content: AlertContent, frame: EmailContext): string {
@@ -101,10 +101,11 @@ function writeHtml(content: AlertContent, frame: EmailContext): string {
   const { title, evidenceText, remark, timeline, instruction, url, canAcknowledge, earthquake, isWarning, disclaimer } =
     content;
   const [headline, ...places] = earthquake ? describeShaking(earthquake, isWarning, { ...frame, withClock: true }) : [];
-  const paragraphs = (...all: readonly (string | undefined)[]) => all.flatMap((text) => (text ? paragraph(text) : []));
-  const action = instruction ? [emphasis(instruction)] : [];
+  const paragraphs = (...all: readonly (string | undefined)[]) =>
+    all.flatMap((text) => (text ? emailParagraph(text) : []));
+  const action = instruction ? [emailCallout(instruction)] : [];
   const body = isWarning
-    ? [...action, emphasis(headline ?? ''), ...paragraphs(remark, ...places, evidenceText)]
+    ? [...action, emailCallout(headline ?? ''), ...paragraphs(remark, ...places, evidenceText)]
     : [...paragraphs(remark, headline, ...places, timeline, evidenceText), ...action];
   return renderEmailPage({
     language,
@@ -113,11 +114,11 @@ function writeHtml(content: AlertContent, frame: EmailContext): string {
     rows: [
       banner(content, language),
       html`<tr>
-        <td style="padding:20px 20px 0">${heading(title)}${body}</td>
+        <td style="padding:20px 20px 0">${emailHeading(title)}${body}</td>
       </tr>`,
-      buttons([
-        ...(canAcknowledge ? [button(texts.acknowledge, `${url}#take`, true)] : []),
-        button(texts.details, url, !canAcknowledge),
+      emailButtonRow([
+        ...(canAcknowledge ? [emailButton(texts.acknowledge, `${url}#take`, true)] : []),
+        emailButton(texts.details, url, !canAcknowledge),
       ]),
       ...(map === undefined
         ? []
@@ -130,15 +131,15 @@ function writeHtml(content: AlertContent, frame: EmailContext): string {
                   alt="${EARTHQUAKE_TEXTS[language].mapAlt}"
                   style="display:block;width:100%;max-width:520px;height:auto;border:0"
                 />
-                ${paragraph(captionOf(map, content, language))}
+                ${emailParagraph(captionOf(map, content, language))}
               </td>
             </tr>`,
           ]),
-      footer([
+      emailFooter([
         ...(disclaimer === undefined ? [] : [html`${disclaimer}`]),
         html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.notUpdated}`,
-        html`${reason} ${unsubscribeUrl === undefined ? undefined : link(texts.unsubscribe, unsubscribeUrl)}`,
-        ...placeCredit(namesPlaces(content), language).html,
+        html`${reason} ${unsubscribeUrl === undefined ? undefined : emailLink(texts.unsubscribe, unsubscribeUrl)}`,
+        ...placeNameAttribution(mentionsPlaceNames(content), language).html,
       ]),
     ],
   });
@@ -167,5 +168,5 @@ function banner(content: AlertContent, language: Language): Html {
 function captionOf({ classes }: AttachedMap, { earthquake }: AlertContent, language: Language): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const rings = classes.length > 0 ? texts.mapRings(describeIntensityClasses(classes, language)) : undefined;
-  return joinPresent([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');
+  return joinNonEmpty([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');
 }

@@ -1,14 +1,14 @@
 import { intensityClass, romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { EarthquakeFacts, AffectedPlace } from './alert-facts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatTime, joinPresent, stripControlCharacters, type Locale } from './format.ts';
+import { formatTime, joinNonEmpty, stripControlCharacters, type Locale } from './format.ts';
 import type { Language } from './texts.ts';
 
 /**
  * How long after the S-wave arrival a message says "now". Later it gives the arrival time, and never claims that the
  * shaking has ended.
  */
-export const SHAKING_LASTS_MS = 60_000;
+export const ASSUMED_SHAKING_DURATION_MS = 60_000;
 
 export interface SendTiming extends Locale {
   /** Send time, in Unix milliseconds. */
@@ -28,7 +28,7 @@ export function describeShaking(
   timing: SendTiming,
 ): readonly string[] {
   const [first, ...others] = earthquake.places.flatMap((place) => describePlace(place, isWarning, timing) ?? []);
-  return [joinPresent([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
+  return [joinNonEmpty([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
 }
 
 /** `M6.8, light shaking expected in Puebla`, for a subject line. Empty while neither is known. */
@@ -42,7 +42,7 @@ export function summariseShaking({ magnitude, places: [first] }: EarthquakeFacts
           texts.inPlace(first.name && stripControlCharacters(first.name)),
         );
   const size = magnitude === undefined ? undefined : `M${magnitude.toFixed(1)}`;
-  return joinPresent([size, claim && claim.charAt(0).toLowerCase() + claim.slice(1)], ', ');
+  return joinNonEmpty([size, claim && claim.charAt(0).toLowerCase() + claim.slice(1)], ', ');
 }
 
 function describeSize(
@@ -76,7 +76,7 @@ function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withCl
   const clock = (): string => formatTime(arrivalMs, timeZone, language);
   // Rounded down, so that a countdown never overstates the time left.
   const seconds = Math.floor((arrivalMs - sentMs) / 1000);
-  if (sentMs - arrivalMs > SHAKING_LASTS_MS) return texts.from(clock());
+  if (sentMs - arrivalMs > ASSUMED_SHAKING_DURATION_MS) return texts.from(clock());
   if (seconds < 1) return withClock ? `${texts.now} (${texts.from(clock())})` : texts.now;
   return withClock ? `${texts.inSeconds(seconds)} (${texts.at(clock())})` : texts.inSeconds(seconds);
 }
@@ -89,5 +89,5 @@ export const intensityLabel = (intensity: number, language: Language): string =>
   EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - WARNING_INTENSITY + 1)] ?? '';
 
 function toSentence(claim: string, when?: string): string {
-  return `${claim.charAt(0).toUpperCase()}${joinPresent([claim.slice(1), when], ' ')}.`;
+  return `${claim.charAt(0).toUpperCase()}${joinNonEmpty([claim.slice(1), when], ' ')}.`;
 }

@@ -3,7 +3,7 @@ import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEnd } from './alert-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatDuration, joinPresent, stripControlCharacters } from './format.ts';
+import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
 import { statusLabel } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
@@ -27,7 +27,7 @@ export function alertTitle(alert: RecipientAlert, prefix: string | undefined, la
       : headline,
     device?.name,
   ];
-  return stripControlCharacters(joinPresent(parts, ': '));
+  return stripControlCharacters(joinNonEmpty(parts, ': '));
 }
 
 /** Why an active alert is sent again; undefined for its first message. */
@@ -44,7 +44,7 @@ export function describeEnd(end: AlertEnd, reason: SendReason, language: Languag
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
   if (outcome !== 'false-alarm') return texts[outcome];
   if (!end.isByOperator) return texts.cancelledByRecount;
-  return joinPresent(
+  return joinNonEmpty(
     [texts.cancelledByOperator, end.note ? texts.reason(stripControlCharacters(end.note)) : undefined],
     ' ',
   );

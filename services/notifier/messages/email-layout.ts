@@ -90,20 +90,20 @@ export const exerciseBanner = (text: string): Html =>
     </td>
   </tr>`;
 
-export const heading = (title: string): Html =>
+export const emailHeading = (title: string): Html =>
   html`<h1 class="t1" style="margin:0;color:#12161a;${EMAIL_FONT}font-size:22px;line-height:28px;font-weight:600">
     ${title}
   </h1>`;
 
-export const paragraph = (text: string): Html =>
+export const emailParagraph = (text: string): Html =>
   html`<p class="t2" style="margin:8px 0 0;color:#434d57;${EMAIL_FONT}font-size:15px;line-height:22px">${text}</p>`;
 
-export const emphasis = (text: string): Html =>
+export const emailCallout = (text: string): Html =>
   html`<p class="t1" style="margin:12px 0 0;color:#12161a;${EMAIL_FONT}font-size:18px;line-height:24px;font-weight:700">
     ${text}
   </p>`;
 
-export const button = (text: string, url: string, isMain: boolean): Html =>
+export const emailButton = (text: string, url: string, isMain: boolean): Html =>
   isMain
     ? html`<td bgcolor="#0a5cad" style="background:#0a5cad;border-radius:6px">
           <a
@@ -122,7 +122,7 @@ export const button = (text: string, url: string, isMain: boolean): Html =>
         >
       </td>`;
 
-export const buttons = (cells: readonly Html[]): Html =>
+export const emailButtonRow = (cells: readonly Html[]): Html =>
   html`<tr>
     <td style="padding:16px 20px 0">
       <table role="presentation" cellpadding="0" cellspacing="0" border="0">
@@ -133,12 +133,12 @@ export const buttons = (cells: readonly Html[]): Html =>
     </td>
   </tr>`;
 
-export const footer = (lines: readonly Html[]): Html =>
+export const emailFooter = (lines: readonly Html[]): Html =>
   html`<tr>
     <td class="t2" style="padding:20px;color:#5a6570;${EMAIL_FONT}font-size:12px;line-height:18px">
       ${lines.map((line, index) => (index === 0 ? line : html`<br />${line}`))}
     </td>
   </tr>`;
 
-export const link = (text: string, url: string): Html =>
+export const emailLink = (text: string, url: string): Html =>
   html`<a href="${url}" class="link" style="color:#0a5cad">${text}</a>`;

@@ -19,7 +19,7 @@ function formatterOf(language: string, options: Intl.DateTimeFormatOptions): Int
 export function formatTime(ms: number, timeZone: string, language: Language, withZone = true): string {
   const options = { timeZone, hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
   const time = formatterOf(language, options).format(ms);
-  return withZone ? `${time} ${zoneName(ms, timeZone)}` : time;
+  return withZone ? `${time} ${timeZoneAbbreviation(ms, timeZone)}` : time;
 }
 
 /** `17:39:39 CST`, followed by the date unless it is today in that time zone. */
@@ -30,7 +30,7 @@ export function formatTimestamp(ms: number, { language, timeZone }: Locale, nowM
 }
 
 /** `CST`, or the UTC offset if English has no abbreviation for the zone. */
-export function zoneName(ms: number, timeZone: string): string {
+export function timeZoneAbbreviation(ms: number, timeZone: string): string {
   const parts = formatterOf('en-US', { timeZone, timeZoneName: 'short' }).formatToParts(ms);
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? timeZone;
 }
@@ -66,11 +66,11 @@ export const unitSymbol = (unit: string): string => UNIT_SYMBOLS.get(unit) ?? un
 export function formatValue(value: number, unit: string | null, language: Language, digits: number): string {
   const maximumSignificantDigits = Math.min(21, Math.max(digits, Math.abs(value).toFixed(0).length));
   const number = value.toLocaleString(language, { maximumSignificantDigits });
-  return joinPresent([number, unitSymbol(unit ?? '')], ' ');
+  return joinNonEmpty([number, unitSymbol(unit ?? '')], ' ');
 }
 
 /** Replaces control characters, so that user text cannot inject lines or email headers. */
 export const stripControlCharacters = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').trim();
 
-export const joinPresent = (parts: readonly (string | undefined)[], separator: string): string =>
+export const joinNonEmpty = (parts: readonly (string | undefined)[], separator: string): string =>
   parts.filter((part) => part !== undefined && part !== '').join(separator);

@@ -1,9 +1,18 @@
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { EmailContext, RenderedEmail } from './alert-email.ts';
 import { formatTime } from './format.ts';
-import { button, buttons, footer, heading, link, renderEmailPage, exerciseBanner, paragraph } from './email-layout.ts';
+import {
+  emailButton,
+  emailButtonRow,
+  emailFooter,
+  emailHeading,
+  emailLink,
+  renderEmailPage,
+  exerciseBanner,
+  emailParagraph,
+} from './email-layout.ts';
 import { noticeSubject, exerciseDisclaimer, type Notice } from './notice.ts';
-import { placeCredit } from './place-credit.ts';
+import { placeNameAttribution } from './place-credit.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 
 export function renderNoticeEmail(
@@ -15,7 +24,7 @@ export function renderNoticeEmail(
   const subject = noticeSubject(notice, language);
   const sent = texts.sentAt(formatTime(sentMs, timeZone, language));
   const warning = exerciseDisclaimer(status, language);
-  const credit = placeCredit(notice.hasPlaceNames === true, language);
+  const credit = placeNameAttribution(notice.hasPlaceNames === true, language);
   const blocks = [
     warning?.toUpperCase(),
     `${subject}.`,
@@ -33,12 +42,12 @@ export function renderNoticeEmail(
     rows: [
       ...(warning === undefined ? [] : [exerciseBanner(warning)]),
       html`<tr>
-        <td style="padding:20px 20px 0">${heading(subject)}${text.split('\n\n').map(paragraph)}</td>
+        <td style="padding:20px 20px 0">${emailHeading(subject)}${text.split('\n\n').map(emailParagraph)}</td>
       </tr>`,
-      ...(action === undefined ? [] : [buttons([button(action.text, action.url, true)])]),
-      footer([
+      ...(action === undefined ? [] : [emailButtonRow([emailButton(action.text, action.url, true)])]),
+      emailFooter([
         html`${sent}`,
-        ...(unsubscribeUrl === undefined ? [] : [link(texts.unsubscribe, unsubscribeUrl)]),
+        ...(unsubscribeUrl === undefined ? [] : [emailLink(texts.unsubscribe, unsubscribeUrl)]),
         ...credit.html,
       ]),
     ],

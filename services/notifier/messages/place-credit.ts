@@ -1,7 +1,7 @@
 import { PLACE_CREDIT } from '../../../contracts/api/place-credit.ts';
 import { html, type Html } from '../../../platform/sending/mail/html.ts';
 import type { AlertContent } from './alert-content.ts';
-import { link } from './email-layout.ts';
+import { emailLink } from './email-layout.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 interface FooterLines {
@@ -10,16 +10,16 @@ interface FooterLines {
 }
 
 /** Whether the title or the expected shaking names a place from the gazetteer. */
-export const namesPlaces = ({ alert, title, earthquake }: AlertContent): boolean =>
+export const mentionsPlaceNames = ({ alert, title, earthquake }: AlertContent): boolean =>
   (earthquake?.places.length ?? 0) > 0 || (alert.near !== null && title.includes(alert.near.name));
 
 /** The attribution for an email's footer; empty if the email has no place names. */
-export function placeCredit(hasPlaceNames: boolean, language: Language): FooterLines {
+export function placeNameAttribution(hasPlaceNames: boolean, language: Language): FooterLines {
   if (!hasPlaceNames) return { text: [], html: [] };
   const { source, licence } = PLACE_CREDIT;
   const { placeNames } = NOTIFICATION_TEXTS[language];
   return {
     text: [`${placeNames}: ${source.name} (${source.url}), ${licence.name} (${licence.url})`],
-    html: [html`${placeNames}: ${link(source.name, source.url)}, ${link(licence.name, licence.url)}`],
+    html: [html`${placeNames}: ${emailLink(source.name, source.url)}, ${emailLink(licence.name, licence.url)}`],
   };
 }

@@ -1,9 +1,17 @@
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { EmailContext, RenderedEmail } from './alert-email.ts';
 import type { AlertContent } from './alert-content.ts';
-import { formatTime, joinPresent } from './format.ts';
-import { ENDED_STYLE, EMAIL_FONT, footer, heading, alertStyleOf, link, renderEmailPage } from './email-layout.ts';
-import { namesPlaces, placeCredit } from './place-credit.ts';
+import { formatTime, joinNonEmpty } from './format.ts';
+import {
+  ENDED_STYLE,
+  EMAIL_FONT,
+  emailFooter,
+  emailHeading,
+  alertStyleOf,
+  emailLink,
+  renderEmailPage,
+} from './email-layout.ts';
+import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
 import { summaryTitle, sortByImportance } from './summary-title.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 
@@ -17,7 +25,7 @@ export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailCon
   const shown = sortByImportance(all).slice(0, MAX_LISTED);
   const rest = all.length > shown.length ? texts.notListed(all.length - shown.length) : undefined;
   const sent = `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`;
-  const credit = placeCredit(shown.some(namesPlaces), language);
+  const credit = placeNameAttribution(shown.some(mentionsPlaceNames), language);
   const blocks = [
     texts.summary(all.length),
     ...shown.map(({ title, text, url }) => `${title}\n${text}\n${url}`),
@@ -34,7 +42,7 @@ export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailCon
     const cell = html`padding:10px 16px;border-top:1px solid #dde1e5;border-left:4px solid ${fill}`;
     return html`<tr>
       <td style="${cell};${EMAIL_FONT}font-size:15px;line-height:20px">
-        ${link(title, url)}
+        ${emailLink(title, url)}
         ${text.split('\n').map((line) => html`<br /><span class="t2" style="color:#434d57;font-size:13px">${line}</span>`)}
       </td>
     </tr>`;
@@ -45,15 +53,15 @@ export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailCon
     preview: shown.map(({ title }) => title).join(', '),
     rows: [
       html`<tr>
-        <td style="padding:20px">${heading(texts.summary(all.length))}</td>
+        <td style="padding:20px">${emailHeading(texts.summary(all.length))}</td>
       </tr>`,
       ...rows,
-      footer([
-        html`${joinPresent([rest, sent], ' ')}`,
-        html`${unsubscribeUrl === undefined ? undefined : link(texts.unsubscribe, unsubscribeUrl)}`,
+      emailFooter([
+        html`${joinNonEmpty([rest, sent], ' ')}`,
+        html`${unsubscribeUrl === undefined ? undefined : emailLink(texts.unsubscribe, unsubscribeUrl)}`,
         ...credit.html,
       ]),
     ],
   });
-  return { subject, text: `${joinPresent(blocks, '\n\n')}\n`, html: page };
+  return { subject, text: `${joinNonEmpty(blocks, '\n\n')}\n`, html: page };
 }

@@ -32,7 +32,7 @@ export async function claimOutboxMessages(database: Pool, held: readonly string[
   return rows;
 }
 
-export async function closeUnsent(
+export async function finishWithoutSending(
   database: Pool,
   id: string,
   state: 'skipped' | 'failed',

@@ -8,16 +8,16 @@ import {
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { failed } from '../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import type { SendAttempt, AttemptSend } from '../send-job.ts';
+import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
 import { accountAddressOf } from './account-notice.ts';
 import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
-import { addFallback, closeUnsent, recordAttempt } from './outbox-rows.ts';
+import { addFallback, finishWithoutSending, recordAttempt } from './outbox-rows.ts';
 import { writeNotice } from './write-notice.ts';
 
 export interface OutboxContext {
   readonly stores: ChannelStores;
   readonly publicUrl: string;
-  readonly attempt: AttemptSend;
+  readonly attempt: SendAttemptFunction;
 }
 
 /** Sends a test, drill or account email and records the outcome in its row. Undefined if no attempt was made. */
@@ -28,13 +28,13 @@ export async function sendOutboxMessage(context: OutboxContext, id: string): Pro
   if (message === undefined || channel === undefined) return undefined;
   const obsolete = explainObsolete(message);
   if (obsolete !== undefined) {
-    await closeUnsent(database, id, 'skipped', obsolete);
+    await finishWithoutSending(database, id, 'skipped', obsolete);
     return undefined;
   }
   // Start the fallback immediately; a failing channel is still tried in parallel.
   if (channel.disabled || channel.failing_since !== null) await addFallback(database, message);
   if (channel.disabled) {
-    await closeUnsent(database, id, 'failed', 'the channel is disabled');
+    await finishWithoutSending(database, id, 'failed', 'the channel is disabled');
     return undefined;
   }
   const attempt =

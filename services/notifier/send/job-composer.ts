@@ -1,5 +1,5 @@
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
-import { openPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { decryptPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import {
@@ -29,7 +29,7 @@ import {
   findTriggeredStations,
   publicViewOf,
   toSubscriberView,
-  toWarnedView,
+  toWarnedAreaView,
   toZoneView,
   type AlertContext,
 } from './recipient-view.ts';
@@ -127,7 +127,9 @@ export class JobComposer {
           ? keyRing.open(account.email_sealed, placeOfAccountEmail(account.id))
           : null,
       pushTargets:
-        channel.configuration.kind === 'push' ? (account?.push ?? []).map((row) => openPushTarget(row, keyRing)) : [],
+        channel.configuration.kind === 'push'
+          ? (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing))
+          : [],
       contents: rendered.map(({ content }) => content),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
       drawMap: purpose === 'summary' ? undefined : rendered[0]?.drawMap,
@@ -154,7 +156,7 @@ export class JobComposer {
     const view = isSubscriber
       ? toSubscriberView(alert, snapshot, around)
       : isOnlyWarned
-        ? toWarnedView(alert, snapshot, around)
+        ? toWarnedAreaView(alert, snapshot, around)
         : toZoneView(alert, snapshot, around, rights);
     const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
     const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };

@@ -6,7 +6,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { failed, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
-import type { AlertJobMessage, SendAttempt, AttemptSend, SendJob, JobMessageResult } from '../send-job.ts';
+import type { AlertJobMessage, SendAttempt, SendAttemptFunction, SendJob, JobMessageResult } from '../send-job.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
 import { JobComposer, type ComposerContext } from './job-composer.ts';
 
@@ -113,7 +113,7 @@ export class JobRunner {
     );
   }
 
-  readonly #attempt: AttemptSend = async (channel, accountZones, compose) => {
+  readonly #attempt: SendAttemptFunction = async (channel, accountZones, compose) => {
     const { sender, log } = this.#context;
     const startedMs = performance.now();
     let sent: Sent;

@@ -91,7 +91,7 @@ export function toZoneView(alert: TrackedAlert, snapshot: AlertSnapshot, around:
 }
 
 /** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
-export function toWarnedView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext): Alert {
+export function toWarnedAreaView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext): Alert {
   const { position, evidence, subject } = publicViewOf(alert, snapshot);
   const view = toZoneView(
     { ...alert, position, subject },

@@ -5,7 +5,7 @@ import { importJWK, jwtVerify } from 'jose';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import {
   addPushTarget,
-  listOwnPush,
+  listOwnPushSubscriptions,
   removePushTarget,
 } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
@@ -71,7 +71,7 @@ test('every browser of somebody gets what it alone can read, signed by the chann
   assert.equal(laptop.read(other).status, 'Exercise');
   assert.throws(() => phone.read(other));
 
-  const { channels } = valueOf(await listOwnPush(platform.accounts, MARTA));
+  const { channels } = valueOf(await listOwnPushSubscriptions(platform.accounts, MARTA));
   const point = Buffer.from(channels[0]?.public_key ?? '', 'base64url');
   const [x, y] = [point.subarray(1, 33), point.subarray(33)].map((part) => part.toString('base64url')) as [
     string,
@@ -119,6 +119,6 @@ test('a browser that is gone is forgotten', async () => {
   service.replies.push({ status: 410 }, { status: 404 }, { status: 410 });
   await platform.tell('raised', { subject: 'dev-2' });
   await eventually(async () => {
-    assert.deepEqual(valueOf(await listOwnPush(platform.accounts, MARTA)).devices, []);
+    assert.deepEqual(valueOf(await listOwnPushSubscriptions(platform.accounts, MARTA)).devices, []);
   });
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { z } from 'zod';
 import {
   parseServerMessage,
-  isBehind,
+  isPositionBefore,
   type ActiveAlerts,
   type ClientMessage,
   type ServerMessage,
@@ -59,6 +59,6 @@ test('places have an order, by numbers and not as text', () => {
     ['5-9', '5-10', true],
     ['5-1', '5-1', false],
   ] as const) {
-    assert.equal(isBehind(place(one), place(other)), expected);
+    assert.equal(isPositionBefore(place(one), place(other)), expected);
   }
 });

@@ -4,7 +4,7 @@ import { publicPageSchema, type PublicPage } from '../../../../contracts/api/pub
 import type { DeviceStores } from '../../../../control/fleet/devices/presence.ts';
 import { TtlCache } from '../../../../control/ttl-cache.ts';
 import { PublicHistory } from '../../../../control/notifications/subscribers/public-history.ts';
-import { PublicPages } from '../../../../control/notifications/subscribers/public-page.ts';
+import { PublicPageService } from '../../../../control/notifications/subscribers/public-page.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 
 /** Adds to the delay of a warning, on top of the page's polling interval. */
@@ -21,7 +21,7 @@ interface CachedPage {
 
 /** `GET /v1/public`, loaded, serialised and compressed once for all viewers. */
 export class PageCache {
-  readonly #pages: PublicPages;
+  readonly #pages: PublicPageService;
   readonly #log: Logger;
   readonly #recent = new TtlCache<CachedPage | undefined>(TTL_MS);
   #timer: NodeJS.Timeout | undefined;
@@ -31,7 +31,7 @@ export class PageCache {
     const history = new PublicHistory(stores, (err) =>
       log.warn({ err }, 'cannot refresh the history of the public page'),
     );
-    this.#pages = new PublicPages(stores, history);
+    this.#pages = new PublicPageService(stores, history);
     this.#log = log;
   }
 

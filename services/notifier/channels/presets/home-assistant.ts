@@ -1,14 +1,14 @@
 import { escapeAndTruncate, toPlainText } from '../message-text.ts';
 import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
-import { expectedShaking, testBody } from './standard.ts';
+import { expectedShaking, testWebhookBody } from './standard.ts';
 
 /** A flat object, for `trigger.json` in an automation. */
 export const homeAssistant: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [content] = message.contents;
-    if (content === undefined) return JSON.stringify(testBody(message));
+    if (content === undefined) return JSON.stringify(testWebhookBody(message));
     const { alert, title, url, kind: event, reason } = content;
     const { id, status, severity, state, version } = alert;
     const text = escapeAndTruncate(toPlainText(message).text, 3000);

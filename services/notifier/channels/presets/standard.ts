@@ -8,12 +8,13 @@ import type { WebhookPreset } from './preset.ts';
 /** Cache of serialised bodies: in an alert storm, many receivers get the same one. */
 const cache = new WeakMap<AlertContent, { readonly event: string; readonly body: string }>();
 
-export const standard: WebhookPreset = {
+export const standardPreset: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [content] = message.contents;
     const due = new Date(message.dueMs).toISOString();
-    if (content === undefined) return JSON.stringify({ type: 'channel.test', timestamp: due, data: testBody(message) });
+    if (content === undefined)
+      return JSON.stringify({ type: 'channel.test', timestamp: due, data: testWebhookBody(message) });
     const { alert, title, url, reason } = content;
     const event = message.purpose === 'alert' ? content.kind : message.purpose;
     const cached = cache.get(content);
@@ -47,7 +48,7 @@ export function expectedShaking({ earthquake }: AlertContent): object {
   };
 }
 
-export function testBody(message: OutgoingMessage): object {
+export function testWebhookBody(message: OutgoingMessage): object {
   const { title, text } = toPlainText(message);
   return { status: message.notice?.status, title, message: text };
 }

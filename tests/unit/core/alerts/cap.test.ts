@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOMParser, type Document, type Element } from '@xmldom/xmldom';
 import fc from 'fast-check';
-import { capTime, circleAround, writeCap, type CapSource, type CapTransition } from '../../../../core/alerts/cap.ts';
+import {
+  formatCapTime,
+  circleAround,
+  writeCap,
+  type CapSource,
+  type CapTransition,
+} from '../../../../core/alerts/cap.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
@@ -154,8 +160,8 @@ test('references name every message before, with the time copied exactly', () =>
 });
 
 test('times are whole seconds of UTC, rounded down', () => {
-  assert.equal(capTime(1_795_252_274_999_999), '2026-11-21T09:11:14-00:00');
-  assert.equal(capTime(0), '1970-01-01T00:00:00-00:00');
+  assert.equal(formatCapTime(1_795_252_274_999_999), '2026-11-21T09:11:14-00:00');
+  assert.equal(formatCapTime(0), '1970-01-01T00:00:00-00:00');
 });
 
 test('whatever people write comes out of a parser as it went in, but for what XML cannot hold', () => {

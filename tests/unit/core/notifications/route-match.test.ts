@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isRouted, type RoutedAlert } from '../../../../core/notifications/route-match.ts';
+import { matchesRouteAt, type RoutedAlert } from '../../../../core/notifications/route-match.ts';
 
 const ALERT: RoutedAlert = {
   ...{ rule: 'quake', rule_kind: 'quorum', severity: 'Severe', status: 'Actual', zones: ['north'] },
 };
 const routed = (route: object, alert: Partial<RoutedAlert> = {}, reach: readonly string[] | null = null, at = 0) =>
-  isRouted({ status: ['Actual'], ...route }, reach, { ...ALERT, ...alert }, at);
+  matchesRouteAt({ status: ['Actual'], ...route }, reach, { ...ALERT, ...alert }, at);
 
 test('a route tells of alerts that are all that it asks for', () => {
   assert.equal(routed({}), true);

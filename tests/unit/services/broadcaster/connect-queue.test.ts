@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { ConnectQueue } from '../../../../services/broadcaster/access/connect-queue.ts';
 import { ConnectionLimits } from '../../../../services/broadcaster/access/connection-limits.ts';
-import { MessageBudget } from '../../../../services/broadcaster/access/message-budget.ts';
+import { MessageRateLimiter } from '../../../../services/broadcaster/access/message-rate-limiter.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 interface Outcome {
@@ -162,9 +162,9 @@ test('connections are counted for all, for an address and for an account, and ar
 });
 
 test('a client may say twenty things at once, and two a second after that', () => {
-  const budget = new MessageBudget(0);
-  assert.ok(Array.from({ length: 20 }, () => budget.spend(1, 0)).every(Boolean));
-  assert.equal(budget.spend(1, 0), false);
-  assert.equal(budget.spend(1, 2000), true);
-  assert.equal(budget.spend(5, 2000), false);
+  const budget = new MessageRateLimiter(0);
+  assert.ok(Array.from({ length: 20 }, () => budget.consume(1, 0)).every(Boolean));
+  assert.equal(budget.consume(1, 0), false);
+  assert.equal(budget.consume(1, 2000), true);
+  assert.equal(budget.consume(5, 2000), false);
 });

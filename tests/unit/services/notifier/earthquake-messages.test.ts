@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
 import type { Shaking } from '../../../../core/seismology/shaking.ts';
-import { standard } from '../../../../services/notifier/channels/presets/standard.ts';
+import { standardPreset } from '../../../../services/notifier/channels/presets/standard.ts';
 import { writePushBody } from '../../../../services/notifier/channels/push-body.ts';
 import { writeSms } from '../../../../services/notifier/channels/twilio.ts';
 import { drawMap } from '../../../../services/notifier/map/draw-map.ts';
@@ -127,7 +127,7 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
     content.text,
     /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 39 s\./,
   );
-  const body = standard.write(message, new URL('https://example.org'));
+  const body = standardPreset.write(message, new URL('https://example.org'));
   for (const text of [body, mail.text, mail.html, JSON.stringify(writePushBody(message))]) {
     assert.doesNotMatch(text, DEVICE_DATA);
     assert.doesNotMatch(text, /Pier|secret|south|olga|fire station|#take/i);

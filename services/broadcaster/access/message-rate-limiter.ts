@@ -2,7 +2,7 @@ const BURST = 20;
 const REFILL_PER_S = 2;
 
 /** Token bucket that rate-limits the messages of one client. */
-export class MessageBudget {
+export class MessageRateLimiter {
   #tokens = BURST;
   #refilledAtMs: number;
 
@@ -11,7 +11,7 @@ export class MessageBudget {
   }
 
   /** Takes `cost` tokens. Returns false if the limit is exceeded. */
-  spend(cost: number, nowMs: number): boolean {
+  consume(cost: number, nowMs: number): boolean {
     this.#tokens = Math.min(BURST, this.#tokens + ((nowMs - this.#refilledAtMs) / 1000) * REFILL_PER_S);
     this.#refilledAtMs = nowMs;
     this.#tokens -= cost;
