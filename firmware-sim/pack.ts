@@ -19,6 +19,8 @@ export interface Pack {
   readonly unit: string;
   readonly metrics: readonly string[];
   readonly readings: readonly PackReading[];
+  /** Whether to send one compact waveform record per metric instead of one record per reading. */
+  readonly isCompact?: boolean;
 }
 
 /** Builds a pack with three readings per sample, truncated to `maxReadings`. */

@@ -7,6 +7,7 @@ import { Outbox } from './device/outbox.ts';
 import { SimulatedDevice } from './device/simulated-device.ts';
 import { createSigner } from './envelope/create-signer.ts';
 import type { Encoding } from './envelope/encoding.ts';
+import type { PackSigner } from './envelope/envelope.ts';
 import type { Fleet } from './fleet/fleet.ts';
 import type { FleetDevice } from './fleet/fleet-device.ts';
 import type { NonceCounter } from './fleet/nonce-counter.ts';
@@ -32,6 +33,8 @@ export interface FleetRunOptions {
   readonly attackTally: AttackTally;
   readonly route: TransportOptions;
   readonly encoding: Encoding;
+  /** Whether devices send the compact waveform form. */
+  readonly compact?: boolean | undefined;
   readonly drainS: number;
   readonly output: NodeJS.WriteStream;
   /** Stops generating new packs. */
@@ -92,7 +95,9 @@ function createDevices(
 
 function createSimulated(run: FleetRunOptions, device: FleetDevice, nonces: NonceCounter, transport: Transport) {
   const clock = new DeviceClock();
-  const signer = createSigner(run.encoding, device);
+  const plain = createSigner(run.encoding, device);
+  const signer: Pick<PackSigner, 'sign'> =
+    run.compact === true ? { sign: (pack, ...rest) => plain.sign({ ...pack, isCompact: true }, ...rest) } : plain;
   const parts = { signer, nonces, clock, transport, observer: run.tally, random: Math.random };
   return new SimulatedDevice(device.id, clock, new Outbox(parts, run.abandon.signal), run.packReadings);
 }

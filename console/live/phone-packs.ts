@@ -1,9 +1,13 @@
 /** Signs a phone's accelerometer samples as specified in section 2a of docs/protocol.md. */
+import { toCompactRecords } from '../../core/telemetry/senml/compact.ts';
 
 /** A phone has only one signing key. */
 export const PHONE_KEY_ID = '1';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const AXES = ['acc_x', 'acc_y', 'acc_z'] as const;
+const DECIMALS = 4;
+/** Browsers deliver motion events with up to a frame of jitter, which is evened out. A longer pause stays a gap. */
+const TIME_TOLERANCE_US = 12_000;
 
 /** A WebCrypto private key. */
 export type PhoneSigningKey = Parameters<typeof crypto.subtle.sign>[1];
@@ -50,11 +54,12 @@ export async function signSamples(
 }
 
 function toSenmlPack(samples: readonly MotionSample[]): readonly object[] {
-  const records = samples.flatMap(({ atMs, values }) =>
-    AXES.map((n, axis) => ({ n, t: atMs / 1000, v: Number((values[axis] ?? 0).toFixed(4)) })),
+  const timesUs = samples.map(({ atMs }) => Math.round(atMs * 1000));
+  const options = { decimals: DECIMALS, toleranceUs: TIME_TOLERANCE_US, baseUs: timesUs[0] ?? 0 };
+  const [first, ...others] = AXES.flatMap((metric, axis) =>
+    toCompactRecords({ metric, timesUs, values: samples.map(({ values }) => values[axis] ?? 0) }, options),
   );
-  const [first, ...others] = records;
-  return [{ bu: 'm/s2', ...first }, ...others];
+  return [{ bt: options.baseUs / 1e6, bu: 'm/s2', ...first }, ...others];
 }
 
 function toBase64Url(bytes: Uint8Array): string {

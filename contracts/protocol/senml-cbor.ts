@@ -1,5 +1,7 @@
 import { encode, type DecodeOptions } from 'cborg';
 import { z } from 'zod';
+import { MAX_READINGS_PER_PACK } from '../../core/telemetry/reading.ts';
+import { decodeTypedArray, SAMPLE_BYTES_BY_TAG } from '../../core/telemetry/senml/cbor-scanner.ts';
 import { parseCbor } from './cbor.ts';
 
 /** Integer labels of SenML in CBOR (RFC 8428 section 6, table 4). */
@@ -35,12 +37,27 @@ const DECIMAL_FRACTION: NonNullable<DecodeOptions['tags']> = {
   },
 };
 
+/** Decodes the typed arrays of `vi_`. An oversized one is cut just past the limit, which is enough to reject it. */
+const typedArray =
+  (sampleBytes: 2 | 4) =>
+  (decodeContent: () => unknown): number[] => {
+    const bytes = decodeContent();
+    if (!(bytes instanceof Uint8Array) || bytes.length % sampleBytes !== 0) throw new Error('not a typed array');
+    const count = Math.min(bytes.length / sampleBytes, MAX_READINGS_PER_PACK + 1);
+    return [...decodeTypedArray(bytes, sampleBytes, new Float64Array(count))];
+  };
+
+const TAGS: NonNullable<DecodeOptions['tags']> = {
+  ...DECIMAL_FRACTION,
+  ...Object.fromEntries([...SAMPLE_BYTES_BY_TAG].map(([tag, sampleBytes]) => [tag, typedArray(sampleBytes)])),
+};
+
 /**
  * Decodes a CBOR pack into its JSON equivalent. Returns undefined for invalid or ambiguous CBOR, and for a text label
  * where SenML requires the integer label.
  */
 export function parseSenmlCbor(content: Uint8Array): { readonly json: unknown } | undefined {
-  const decoded = parseCbor(content, { floats: true, loose: true, tags: DECIMAL_FRACTION });
+  const decoded = parseCbor(content, { floats: true, loose: true, tags: TAGS });
   if (decoded === undefined) return undefined;
   if (!Array.isArray(decoded.value)) return { json: plain(decoded.value) };
   const records: unknown[] = [];

@@ -1,7 +1,7 @@
 import { isValidChunk } from '../../core/telemetry/chunk/chunk.ts';
 import { countReadings, type PackChunk, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK, parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
-import type { UsualPack } from '../../core/telemetry/usual-pack.ts';
+
 import { addOwnTimes, OWN_TIMES_FIELD } from './own-times.ts';
 import { streamFieldValue } from './stream-fields.ts';
 
@@ -55,6 +55,7 @@ export interface PackOrigin {
   readonly receivedUs: number;
 }
 
+/** Formats single readings as a pack without chunks. */
 export function encodeAdmittedPack(origin: PackOrigin, readings: readonly Reading[]): string {
   const metrics: MetricName[] = [];
   const units: (string | null)[] = [];
@@ -82,18 +83,6 @@ export function encodeAdmittedPack(origin: PackOrigin, readings: readonly Readin
     sum: hasSums ? readings.map((reading) => reading.sum ?? null) : undefined,
   };
   return JSON.stringify(pack);
-}
-
-/** The same of readings that are in columns already. */
-export function encodeUsualPack(origin: PackOrigin, usual: UsualPack): string {
-  const { device, key, nonce, createdUs, receivedUs } = origin;
-  const metrics = JSON.stringify(usual.metrics);
-  const units = JSON.stringify(usual.metrics.map(() => usual.unit ?? null));
-  return (
-    `{"device":${JSON.stringify(device)},"key":${JSON.stringify(key)},"nonce":${nonce},"created_us":${createdUs},` +
-    `"received_us":${receivedUs},"metrics":${metrics},"units":${units},` +
-    `"metric":[${usual.metric}],"time_us":[${usual.timeUs}],"value":[${usual.value}]}`
-  );
 }
 
 /**

@@ -1,5 +1,4 @@
 import type { PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
-import type { Reading } from '../../core/telemetry/reading.ts';
 
 /**
  * Optional second field of a log entry, for packs with readings that have no time or a relative one. Two envelopes
@@ -15,9 +14,8 @@ export const OWN_TIMES_FIELD = 'own_times';
 const OWN_TIMES = /^([0-9]{1,7}) (all|[0-9]{1,3}(?:,[0-9]{1,3})*)$/;
 
 /** Formats the indexes of the relative readings for the `own_times` field; empty if there are none. */
-export function encodeRelative(readings: readonly Reading[]): string {
-  const indexes = readings.flatMap(({ isRelative }, index) => (isRelative === true ? [index] : []));
-  return indexes.length === readings.length ? 'all' : indexes.join(',');
+export function encodeRelative(indexes: readonly number[], readingCount: number): string {
+  return indexes.length === readingCount ? 'all' : indexes.join(',');
 }
 
 /** Shifts the pack's relative readings. Returns undefined if the field is invalid. */

@@ -23,19 +23,14 @@ export interface Reading {
   readonly metric: MetricName;
   /** Unix time in microseconds, by the device's clock. */
   readonly timeUs: number;
-  /** Whether the time was omitted or is relative to the envelope's `created`. */
-  readonly isRelative?: boolean | undefined;
   /** Primary SenML unit; undefined for a unitless reading. */
   readonly unit?: string | undefined;
-  /** The secondary unit that the device sent; omitted if it sent the primary unit. */
-  readonly sentIn?: string;
   readonly value?: number | string | boolean | undefined;
   /** Integral of the value over time (RFC 8428 section 4.2). */
   readonly sum?: number | undefined;
-  /** A likely mistake. Ingest rejects the reading unless the metric has always been sent this way. */
-  readonly warning?: ReadingWarning;
 }
 
+/** A likely mistake. Ingest rejects the reading unless its metric has always been sent this way. */
 export interface ReadingWarning {
   readonly about: 'text' | 'unit';
   /** JSON Pointer to the field in the pack. */

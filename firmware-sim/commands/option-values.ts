@@ -64,6 +64,7 @@ export const runOptionsSchema = z
     mqttUrl: mqttUrl.prefault(() => process.env.MQTT_URL || DEFAULT_MQTT_URL),
     transport: oneOf(TRANSPORTS).default('http'),
     encoding: oneOf(ENCODINGS).default('http-signature'),
+    compact: z.boolean().default(false),
     rate: number(0.001, 1000, ' packs a second').default(1),
     duration: number(0, MAX_DURATION_S, ' s').optional(),
     /** Three readings per sample must fit within a pack's limit of 1,000 records. */

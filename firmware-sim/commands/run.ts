@@ -44,6 +44,7 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       ...{ fleet, devices, attackers, reserved, source, tally, attackTally, drainS, output: process.stdout },
       route: { url, transport: options.transport, mqttUrl: options.mqttUrl, replyTimeoutMs: replyTimeoutS * 1000 },
       encoding: options.encoding,
+      compact: options.compact,
       packReadings: options.pack,
       ...{ stop: stopRequests.stop, abandon: stopRequests.abandon },
     });

@@ -13,7 +13,7 @@ const SIGN_AGAIN_AFTER_MS = 240_000;
 const DEFAULT_CAPACITY_PACKS = 10_000;
 
 export interface OutboxOptions {
-  readonly signer: PackSigner;
+  readonly signer: Pick<PackSigner, 'sign'>;
   readonly nonces: NonceCounter;
   readonly clock: DeviceClock;
   readonly transport: Transport;

@@ -5,7 +5,7 @@ import type { RecordedSecond } from './recording.ts';
  * A larger gap between device and arrival time means a wrong clock or a buffered record, so the arrival time is used.
  */
 const TRUSTED_CLOCK_ERROR_S = 5;
-const MS2_PER_GAL_DIVISOR = 100;
+const GAL_PER_MS2 = 100;
 
 /** Estimated send time of a record, in Unix seconds on the recording's timeline. */
 export function recordedSendTimeS({ device_t, cloud_t }: RecordedSecond): number {
@@ -50,6 +50,7 @@ export class ReplayClock {
   }
 }
 
+/** Shifts the decimal point. Plain division would leave binary noise, which a chunk could only store as floats. */
 function toMs2(gal: number): number {
-  return gal / MS2_PER_GAL_DIVISOR;
+  return Number((gal / GAL_PER_MS2).toPrecision(15));
 }

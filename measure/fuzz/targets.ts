@@ -1,5 +1,6 @@
 import type { FuzzTarget } from './fuzz-target.ts';
 import { cbor } from './targets/cbor.ts';
+import { chunkCodec } from './targets/chunks.ts';
 import { cose, jws } from './targets/envelopes.ts';
 import { headers, mediaTypes } from './targets/headers.ts';
 import { httpSignature } from './targets/http-signature.ts';
@@ -26,4 +27,5 @@ export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   addresses,
   registryRequests,
   logEntries,
+  chunkCodec,
 ];

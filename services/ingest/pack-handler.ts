@@ -1,7 +1,7 @@
 import type { EnvelopeClaim } from '../../contracts/protocol/envelope-claim.ts';
 import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
-import { MAX_PACK_ERRORS, type PackError } from '../../core/telemetry/senml-pack.ts';
+import { MAX_PACK_ERRORS, type PackError } from '../../core/telemetry/senml/resolver.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
 import type { SenderChecks, StaleRegistry } from './sender-checks.ts';
@@ -52,7 +52,7 @@ export class PackHandler {
     const verification = await this.#parts.pool.verify(envelope);
     if (verification === undefined) return reducedCapacity('verify-queue-full');
     if (verification.kind === 'refused') return rejected(verification.code, verification.extras);
-    const errors = verification.doubts.filter((warning) => !matchesRegisteredMetric(device, warning));
+    const errors = verification.warnings.filter((warning) => !matchesRegisteredMetric(device, warning));
     if (errors.length > 0)
       return schemaInvalid(errors.slice(0, MAX_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
     const metrics = newMetricsOf(device, verification.metrics);

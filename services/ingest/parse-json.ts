@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { explainJsonSyntaxError } from '../../core/telemetry/json-syntax-error.ts';
+import { explainJsonSyntaxError } from '../../core/telemetry/senml/errors/json-syntax-error.ts';
 import { hasDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 
 /** Returns undefined unless the content is UTF-8 JSON without duplicate fields. */

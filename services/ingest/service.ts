@@ -15,6 +15,7 @@ import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
 import { SourceBlocks } from '../../platform/redis/source-blocks.ts';
 import { AdmissionQueue } from './admit/admission-queue.ts';
 import { requireCompleteTls, type IngestConfig } from './config.ts';
+import { watchChunkSwitch } from './chunk-switch.ts';
 import { openRedisConnections, type RedisConnections } from './connections.ts';
 import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
 import { HostileSources } from './blocking/source-blocker.ts';
@@ -58,6 +59,9 @@ export async function startIngest(context: Context): Promise<void> {
   const { redis } = connections;
   const caches = await watchRegistry(context, connections);
   const pool = await openVerifyPool(context, metrics);
+  const chunkSwitch = watchChunkSwitch(redis, pool, log);
+  // Not awaited: an unresponsive Redis must not delay the shutdown.
+  resources.defer('chunk switch', () => void chunkSwitch.close());
   const admissions = new AdmissionQueue(connections.admitting, config.shardCount, config.admission, (seconds) =>
     metrics.admitSeconds.observe(seconds),
   );

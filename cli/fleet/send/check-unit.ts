@@ -1,7 +1,11 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import { explainTemperatureUnit, explainCoulombOrFarad, nameImpliesUnit } from '../../../core/telemetry/unit-errors.ts';
+import {
+  explainTemperatureUnit,
+  explainCoulombOrFarad,
+  nameImpliesUnit,
+} from '../../../core/telemetry/senml/errors/unit-errors.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../../options/confirm.ts';
 import { lookForStores } from '../../stores/find-stores.ts';

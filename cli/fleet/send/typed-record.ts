@@ -1,5 +1,5 @@
 import { isMissingValueText, parseNumberText } from '../../../core/telemetry/number-text.ts';
-import { explainNumericString } from '../../../core/telemetry/text-value.ts';
+import { explainNumericString } from '../../../core/telemetry/senml/errors/text-value.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
 export interface TypedReading {

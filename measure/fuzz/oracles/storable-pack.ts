@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { encodeAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { encodeAdmittedPack, formatAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
-import type { Reading } from '../../../core/telemetry/reading.ts';
-import { MAX_RECORDS, parsePack, type PackContext } from '../../../core/telemetry/senml-pack.ts';
+import { expandChunks, extractChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { MAX_READINGS_PER_PACK, type Reading } from '../../../core/telemetry/reading.ts';
+import type { PackContext } from '../../../core/telemetry/senml/resolver.ts';
+import { parsePack } from '../../../tests/support/parse-pack.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 
 const DEVICE = 'urn:dev:mac:0024befffe804ff1';
@@ -35,7 +37,7 @@ export function assertPackParsesSafely(json: unknown): void {
     }
     return;
   }
-  assert.ok(parsed.value.length > 0 && parsed.value.length <= MAX_RECORDS);
+  assert.ok(parsed.value.length > 0 && parsed.value.length <= MAX_READINGS_PER_PACK);
   for (const reading of parsed.value) assertStorable(reading);
   assertDistinct(parsed.value);
   assertRoundTrips(parsed.value);
@@ -79,6 +81,13 @@ function assertRoundTrips(readings: readonly Reading[]): void {
     plain(sum),
   ]);
   assert.deepEqual(read, written);
+  const chunked = parseAdmittedPack(formatAdmittedPack(extractChunks(pack)));
+  assert.ok(chunked, 'the entry with chunks cannot be parsed');
+  assert.deepEqual(sortedRows(expandChunks(chunked)), sortedRows(pack), 'chunks changed a reading');
+}
+
+function sortedRows({ metric, time_us: timesUs, value, sum }: PackColumns): string[] {
+  return metric.map((each, index) => JSON.stringify([each, timesUs[index], value[index], sum?.[index]])).sort();
 }
 
 /** JSON has no -0. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { SENML_CBOR, SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
 import { encodeSenmlCbor, parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
-import { parsePack } from '../../../core/telemetry/senml-pack.ts';
+import { parsePack } from '../../../tests/support/parse-pack.ts';
 import { parseJson } from '../../../services/ingest/parse-json.ts';
 import { coseVector } from '../../../tests/support/vectors.ts';
 import { cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
@@ -11,18 +12,33 @@ import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 import { hasDuplicateFields } from '../oracles/duplicate-fields.ts';
 import { assertPackParsesSafely, PACK_CONTEXT } from '../oracles/storable-pack.ts';
+import { assertScannerAgrees } from '../oracles/scanned-pack.ts';
 
 /** Larger inputs can nest deeply enough to overflow the stack during comparison. */
 const MAX_COMPARED_BYTES = 500;
 
-export const senmlJson = createFuzzTarget('senml-json', jsonBytes, (content) => {
-  const parsed = parseJson(content);
-  const expected = parseIndependently(content);
-  assert.equal(parsed !== undefined, expected !== undefined, 'JSON of which one reader knows and another does not');
-  if (parsed === undefined) return;
-  if (content.length <= MAX_COMPARED_BYTES) assert.deepEqual(parsed.json, expected?.json);
-  assertPackParsesSafely(parsed.json);
-});
+const WAVEFORM = [
+  { bt: 1_734_567_890.25, bu: 'm/s2', n: 'x', dt_: 0.01, e_: -3, vi_: [1, -2, 300, 70_000] },
+  { n: 'y', dt_: 0.01, vi_: [0, 0, 0, 0] },
+  { n: 'x', t: 0.5, v: 9.81 },
+];
+const WAVEFORM_PIECES = ['"vi_":', '"e_":22', '"dt_":1e-6', '[', ']', ',', '-', '2147483648', '.5', 'e9'].map((text) =>
+  Buffer.from(text),
+);
+
+export const senmlJson = createFuzzTarget(
+  'senml-json',
+  fc.oneof(jsonBytes, mutated([Buffer.from(JSON.stringify(WAVEFORM))], WAVEFORM_PIECES)),
+  (content) => {
+    assertScannerAgrees(content, SENML_JSON, PACK_CONTEXT);
+    const parsed = parseJson(content);
+    const expected = parseIndependently(content);
+    assert.equal(parsed !== undefined, expected !== undefined, 'JSON of which one reader knows and another does not');
+    if (parsed === undefined) return;
+    if (content.length <= MAX_COMPARED_BYTES) assert.deepEqual(parsed.json, expected?.json);
+    assertPackParsesSafely(parsed.json);
+  },
+);
 
 function parseIndependently(content: Uint8Array): { json: unknown } | undefined {
   try {
@@ -45,6 +61,10 @@ const PACKS = [
   '81a3006161068201200281',
   '9fbf00616e0201ffff',
   '81a200616102c48221196ab3',
+  Buffer.from(encodeSenmlCbor(WAVEFORM)).toString('hex'),
+  // `vi_` as typed arrays with the tags 77 and 78.
+  '81a30061786364745ff93c006376695fd84d480100feff2c010000',
+  '81a30061786364745ff93c006376695fd84e4801000000feffffff',
 ];
 const PIECES = [
   'a2',
@@ -73,6 +93,7 @@ const packBytes = withRareCases<Uint8Array>(
 );
 
 export const senmlCbor = createFuzzTarget('senml-cbor', packBytes, (content) => {
+  assertScannerAgrees(content, SENML_CBOR, PACK_CONTEXT);
   const parsed = parseSenmlCbor(content);
   if (parsed === undefined) return;
   const { json } = parsed;

@@ -1,4 +1,4 @@
-import { explainTimeUnitError } from '../../../core/telemetry/time-unit.ts';
+import { explainTimeUnitError } from '../../../core/telemetry/senml/errors/time-unit.ts';
 import type { StatedOrigin } from '../../../contracts/protocol/envelope-claim.ts';
 import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { rejected, type Rejected } from '../outcome.ts';

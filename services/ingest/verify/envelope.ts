@@ -46,7 +46,7 @@ export type Verification =
       readonly relative?: string;
       readonly readings: number;
       readonly metrics: readonly PackMetric[];
-      readonly doubts: readonly MetricWarning[];
+      readonly warnings: readonly MetricWarning[];
       /** `<metric>|<unit>` for secondary units that this thread has not reported recently. */
       readonly sentUnits?: readonly string[] | undefined;
     }
@@ -60,4 +60,5 @@ export type VerifyBatch = { readonly [Column in keyof EnvelopeMetadata]: Envelop
   readonly bytes: Uint8Array;
   /** Lengths of each envelope's three parts in `bytes`. */
   readonly lengths: readonly number[];
+  readonly chunksEnabled: boolean;
 };

@@ -1,5 +1,3 @@
-import type { Reading } from '../../../core/telemetry/reading.ts';
-
 /**
  * The rule editor shows which unit a metric is sent in. Units are reported again at this interval, in case Redis has
  * lost them.
@@ -10,10 +8,9 @@ const MAX_REMEMBERED = 10_000;
 const reportedAtMs = new Map<string, number>();
 
 /** Returns `<metric>|<unit>` for the secondary units that this thread has not reported recently. */
-export function sentUnitsOf(readings: readonly Reading[]): readonly string[] {
+export function sentUnitsOf(secondaryUnits: ReadonlyMap<string, string>): readonly string[] {
   const fresh = new Set<string>();
-  for (const { metric, sentIn } of readings) {
-    if (sentIn === undefined) continue;
+  for (const [metric, sentIn] of secondaryUnits) {
     const sent = `${metric}|${sentIn}`;
     const nowMs = performance.now();
     if (nowMs - (reportedAtMs.get(sent) ?? -Infinity) < REPORT_INTERVAL_MS) continue;

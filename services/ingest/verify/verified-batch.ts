@@ -5,9 +5,9 @@ type Rejected = Extract<Verification, { kind: 'refused' }>;
 /** Verification results of a batch, in columnar form because they are sent back from a worker thread. */
 export interface VerifiedBatch {
   /** Keyed by position in the batch; usually empty. */
-  readonly refused: ReadonlyMap<number, Rejected>;
+  readonly rejected: ReadonlyMap<number, Rejected>;
   /** Keyed by position in the batch; usually empty. */
-  readonly doubts: ReadonlyMap<number, readonly MetricWarning[]>;
+  readonly warnings: ReadonlyMap<number, readonly MetricWarning[]>;
   readonly sentUnits: ReadonlyMap<number, readonly string[]>;
   /** This and the following columns have one element for each verified envelope, in order. */
   readonly pack: readonly string[];
@@ -21,8 +21,8 @@ export interface VerifiedBatch {
 }
 
 export function toVerifiedBatch(verifications: readonly Verification[]): VerifiedBatch {
-  const refused = new Map<number, Rejected>();
-  const doubts = new Map<number, readonly MetricWarning[]>();
+  const rejected = new Map<number, Rejected>();
+  const warnings = new Map<number, readonly MetricWarning[]>();
   const sentUnits = new Map<number, readonly string[]>();
   const pack: string[] = [];
   const relative: string[] = [];
@@ -32,10 +32,10 @@ export function toVerifiedBatch(verifications: readonly Verification[]): Verifie
   const metricUnit: (string | null)[] = [];
   for (const [position, verification] of verifications.entries()) {
     if (verification.kind === 'refused') {
-      refused.set(position, verification);
+      rejected.set(position, verification);
       continue;
     }
-    if (verification.doubts.length > 0) doubts.set(position, verification.doubts);
+    if (verification.warnings.length > 0) warnings.set(position, verification.warnings);
     if (verification.sentUnits !== undefined) sentUnits.set(position, verification.sentUnits);
     pack.push(verification.pack);
     relative.push(verification.relative ?? '');
@@ -46,17 +46,17 @@ export function toVerifiedBatch(verifications: readonly Verification[]): Verifie
       metricUnit.push(unit);
     }
   }
-  return { refused, doubts, sentUnits, pack, relative, readings, metrics, metricName, metricUnit };
+  return { rejected, warnings, sentUnits, pack, relative, readings, metrics, metricName, metricUnit };
 }
 
 export function fromVerifiedBatch(batch: VerifiedBatch): Verification[] {
   const verifications: Verification[] = [];
   let row = 0;
   let metric = 0;
-  for (let position = 0; position < batch.pack.length + batch.refused.size; position += 1) {
-    const refused = batch.refused.get(position);
-    if (refused !== undefined) {
-      verifications.push(refused);
+  for (let position = 0; position < batch.pack.length + batch.rejected.size; position += 1) {
+    const rejected = batch.rejected.get(position);
+    if (rejected !== undefined) {
+      verifications.push(rejected);
       continue;
     }
     const metrics: PackMetric[] = [];
@@ -73,7 +73,7 @@ export function fromVerifiedBatch(batch: VerifiedBatch): Verification[] {
       ...(sentUnits !== undefined && { sentUnits }),
       readings: batch.readings[row] ?? 0,
       metrics,
-      doubts: batch.doubts.get(position) ?? [],
+      warnings: batch.warnings.get(position) ?? [],
     });
     row += 1;
   }

@@ -32,7 +32,7 @@ interface QueuedEnvelope {
 
 interface Lane {
   waiting: QueuedEnvelope[];
-  batchesUnderWay: number;
+  batchesInFlight: number;
 }
 
 /**
@@ -45,11 +45,13 @@ export class VerifyPool {
   readonly #observeSeconds: (seconds: number) => void;
   /** Resolves when every thread has started. Rejects if one fails to start. */
   readonly ready: Promise<unknown>;
+  /** Whether verified waveforms are encoded as chunks. */
+  chunksEnabled = false;
 
   /** @param observeSeconds receives each batch's round-trip time */
   constructor(options: VerifyPoolOptions, observeSeconds: (seconds: number) => void = () => undefined) {
     this.#observeSeconds = observeSeconds;
-    this.#lanes = Array.from({ length: options.threads }, () => ({ waiting: [], batchesUnderWay: 0 }));
+    this.#lanes = Array.from({ length: options.threads }, () => ({ waiting: [], batchesInFlight: 0 }));
     this.#piscina = new Piscina({
       filename: new URL(`./verify-thread${extname(import.meta.url)}`, import.meta.url).href,
       minThreads: options.threads,
@@ -66,7 +68,7 @@ export class VerifyPool {
     // A busy thread that dies fails its tasks. An idle one is replaced, but its unhandled error event would end the
     // process.
     this.#piscina.on('error', () => undefined);
-    this.ready = Promise.all(this.#lanes.map((_, lane) => this.#piscina.run(taskFor(lane, []))));
+    this.ready = Promise.all(this.#lanes.map((_, lane) => this.#piscina.run(taskFor(lane, [], false))));
     // Avoids an unhandled rejection when the pool is closed before it is ready.
     this.ready.catch(() => undefined);
   }
@@ -98,19 +100,19 @@ export class VerifyPool {
   }
 
   #send(lane: Lane, index: number): void {
-    while (lane.waiting.length > 0 && lane.batchesUnderWay < BATCHES_PER_LANE) {
+    while (lane.waiting.length > 0 && lane.batchesInFlight < BATCHES_PER_LANE) {
       const batch = lane.waiting.slice(0, MAX_BATCH);
       lane.waiting = lane.waiting.slice(MAX_BATCH);
-      lane.batchesUnderWay += 1;
+      lane.batchesInFlight += 1;
       void this.#run(batch, index).finally(() => {
-        lane.batchesUnderWay -= 1;
+        lane.batchesInFlight -= 1;
         this.#send(lane, index);
       });
     }
   }
 
   async #run(batch: readonly QueuedEnvelope[], index: number): Promise<void> {
-    const task = taskFor(index, batch);
+    const task = taskFor(index, batch, this.chunksEnabled);
     const startedMs = performance.now();
     try {
       const verified = await this.#piscina.run(task, { transferList: [task.bytes.buffer] });
@@ -127,8 +129,8 @@ export class VerifyPool {
   }
 }
 
-function taskFor(lane: number, batch: readonly QueuedEnvelope[]) {
-  return { ...toVerifyBatch(batch), [queueOptionsSymbol]: { lane } };
+function taskFor(lane: number, batch: readonly QueuedEnvelope[], chunksEnabled: boolean) {
+  return { ...toVerifyBatch(batch), chunksEnabled, [queueOptionsSymbol]: { lane } };
 }
 
 function laneOf(task: PiscinaTask): number {
@@ -136,7 +138,9 @@ function laneOf(task: PiscinaTask): number {
   return typeof options === 'object' && options !== null && 'lane' in options ? Number(options.lane) : 0;
 }
 
-function toVerifyBatch(batch: readonly QueuedEnvelope[]): VerifyBatch & { readonly bytes: Uint8Array<ArrayBuffer> } {
+function toVerifyBatch(
+  batch: readonly QueuedEnvelope[],
+): Omit<VerifyBatch, 'chunksEnabled'> & { readonly bytes: Uint8Array<ArrayBuffer> } {
   const lengths: number[] = [];
   let length = 0;
   for (const { envelope } of batch) {

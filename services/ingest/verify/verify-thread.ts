@@ -18,7 +18,8 @@ const verifier = createVerifier(options.verifier, options.maxCachedKeys);
 
 /** Task of the verify pool. An invalid envelope yields a result, never an exception. */
 export default function verifyBatch(batch: VerifyBatch): VerifiedBatch {
-  const { bytes, lengths } = batch;
+  const { bytes, lengths, chunksEnabled } = batch;
+  const batchOptions = { ...options, chunksEnabled };
   let at = 0;
   const next = (part: number): Uint8Array => {
     const start = at;
@@ -41,7 +42,7 @@ export default function verifyBatch(batch: VerifyBatch): VerifiedBatch {
         content: next(3 * index + 2),
       },
       verifier,
-      options,
+      batchOptions,
     ),
   );
   return toVerifiedBatch(verifications);

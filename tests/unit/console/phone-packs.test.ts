@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { generatePhoneKey, signSamples } from '../../../console/live/phone-packs.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
-import { parsePack } from '../../../core/telemetry/senml-pack.ts';
+import { parsePack } from '../../support/parse-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 
 const AT_MS = 1_795_252_273_499;
@@ -38,10 +38,10 @@ test('what a phone signs in a browser is an envelope of the device protocol, wit
   assert.ok(pack.ok, JSON.stringify(pack));
   assert.deepEqual(
     pack.value.map(({ metric, unit, value }) => [metric, unit, value]),
-    [0, 1].flatMap(() => [
+    [
       ['acc_x', 'm/s2', 0.1235],
       ['acc_y', 'm/s2', -1],
       ['acc_z', 'm/s2', 9.81],
-    ]),
+    ].flatMap((reading) => [reading, reading]),
   );
 });

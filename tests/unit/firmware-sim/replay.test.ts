@@ -71,12 +71,12 @@ test('a device without a position is an error that names it', async (context) =>
   assert.throws(() => placeReplayFleet(path, deviceIds), /555/);
 });
 
-test('gal become m/s2 by a plain division, and sample times count back from the last one', async (context) => {
+test('gal become m/s2 by shifting the decimal point, and sample times count back from the last one', async (context) => {
   const startUs = 1_734_567_890_123_456;
   const [first] = await replay(record(context, [second('018', T0, 12.34)]), 1, startUs);
   assert.deepEqual(first?.samples, [
-    { timeUs: startUs - 32_000, acceleration: [0.07 / 100, -0.04 / 100, 1.13 / 100] },
-    { timeUs: startUs, acceleration: [12.34 / 100, 0, -0.025] },
+    { timeUs: startUs - 32_000, acceleration: [0.0007, -0.0004, 0.0113] },
+    { timeUs: startUs, acceleration: [0.1234, 0, -0.025] },
   ]);
 });
 

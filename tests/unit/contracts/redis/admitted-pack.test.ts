@@ -4,7 +4,6 @@ import fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
   encodeAdmittedPack,
-  encodeUsualPack,
   parseAdmittedPack,
   parseLogEntry,
 } from '../../../../contracts/redis/admitted-pack.ts';
@@ -54,20 +53,6 @@ test('an entry that is not one of ours is told apart, not thrown', () => {
     good.replace('"value":[1]', '"value":[]'),
   ]) {
     assert.equal(parseAdmittedPack(bad), undefined, bad);
-  }
-});
-
-test('readings that are in columns already are written as any others', () => {
-  const metrics = ['x', 'y'].map((name) => parseMetricName(name)!);
-  const columns = { metric: [0, 1, 0], timeUs: [5, 5, 6], value: [1, 2.5, -3] };
-  const [metric, timeUs, value] = [columns.metric, columns.timeUs, columns.value].map((column) => column.join(','));
-  for (const unit of ['m/s2', undefined]) {
-    const readings = columns.metric.map((index, at): Reading => {
-      const reading = { metric: metrics[index]!, timeUs: columns.timeUs[at]!, value: columns.value[at]! };
-      return unit === undefined ? reading : { ...reading, unit };
-    });
-    const usual = { metrics, unit, count: 3, metric: metric!, timeUs: timeUs!, value: value! };
-    assert.equal(encodeUsualPack(origin, usual), encodeAdmittedPack(origin, readings));
   }
 });
 

@@ -10,13 +10,19 @@ import {
 import { encodeRelative, OWN_TIMES_FIELD } from '../../../../contracts/redis/own-times.ts';
 import { positionsOf } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
-import { parseMetricName, type Reading } from '../../../../core/telemetry/reading.ts';
-import { parsePack } from '../../../../core/telemetry/senml-pack.ts';
+import { parseMetricName } from '../../../../core/telemetry/reading.ts';
+import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
+
+const relativeOf = (readings: readonly ResolvedReading[]) =>
+  encodeRelative(
+    readings.flatMap(({ isRelative }, index) => (isRelative ? [index] : [])),
+    readings.length,
+  );
 
 const CREATED_US = 1_797_531_926e6;
 const origin = { device: 'dev-1', key: 'thumbprint', nonce: 7, createdUs: CREATED_US, receivedUs: CREATED_US + 1 };
 
-function resolve(records: readonly object[]): readonly Reading[] {
+function resolve(records: readonly object[]): readonly ResolvedReading[] {
   const context = { deviceId: parseDeviceId('dev-1')!, createdUs: CREATED_US, maxAgeUs: 1e12, maxAheadUs: 3e7 };
   const pack = parsePack(records, context);
   assert.ok(pack.ok, JSON.stringify(pack));
@@ -24,8 +30,8 @@ function resolve(records: readonly object[]): readonly Reading[] {
 }
 
 /** As admission appends it. */
-function entryOf(readings: readonly Reading[], number: number): string[] {
-  const relative = encodeRelative(readings);
+function entryOf(readings: readonly ResolvedReading[], number: number): string[] {
+  const relative = relativeOf(readings);
   const pack = [ADMITTED_PACK_FIELD, encodeAdmittedPack(origin, readings)];
   return relative === '' ? pack : [...pack, OWN_TIMES_FIELD, `${number} ${relative}`];
 }
@@ -60,9 +66,9 @@ test('a reading is relative without a time, with one below 2^28, and whatever pa
     { n: 'base-and-time', v: 1, t: -1 },
     { n: 'relative-base', v: 1, bt: -3, t: 1 },
   ];
-  assert.equal(encodeRelative(resolve(records)), '0,1,2,6');
-  assert.equal(encodeRelative(resolve(records.slice(0, 3))), 'all');
-  assert.equal(encodeRelative(resolve(records.slice(3, 6))), '');
+  assert.equal(relativeOf(resolve(records)), '0,1,2,6');
+  assert.equal(relativeOf(resolve(records.slice(0, 3))), 'all');
+  assert.equal(relativeOf(resolve(records.slice(3, 6))), '');
 });
 
 test('a position stays whole, also when half of it has an absolute time', () => {

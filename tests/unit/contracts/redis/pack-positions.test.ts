@@ -5,7 +5,7 @@ import { encodeAdmittedPack, parseAdmittedPack } from '../../../../contracts/red
 import { positionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import type { Reading } from '../../../../core/telemetry/reading.ts';
-import { parsePack } from '../../../../core/telemetry/senml-pack.ts';
+import { parsePack } from '../../../support/parse-pack.ts';
 import { metricName } from '../../../support/admitted-packs.ts';
 
 const CREATED_S = 1_734_567_891;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { explainNumberText, isMissingValueText, parseNumberText } from '../../../../core/telemetry/number-text.ts';
-import { explainNumericString } from '../../../../core/telemetry/text-value.ts';
+import { explainNumericString } from '../../../../core/telemetry/senml/errors/text-value.ts';
 
 test('numbers are known however people write them, and said as JSON writes them', () => {
   for (const [text, advice] of [

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
-import type { Reading } from '../../../../core/telemetry/reading.ts';
-import { parsePack } from '../../../../core/telemetry/senml-pack.ts';
+import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
 
 const CREATED_S = 1_734_567_891;
 const context = { deviceId: parseDeviceId('dev-1')!, createdUs: CREATED_S * 1e6, maxAgeUs: 60e6, maxAheadUs: 30e6 };
 
-function readingsOf(...records: readonly object[]): readonly Reading[] {
+function readingsOf(...records: readonly object[]): readonly ResolvedReading[] {
   const parsed = parsePack(records, context);
   assert.ok(parsed.ok);
   return parsed.value;

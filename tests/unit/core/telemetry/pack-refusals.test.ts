@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
-import { parsePack } from '../../../../core/telemetry/senml-pack.ts';
+import { parsePack } from '../../../support/parse-pack.ts';
 
 const CREATED_S = 1_734_567_891;
 const context = {
@@ -57,14 +57,14 @@ test('each rule of a pack has a refusal of its own', () => {
         { n: 'a', v: 1 },
         { n: 'a', u: 'm', v: 1, t: -1 },
       ],
-      '/1/u: this pack gives a in no unit before',
+      '/1/u: an earlier record gives a in no unit',
     ],
     [
       [
         { n: 'a', u: 'm', v: 1 },
         { n: 'a', u: 's', v: 1, t: -1 },
       ],
-      '/1/u: this pack gives a in m before',
+      '/1/u: an earlier record gives a in m',
     ],
     [[{ n: 'a', v: 1, t: 31 }], "/0/t: the time is more than 30 s after the envelope's created"],
     [[{ n: 'a', v: 1, bt: -604_801 }], "/0: the time is more than 604800 s before the envelope's created"],
@@ -108,7 +108,7 @@ test('a reading says in which unit the device sent it, where that is not the one
 
 test('the base name of another device is refused', () => {
   assert.match(refusalsOf([{ bn: 'dev-2:', n: 'a', v: 1 }]).join(), /dev-2:a is not a metric of this device/);
-  for (const n of ['a/b', 'a: b']) assert.match(refusalsOf([{ n, v: 1 }]).join(), /is no name/, n);
+  for (const n of ['a/b', 'a: b']) assert.match(refusalsOf([{ n, v: 1 }]).join(), /is not a valid metric name/, n);
 });
 
 test('an empty record is refused, not passed over', () => {

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
-import type { Reading } from '../../../../core/telemetry/reading.ts';
-import { MAX_RECORDS, parsePack, type PackError } from '../../../../core/telemetry/senml-pack.ts';
+import { MAX_READINGS_PER_PACK } from '../../../../core/telemetry/reading.ts';
+import type { PackError } from '../../../../core/telemetry/senml/resolver.ts';
+import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 const CREATED_S = 1_734_567_891;
@@ -14,7 +15,7 @@ const context = {
   maxAheadUs: 30e6,
 };
 
-function readings(pack: unknown): Reading[] {
+function readings(pack: unknown): readonly ResolvedReading[] {
   const parsed = parsePack(pack, context);
   assert.ok(parsed.ok, JSON.stringify(parsed));
   return parsed.value;
@@ -177,8 +178,8 @@ test('two records with one metric and time are refused, whatever names them', ()
 
 test('a pack has at most 1,000 records, and at most 16 errors are reported', () => {
   const record = (_: unknown, index: number) => ({ n: 'a', v: 1, t: -index });
-  assert.equal(readings(Array.from({ length: MAX_RECORDS }, record)).length, MAX_RECORDS);
-  assert.deepEqual(pointers(Array.from({ length: MAX_RECORDS + 1 }, record)), ['']);
+  assert.equal(readings(Array.from({ length: MAX_READINGS_PER_PACK }, record)).length, MAX_READINGS_PER_PACK);
+  assert.deepEqual(pointers(Array.from({ length: MAX_READINGS_PER_PACK + 1 }, record)), ['']);
   assert.equal(errors(Array.from({ length: 500 }, () => ({ n: '!', v: 1 }))).length, 16);
   assert.equal(errors(Array.from({ length: 500 }, () => ({ n: '!', v: 1, u: 'furlong', x_: 1 }))).length, 16);
 });
@@ -275,8 +276,8 @@ test('a refusal names the value and what to write instead', () => {
     [[{ n: 'soil', v: NaN }], 'soil has no value (v is NaN): omit the record until there is one'],
     [[{ n: 'soil', v: '45,5' }], '45,5 is not a number: write 45.5, without quotes'],
     [[{ n: 'soil', u: 'Cel', vs: '45,5' }], '45,5 is not a number: write 45.5, as "v"'],
-    [[{ n: 'soil', u: '°C', v: 5 }], '"°C" is no SenML unit: write Cel'],
-    [[{ n: 'soil', u: 'HPA', v: 5 }], '"HPA" is no SenML unit: write hPa'],
+    [[{ n: 'soil', u: '°C', v: 5 }], '"°C" is not a SenML unit: write Cel'],
+    [[{ n: 'soil', u: 'HPA', v: 5 }], '"HPA" is not a SenML unit: write hPa'],
     [
       [{ n: 'dev-2:soil', v: 5 }],
       'dev-2:soil is not a metric of this device: write dev-1:<metric>, or the metric alone',

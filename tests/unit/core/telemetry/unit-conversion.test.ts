@@ -7,7 +7,7 @@ import {
   meantUnit,
   compatibleUnits,
 } from '../../../../core/telemetry/unit-conversion.ts';
-import { explainUnknownUnit } from '../../../../core/telemetry/unit-errors.ts';
+import { explainUnknownUnit } from '../../../../core/telemetry/senml/errors/unit-errors.ts';
 import { primaryUnitOf, SENML_UNITS } from '../../../../core/telemetry/units.ts';
 
 const cases: readonly (readonly [value: number, from: string, to: string, expected: number])[] = [
@@ -87,7 +87,7 @@ test('a unit is understood in rules and in packs however people write it', () =>
       assert.equal(meantUnit(spelling), unit, spelling);
       // A pack may have per cent as a unit of its own.
       const written = unit === '/100' ? '%' : unit;
-      assert.equal(explainUnknownUnit(spelling), `"${spelling}" is no SenML unit: write ${written}`);
+      assert.equal(explainUnknownUnit(spelling), `"${spelling}" is not a SenML unit: write ${written}`);
     }
   }
 });

@@ -10,7 +10,7 @@ test('what became of a batch survives its way as columns to another thread', () 
     pack: fc.string(),
     readings: fc.nat(),
     metrics: fc.array(fc.record({ name: fc.string(), unit: fc.option(fc.string()) }), { maxLength: 4 }),
-    doubts: fc.array(
+    warnings: fc.array(
       fc.record({
         about: fc.constantFrom('text' as const, 'unit' as const),
         metric: fc.string(),

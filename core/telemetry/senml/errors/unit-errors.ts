@@ -1,5 +1,5 @@
-import { fahrenheitToCelsius } from './number-text.ts';
-import { findUnitIgnoringCase } from './units.ts';
+import { fahrenheitToCelsius } from '../../number-text.ts';
+import { findUnitIgnoringCase } from '../../units.ts';
 
 /** Common unit spellings, in lower case, and their SenML names. */
 const SPELLINGS: ReadonlyMap<string, string> = new Map([

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { explainJsonSyntaxError } from '../../../../core/telemetry/json-syntax-error.ts';
+import { explainJsonSyntaxError } from '../../../../../../core/telemetry/senml/errors/json-syntax-error.ts';
 
 test('what printf makes of a pack is told with its record and what to write', () => {
   const leaveOut = 'is not a value: omit the record until there is one';
@@ -17,7 +17,7 @@ test('what printf makes of a pack is told with its record and what to write', ()
     ['.5', '.5 is not a number: write 0.5'],
     ['True', 'True is not a JSON value: write true'],
     ['', 'a field has no value: omit the record until there is one'],
-    ['0x10', 'it is no JSON from character 33 on, at 0x10'],
+    ['0x10', 'invalid JSON at character 33, near 0x10'],
   ] as const) {
     for (const record of [`{"n":"soil","v":1},{"v":${value},"n":"temp"}`, `{"n":"soil"},{"n":"temp","v":${value}}`]) {
       if (value !== '0x10' || record.startsWith('{"n":"soil"}')) {
@@ -36,8 +36,8 @@ test('what is wrong around the records is told too', () => {
     ['[{"n":"a","v":1}', 'it ends too early: is a buffer too small?'],
     ['[{"n":"a","v":1},]', 'there is an extra comma'],
     ['[{"n":"a","v":1}{"v":1}]', 'a comma is missing before character 17'],
-    ['[{"n":"a","v":1}] 1', 'something follows behind its end, from character 19 on'],
-    ["['a']", `texts stand between " and not between '`],
+    ['[{"n":"a","v":1}] 1', 'unexpected text after the end, at character 19'],
+    ["['a']", `strings need double quotes, not single quotes`],
     ['\ufeff[]', 'it begins with a byte order mark: remove it'],
   ] as const) {
     assert.equal(explainJsonSyntaxError(text), advice);
@@ -82,16 +82,16 @@ test('every text that is no JSON is explained, in a few words', () => {
 test('a mistake in the punctuation is told with its place, and only a short word is repeated', () => {
   for (const [text, advice] of [
     [' \n', 'it is empty'],
-    ['{"v"=1}', 'it is no JSON from character 5 on'],
-    ['{"v" "a"}', 'it is no JSON from character 6 on'],
-    ['[1:2]', 'it is no JSON from character 3 on'],
-    ['[}', 'it is no JSON from character 2 on'],
+    ['{"v"=1}', 'invalid JSON at character 5'],
+    ['{"v" "a"}', 'invalid JSON at character 6'],
+    ['[1:2]', 'invalid JSON at character 3'],
+    ['[}', 'invalid JSON at character 2'],
     ['{"v":1, }', 'there is an extra comma'],
     ['{"v":4,5}', '4,5 is not a number: write 4.5'],
     ['[True ]', 'True is not a JSON value: write true'],
-    ['{"v":untrue}', 'it is no JSON from character 6 on, at untrue'],
-    [`[${'x'.repeat(25)}]`, 'it is no JSON from character 2 on'],
-    ['{"n":"a","vs":"b', 'the record of a: a text has no end, or a line break or a single \\ in it'],
+    ['{"v":untrue}', 'invalid JSON at character 6, near untrue'],
+    [`[${'x'.repeat(25)}]`, 'invalid JSON at character 2'],
+    ['{"n":"a","vs":"b', 'the record of a: a string is unterminated, or contains a line break or an unescaped \\'],
     ['[{"v":True},{"n":"b"}]', 'True is not a JSON value: write true'],
   ] as const) {
     assert.equal(explainJsonSyntaxError(text), advice, text);

@@ -1,4 +1,4 @@
-import { explainNumberText, isMissingValueText } from './number-text.ts';
+import { explainNumberText, isMissingValueText } from '../../number-text.ts';
 
 const TIME_LABELS: ReadonlySet<string> = new Set(['t', 'bt']);
 const STRING_LABELS: ReadonlySet<string> = new Set(['bn', 'bu', 'n', 'u', 'vs']);

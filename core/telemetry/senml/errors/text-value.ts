@@ -1,4 +1,4 @@
-import { explainNumberText, isMissingValueText, parseNumberText } from './number-text.ts';
+import { explainNumberText, isMissingValueText, parseNumberText } from '../../number-text.ts';
 
 /**
  * Explains why a string value looks like a number, which rules would ignore. Returns undefined for a genuine string.

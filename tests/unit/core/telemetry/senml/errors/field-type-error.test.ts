@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainFieldTypeError } from '../../../../core/telemetry/field-type-error.ts';
-import { archivedMetricName } from '../../../../core/telemetry/archived-metric.ts';
-import { explainTimeUnitError } from '../../../../core/telemetry/time-unit.ts';
+import { explainFieldTypeError } from '../../../../../../core/telemetry/senml/errors/field-type-error.ts';
+import { archivedMetricName } from '../../../../../../core/telemetry/archived-metric.ts';
+import { explainTimeUnitError } from '../../../../../../core/telemetry/senml/errors/time-unit.ts';
 import {
   explainTemperatureUnit,
   explainCoulombOrFarad,
   explainUnknownUnit,
   nameImpliesUnit,
-} from '../../../../core/telemetry/unit-errors.ts';
+} from '../../../../../../core/telemetry/senml/errors/unit-errors.ts';
 
 const explain = (label: string, value: unknown, name: unknown = 'soil') =>
   explainFieldTypeError({ n: name, [label]: value }, label);
@@ -22,7 +22,7 @@ test('a record without a value is to be left out, and another member alone', () 
   assert.equal(explain('v', 'nan', 7), `the record has no value (nan): ${leaveOut}`);
   assert.equal(explain('v', null, 'x'.repeat(50)), `${'x'.repeat(40)} has no value (v is null): ${leaveOut}`);
   assert.equal(explainFieldTypeError(null, 'v'), `the record has no value (v is undefined): ${leaveOut}`);
-  for (const label of ['t', 'u', 'bver']) assert.equal(explain(label, null), `${label} is null: leave it out`);
+  for (const label of ['t', 'u', 'bver']) assert.equal(explain(label, null), `${label} is null: omit it`);
   assert.equal(explain('t', -Infinity), 't is infinite, or too large for a number: omit the record');
 });
 
@@ -30,7 +30,7 @@ test('a member of another type is told what it has to be', () => {
   for (const [label, value, expected] of [
     ['vb', 1, 'vb must be true or false, not 1'],
     ['vb', 'true', 'vb must be true or false, not "true"'],
-    ['bver', '10', 'bver must be an integer, not "10": leave it out'],
+    ['bver', '10', 'bver must be an integer, not "10": omit it'],
     ['u', 7, 'u must be a string, not 7'],
     ['bn', [], 'bn must be a string, not an array'],
     ['bu', {}, 'bu must be a string, not an object'],
@@ -38,10 +38,10 @@ test('a member of another type is told what it has to be', () => {
     ['v', true, 'v must be a number: write "vb":true'],
     ['s', true, 's must be a number, not true'],
     ['v', {}, 'v must be a number, not an object'],
-    ['v', 'open', 'v must be a number, not "open": a text is written as "vs"'],
+    ['v', 'open', 'v must be a number, not "open": send a string as "vs"'],
     ['s', 'open', 's must be a number, not "open"'],
-    ['v', 'o'.repeat(40), `v must be a number, not "${'o'.repeat(40)}": a text is written as "vs"`],
-    ['v', 'o'.repeat(41), 'v must be a number, not a text of 41 characters: a text is written as "vs"'],
+    ['v', 'o'.repeat(40), `v must be a number, not "${'o'.repeat(40)}": send a string as "vs"`],
+    ['v', 'o'.repeat(41), 'v must be a number, not a string of 41 characters: send a string as "vs"'],
     ['v', '21.5', '21.5 is not a number: write 21.5, without quotes'],
   ] as const) {
     assert.equal(explain(label, value), expected);
@@ -69,13 +69,13 @@ test('a time in a finer unit is told in seconds, from 1973 on', () => {
 });
 
 test('a unit that SenML does not know is quoted as long as it is short, with the one that is meant', () => {
-  assert.equal(explainUnknownUnit(' Percent '), '" Percent " is no SenML unit: write %');
-  assert.equal(explainUnknownUnit('LX'), '"LX" is no SenML unit: write lx');
+  assert.equal(explainUnknownUnit(' Percent '), '" Percent " is not a SenML unit: write %');
+  assert.equal(explainUnknownUnit('LX'), '"LX" is not a SenML unit: write lx');
   assert.equal(
     explainUnknownUnit('x'.repeat(24)),
-    `"${'x'.repeat(24)}" is no SenML unit: those of RFC 8428 and RFC 8798 are`,
+    `"${'x'.repeat(24)}" is not a SenML unit: see RFC 8428 and RFC 8798`,
   );
-  assert.equal(explainUnknownUnit('x'.repeat(25)), 'this is no SenML unit: those of RFC 8428 and RFC 8798 are');
+  assert.equal(explainUnknownUnit('x'.repeat(25)), 'this is not a SenML unit: see RFC 8428 and RFC 8798');
 });
 
 test('coulombs and farads are degrees where the name of the metric says so', () => {

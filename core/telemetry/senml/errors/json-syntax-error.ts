@@ -1,4 +1,4 @@
-import { explainNumberText, isMissingValueText } from './number-text.ts';
+import { explainNumberText, isMissingValueText } from '../../number-text.ts';
 
 /** Sticky patterns match only at `lastIndex`. */
 const SPACE = /[ \t\r\n]*/y;

@@ -1,0 +1,73 @@
+import { z } from 'zod';
+import { reject, type Result } from '../../result.ts';
+import { MAX_READINGS_PER_PACK } from '../reading.ts';
+import { explainFieldTypeError } from './errors/field-type-error.ts';
+import { SenmlRecord } from './record.ts';
+import {
+  MAX_PACK_ERRORS,
+  PackResolver,
+  pointerOf,
+  type PackContext,
+  type PackError,
+  type ResolvedPack,
+} from './resolver.ts';
+
+const MAX_STRING_LENGTH = 4096;
+// oxlint-disable-next-line no-control-regex -- PostgreSQL text cannot hold NUL.
+const UNSTORABLE = /\u0000|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/;
+
+const text = z.string().refine((value) => !UNSTORABLE.test(value), 'contains NUL or a lone surrogate: remove it');
+
+const recordSchema = z
+  .object({
+    bver: z.number().refine(Number.isInteger, 'bver must be an integer: omit it'),
+    bn: text,
+    bt: z.number(),
+    bu: text,
+    bv: z.number(),
+    bs: z.number(),
+    n: text,
+    u: text,
+    v: z.number(),
+    vs: text.max(MAX_STRING_LENGTH, `a string has at most ${MAX_STRING_LENGTH} characters`),
+    vb: z.boolean(),
+    vd: z.unknown(),
+    s: z.number(),
+    t: z.number(),
+    ut: z.number(),
+    vi_: z.custom<unknown[]>(Array.isArray, 'vi_ must be an array of integers; in CBOR, tags 77 and 78 also work'),
+    e_: z.number(),
+    dt_: z.number(),
+  })
+  .partial();
+
+const packSchema = z
+  .array(recordSchema)
+  .min(1, 'a pack has at least one record')
+  .max(MAX_READINGS_PER_PACK, `a pack has at most ${MAX_READINGS_PER_PACK} records: send several packs`);
+
+/** Checks the field types of a fully decoded SenML document, then resolves its records. */
+export function resolvePack(input: unknown, context: PackContext): Result<ResolvedPack, readonly PackError[]> {
+  const parsed = packSchema.safeParse(input);
+  if (!parsed.success) {
+    const issues = parsed.error.issues.slice(0, MAX_PACK_ERRORS);
+    return reject(issues.map((issue) => ({ pointer: pointerOf(issue.path), detail: explainIssue(input, issue) })));
+  }
+  const resolver = new PackResolver(context);
+  for (const [index, fields] of parsed.data.entries()) {
+    const labels = Object.keys((input as object[])[index] ?? {});
+    const unknownLabels = labels.filter((label) => !Object.hasOwn(recordSchema.shape, label));
+    resolver.add(Object.assign(new SenmlRecord(), fields, unknownLabels.length > 0 && { unknownLabels }));
+  }
+  return resolver.finish();
+}
+
+/** The schema has its own messages for everything but a wrong type. */
+function explainIssue(input: unknown, { code, path, message }: z.core.$ZodIssue): string {
+  if (code !== 'invalid_type') return message;
+  const [index, label] = path;
+  if (index === undefined) return 'a pack is an array of records: [{"n":"temperature","u":"Cel","v":21.5}]';
+  if (label === undefined) return 'a record is an object: {"n":"temperature","u":"Cel","v":21.5}';
+  const record: unknown = Array.isArray(input) ? input[Number(index)] : undefined;
+  return explainFieldTypeError(record, String(label));
+}

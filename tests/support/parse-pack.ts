@@ -1,0 +1,36 @@
+import type { Result } from '../../core/result.ts';
+import type { Reading, ReadingWarning } from '../../core/telemetry/reading.ts';
+import { resolvePack } from '../../core/telemetry/senml/resolve-pack.ts';
+import type { PackContext, PackError, ResolvedPack } from '../../core/telemetry/senml/resolver.ts';
+
+export interface ResolvedReading extends Reading {
+  readonly isRelative: boolean;
+  readonly sentIn?: string;
+  readonly warning?: ReadingWarning;
+}
+
+/** A resolved pack as one object per reading, which is easier to assert on than columns. */
+export function readingsOf({ columns, relative, warnings, secondaryUnits }: ResolvedPack): ResolvedReading[] {
+  return columns.metric.map((metricIndex, index) => {
+    const metric = columns.metrics[metricIndex]!;
+    const [sentIn, warning] = [secondaryUnits.get(metric), warnings.get(index)];
+    return {
+      metric,
+      timeUs: columns.time_us[index]!,
+      isRelative: relative.includes(index),
+      unit: columns.units[metricIndex] ?? undefined,
+      value: columns.value[index] ?? undefined,
+      sum: columns.sum?.[index] ?? undefined,
+      ...(sentIn !== undefined && { sentIn }),
+      ...(warning !== undefined && { warning }),
+    };
+  });
+}
+
+export function parsePack(
+  input: unknown,
+  context: PackContext,
+): Result<readonly ResolvedReading[], readonly PackError[]> {
+  const pack = resolvePack(input, context);
+  return pack.ok ? { ok: true, value: readingsOf(pack.value) } : pack;
+}
