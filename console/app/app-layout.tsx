@@ -6,7 +6,7 @@ import { formatClock, formatUtc, formatTimeZone } from '../format/times.ts';
 import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../components/icon.tsx';
 import { PlaceAttribution } from '../components/place-credit.tsx';
-import { language, languages, reader, speak, texts } from '../i18n/texts.ts';
+import { language, languages, reader, setLanguage, texts } from '../i18n/texts.ts';
 import { Logo } from './logo.tsx';
 import { findManualUrl } from './manual.ts';
 import { findPage, mayOpenPage, accessibleSections, PAGES, type NavSection } from './pages.tsx';
@@ -22,7 +22,7 @@ export function AppLayout({ children }: { readonly children: ComponentChildren }
   return (
     <>
       <a class="skip" href="#main">
-        {t.skip}
+        {t.skipToContent}
       </a>
       <header class="top">
         <a class="brand" href="/">
@@ -110,7 +110,7 @@ function Preferences() {
       <b>{currentUser.value?.name}</b>
       {isPushSupported() && (
         <button class="btn" onClick={() => void subscribeToPush()}>
-          {texts.value.push.here}
+          {texts.value.push.enable}
         </button>
       )}
       {needsHomeScreen() && <p class="small soft">{texts.value.push.homeScreen}</p>}
@@ -118,7 +118,7 @@ function Preferences() {
       <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>
       <Field label={t.language}>
-        <select class="select" value={language.value} onChange={(event) => speak(event.currentTarget.value)}>
+        <select class="select" value={language.value} onChange={(event) => setLanguage(event.currentTarget.value)}>
           {languages.map(({ id, name }) => (
             <option key={id} value={id} lang={id}>
               {name}

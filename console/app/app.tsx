@@ -62,7 +62,7 @@ function Page() {
   if (missingCredential.value !== undefined) return <CredentialSetup missing={missingCredential.value} />;
   const found = findPage(currentUrl.value.pathname);
   const t = texts.value.frame;
-  if (found === undefined) return <ErrorPage title={t.lost} hint={t.lostHint} />;
+  if (found === undefined) return <ErrorPage title={t.notFound} hint={t.notFoundHint} />;
   // `currentUser` is undefined while the session is being restored.
   if (!mayOpenPage(found)) return currentUser.value ? <ErrorPage title={t.noAccess} hint={t.noAccessHint} /> : null;
   return <found.Page key={found.id} id={found.id} />;
@@ -76,7 +76,7 @@ function ErrorPage({ title, hint }: { readonly title: string; readonly hint: str
         <h1>{title}</h1>
         <p>{hint}</p>
         <a class="btn" href="/">
-          {t.toNow}
+          {t.goToOverview}
         </a>
       </div>
     </main>

@@ -22,7 +22,11 @@ export function StatusIndicator() {
       <span class="hearing" data-state={stream.state} role="status">
         <Icon name="silent" />
         <span>
-          <b>{since === null ? t.frame.connecting : t.frame.deafSince(formatClock(since, reader.value, 'minute'))}</b>
+          <b>
+            {since === null
+              ? t.frame.connecting
+              : t.frame.disconnectedSince(formatClock(since, reader.value, 'minute'))}
+          </b>
         </span>
       </span>
     );

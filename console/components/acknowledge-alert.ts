@@ -26,6 +26,8 @@ export async function acknowledgeAlert(alert: Alert, durationMs: number | undefi
   }
   const t = texts.value.alert;
   const message =
-    until === null ? t.youAreOnIt : t.youAreOnItUntil(formatClock(Date.parse(until), reader.value, 'minute'));
+    until === null
+      ? t.acknowledgedByYou
+      : t.acknowledgedByYouUntil(formatClock(Date.parse(until), reader.value, 'minute'));
   showToast(message, () => void callApi(alertSchema, path, { method: 'DELETE' }).then(show, showErrorToast));
 }

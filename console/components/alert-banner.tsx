@@ -12,14 +12,14 @@ export function describeAlertState(
   read: LocaleSettings,
 ): string {
   if (state === 'cancelled') return t.alert.cancelled;
-  if (state === 'cleared') return t.alert.over;
+  if (state === 'cleared') return t.alert.resolved;
   if (isWarnedOnly) return t.alert.outsideZones;
-  if (acknowledged === null) return t.alert.nobody;
+  if (acknowledged === null) return t.alert.unacknowledged;
   const { by, until } = acknowledged;
   const isMe = by === currentUser.value?.handle;
-  if (until === null) return isMe ? t.alert.youAreOnIt : t.alert.onIt(by);
+  if (until === null) return isMe ? t.alert.acknowledgedByYou : t.alert.acknowledgedBy(by);
   const clock = formatClock(Date.parse(until), read, 'minute');
-  return isMe ? t.alert.youAreOnItUntil(clock) : t.alert.onItUntil(by, clock);
+  return isMe ? t.alert.acknowledgedByYouUntil(clock) : t.alert.acknowledgedByUntil(by, clock);
 }
 
 export function needsAcknowledgement({ state, acknowledged }: Alert): boolean {

@@ -54,7 +54,7 @@ export function describePeakReading(
 ): string | undefined {
   if (strongest === null) return undefined;
   const { value, unit } = strongest;
-  if (device === null) return t.alert.strongest(strongest.device.name, formatQuantity(value, unit, locale));
+  if (device === null) return t.alert.peakAt(strongest.device.name, formatQuantity(value, unit, locale));
   const last = formatReading(value, unit, locale);
   return peak === undefined
     ? t.alert.measured(last)

@@ -9,8 +9,8 @@ export function DisconnectedNotice() {
   const since = stream.state === 'disconnected' ? stream.since : null;
   return (
     <div class="empty" role="alert">
-      <h2>{t.deaf}</h2>
-      <p>{since === null ? t.deafYet : t.deafSince(formatClock(since, reader.value))}</p>
+      <h2>{t.disconnected}</h2>
+      <p>{since === null ? t.connecting : t.disconnectedSince(formatClock(since, reader.value))}</p>
       <button class="btn" onClick={reconnectAlertStream}>
         {t.tryNow}
       </button>

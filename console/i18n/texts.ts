@@ -33,7 +33,7 @@ export const reader = computed<LocaleSettings>(() => ({
 
 const DEFAULT_REGION: Readonly<Record<Language, string>> = { en: 'en-GB', es: 'es' };
 
-export function speak(chosen: string): void {
+export function setLanguage(chosen: string): void {
   if (!isLanguage(chosen)) return;
   language.value = chosen;
   localStorage.setItem(STORAGE_KEY, chosen);

@@ -198,7 +198,7 @@ function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Pr
     class: 'area-ring',
     d: `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}Z`,
   });
-  const text = texts.value.open.yourArea;
+  const text = texts.value.publicPage.yourArea;
   const { x } = project([position.lon, position.lat]);
   const top = Math.min(...points.map(({ y }) => y)) - 8;
   appendSvg(svg, 'text', { class: 'own-area', x, y: top, 'text-anchor': 'middle' }, text);

@@ -40,7 +40,7 @@ export const signIn = {
   joinWithProvider: (provider: string) => `Continue with ${provider}`,
   orPassword: 'or use a password',
 
-  refused: {
+  ssoErrors: {
     unknown:
       'No account is linked to this identity. Sign in another way and link it in your profile, or ask an admin for an invitation.',
     'provider-away': 'The identity provider cannot be reached. Try again later.',

@@ -42,7 +42,7 @@ export const signIn: typeof english.signIn = {
   joinWithProvider: (provider) => `Continuar con ${provider}`,
   orPassword: 'o use una contraseña',
 
-  refused: {
+  ssoErrors: {
     unknown:
       'Ninguna cuenta está vinculada a esta identidad. Inicie sesión de otra forma y vincúlela en su perfil, o pida una invitación a un administrador.',
     'provider-away': 'No se puede contactar con el proveedor de identidad. Inténtelo más tarde.',

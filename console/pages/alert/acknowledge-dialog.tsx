@@ -24,9 +24,9 @@ export function AcknowledgeDialog({ alert, show }: Props) {
   };
   return (
     <Dialog
-      title={t.alert.takeQuestion(formatAlertTitle(alert, t))}
-      hint={t.alert.takeHint}
-      submitLabel={t.alert.take}
+      title={t.alert.acknowledgeTitle(formatAlertTitle(alert, t))}
+      hint={t.alert.acknowledgeHint}
+      submitLabel={t.alert.acknowledge}
       onSubmit={acknowledge}
       onClose={dropHash}
     />

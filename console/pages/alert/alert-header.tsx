@@ -52,17 +52,17 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
               class="btn main"
               onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, show)}
             >
-              {t.alert.take}
+              {t.alert.acknowledge}
             </button>
-            <select ref={length} class="select" aria-label={t.one.howLong}>
-              <option value={HOUR_MS}>{t.one.forHour}</option>
-              <option value={8 * HOUR_MS}>{t.one.forShift}</option>
-              <option value="">{t.one.toEnd}</option>
+            <select ref={length} class="select" aria-label={t.alertPage.duration}>
+              <option value={HOUR_MS}>{t.alertPage.forHour}</option>
+              <option value={8 * HOUR_MS}>{t.alertPage.forShift}</option>
+              <option value="">{t.alertPage.toEnd}</option>
             </select>
           </span>
           {!alert.spans_other_zones && (
             <button class="btn" onClick={() => setCancelling(true)}>
-              {t.one.cancel}
+              {t.alertPage.cancel}
             </button>
           )}
           {wantsAcknowledge && <AcknowledgeDialog alert={alert} show={show} />}

@@ -15,7 +15,7 @@ const MAX_REASON_LENGTH = 200;
 
 /** Cancels an alert as a false alarm; its recipients are notified with the reason. */
 export function CancelAlertDialog({ alert, show, onClose }: CancelDialogProps) {
-  const t = texts.value.one;
+  const t = texts.value.alertPage;
   const cancel = async (form: FormData): Promise<void> => {
     const body = { reason: getFormText(form, 'reason') };
     show(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
@@ -24,7 +24,7 @@ export function CancelAlertDialog({ alert, show, onClose }: CancelDialogProps) {
     <Dialog
       title={t.cancelTitle}
       hint={t.cancelHint}
-      submitLabel={t.cancelDo}
+      submitLabel={t.cancelConfirm}
       cancelLabel={t.keep}
       onSubmit={cancel}
       onClose={onClose}

@@ -16,7 +16,7 @@ interface CauseProps {
 
 /** Shows and edits the alert's recorded cause, which backtests display to help tune rules. */
 export function CausePanel({ alert, show }: CauseProps) {
-  const t = texts.value.one;
+  const t = texts.value.alertPage;
   const { id, cause } = alert;
   const [text, setText] = useState<string | undefined>(undefined);
   const saved = cause?.text ?? '';

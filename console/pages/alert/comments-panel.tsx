@@ -15,7 +15,7 @@ const DAY_MS = 86_400_000;
 
 /** Lists an alert's comments and lets operators add one. */
 export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails; readonly reload: () => void }) {
-  const t = texts.value.one;
+  const t = texts.value.alertPage;
   const [text, setText] = useState('');
   const { run, isBusy } = useAction();
   const send = withErrorToast(async () => {

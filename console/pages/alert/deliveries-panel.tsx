@@ -15,7 +15,7 @@ const MAX_LISTED_FAILURES = 10;
 
 /** An alert's notification deliveries by channel, followed by those that failed. */
 export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: readonly Delivery[] | undefined }) {
-  const t = texts.value.told;
+  const t = texts.value.deliveries;
   if (known === undefined) return null;
   const all = known.filter(isDeliveryDue);
   const scheduled = known.filter(isDeliveryScheduled).length;
@@ -32,7 +32,7 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
     <Panel id="told" title={all.length === 0 ? t.none : t.title(summariseDeliveries(all).arrived, all.length)}>
       {known.length === 0 && (
         <p class="body small soft">
-          {t.noneHint} <a href="/settings/channels">{t.sentences}</a>
+          {t.noneHint} <a href="/settings/channels">{t.viewRoutes}</a>
         </p>
       )}
       {all.length > 0 && <ByChannel deliveries={all} />}
@@ -43,12 +43,12 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
             <ListRow
               key={id}
               icon={channelIcon(channel.kind)}
-              title={recipient?.name ?? `${channel.name}, ${t.itself}`}
+              title={recipient?.name ?? `${channel.name}, ${t.channelRecipients}`}
               description={
                 state === 'waiting'
-                  ? t.waiting(reason ?? '')
+                  ? t.retrying(reason ?? '')
                   : state === 'skipped'
-                    ? t.instead(attempts[0]?.failure ?? '')
+                    ? t.fallbackUsed(attempts[0]?.failure ?? '')
                     : reason
               }
             />
@@ -67,7 +67,10 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
     channels.set(delivery.channel.id, [...(channels.get(delivery.channel.id) ?? []), delivery]);
   }
   return (
-    <Table class="deliveries" columns={[t.told.channel, [t.told.arrived, 'num'], [t.told.half, 'num']]}>
+    <Table
+      class="deliveries"
+      columns={[t.deliveries.channel, [t.deliveries.arrived, 'num'], [t.deliveries.medianDelay, 'num']]}
+    >
       {[...channels.values()].map((own) => {
         const channel = own[0]?.channel;
         const { arrived, medianS: halfS } = summariseDeliveries(own);
@@ -76,7 +79,7 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
             <td>
               {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel?.name}
             </td>
-            <td class="num">{t.told.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
+            <td class="num">{t.deliveries.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
             <td class="num">{halfS === undefined ? '–' : formatDelay(halfS, t, locale)}</td>
           </tr>
         );

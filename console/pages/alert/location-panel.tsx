@@ -17,7 +17,7 @@ const AROUND_M = 320_000;
 
 /** A small map of the epicentre, intensity rings and triggered stations. */
 export function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readonly places: readonly Place[] }) {
-  const { one: t, earthquake } = texts.value;
+  const { alertPage: t, earthquake } = texts.value;
   const { locale } = reader.value;
   const { wave, position, status } = alert;
   const scene = useMemo((): MapScene => {
@@ -49,13 +49,13 @@ export function LocationPanel({ alert, places }: { readonly alert: AlertDetails;
   return (
     <Panel
       id="where"
-      title={t.where}
+      title={t.location}
       aside={
         wave === null ? where : `${where}, ${t.plusMinus(formatKm(Math.round(wave.error_m / 1000) * 1000, locale))}`
       }
     >
       <div class="small-map">
-        <MapView devices={[]} scene={scene} view={bounds} padding={PADDING} label={`${t.where}: ${where}`} isStill />
+        <MapView devices={[]} scene={scene} view={bounds} padding={PADDING} label={`${t.location}: ${where}`} isStill />
       </div>
     </Panel>
   );

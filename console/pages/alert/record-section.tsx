@@ -30,11 +30,14 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
   return (
     <Panel
       id="all"
-      title={isQuorum ? t.one.every : t.one.readings}
-      header={alert.wave !== null && <span class="end warned">{t.one.legend}</span>}
+      title={isQuorum ? t.alertPage.allStations : t.alertPage.readings}
+      header={alert.wave !== null && <span class="end warned">{t.alertPage.legend}</span>}
     >
       <div class="section">
-        <Plot label={isQuorum ? t.one.everyLabel : t.one.readings} height={TOP + rows.length * ROW + 6}>
+        <Plot
+          label={isQuorum ? t.alertPage.allStationsLabel : t.alertPage.readings}
+          height={TOP + rows.length * ROW + 6}
+        >
           {(width) => {
             const isSmall = width < NARROW;
             const left = isSmall ? 120 : 232;
@@ -53,7 +56,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
                           ? `${formatNumber(s, reader.value.locale)} s`
                           : isSmall || alert.wave === null
                             ? '0'
-                            : t.one.begins}
+                            : t.alertPage.origin}
                       </text>
                     )}
                   </g>
@@ -69,7 +72,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
                 ))}
                 <path class="raised" d={`M${x(raisedS)} ${TOP - 6}V${bottom}`} />
                 <text class="raised-word" x={x(raisedS)} y={24} text-anchor="middle">
-                  {t.one.alert}
+                  {t.alertPage.alert}
                 </text>
               </>
             );
@@ -79,7 +82,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
       {waveforms?.complete === false && (
         <p class="hint" role="status">
           <Icon name="clock" />
-          <span>{t.one.waiting}</span>
+          <span>{t.alertPage.waiting}</span>
         </p>
       )}
       {alert.delay !== null && <Delay delay={alert.delay} />}
@@ -94,7 +97,7 @@ function Delay({ delay }: { readonly delay: NonNullable<AlertDetails['delay']> }
     <p class="hint">
       <Icon name="silent" />
       <span>
-        {t.one.sooner(t.and(delay.devices.map(({ name }) => name)), t.span(roundDuration(delay.s)))}{' '}
+        {t.alertPage.sooner(t.and(delay.devices.map(({ name }) => name)), t.span(roundDuration(delay.s)))}{' '}
         <a href="/devices?state=silent">{t.now.seeDevices(delay.devices.length)}</a>
       </span>
     </p>
@@ -121,11 +124,11 @@ function ticksOf(endS: number, isSmall: boolean): readonly number[] {
 
 /** Describes a station's trigger order, or why it did not count towards the quorum. */
 function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, t: Texts): string {
-  if (vote !== null) return t.one.vote(vote.order);
+  if (vote !== null) return t.alertPage.vote(vote.order);
   if (noVote === null) return '';
   const { reason, since, behind_ms: behindMs } = noVote;
   if (reason === 'clock' && behindMs !== null) {
-    return t.one.noVote(reason, t.off(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0));
+    return t.alertPage.noVote(reason, t.clockOffset(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0));
   }
-  return t.one.noVote(reason, since === null ? '' : t.span(roundDuration((raisedMs - Date.parse(since)) / 1000)));
+  return t.alertPage.noVote(reason, since === null ? '' : t.span(roundDuration((raisedMs - Date.parse(since)) / 1000)));
 }

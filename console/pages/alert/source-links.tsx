@@ -6,7 +6,7 @@ import { texts } from '../../i18n/texts.ts';
 
 /** Links to the rule that raised the alert, with JSON and CAP downloads. */
 export function AlertSourceLinks({ alert }: { readonly alert: AlertDetails }) {
-  const t = texts.value.one;
+  const t = texts.value.alertPage;
   const { id, rule } = alert;
   return (
     <p class="source">

@@ -34,7 +34,7 @@ export function buildTimeline(
   const addEvent = (at: string | number, text: string, isKey = false, more?: string): void => {
     events.push({ atMs: typeof at === 'string' ? Date.parse(at) : at, text, isKey, more });
   };
-  if (wave !== null) addEvent(wave.at, t.one.itBegins);
+  if (wave !== null) addEvent(wave.at, t.alertPage.originTime);
   const votes = witnesses.flatMap(({ name, id, vote }) =>
     vote === null || id === null ? [] : { ...vote, device: name ?? id },
   );
@@ -45,18 +45,18 @@ export function buildTimeline(
   // In a dense network, a line per station would bury the other events.
   const isSummarised = more.length > MAX_EXTRA_STATIONS;
   for (const { at, order, device } of isSummarised ? votes.filter((vote) => !more.includes(vote)) : votes) {
-    addEvent(at, order === needed ? t.one.feelsEnough(device, order) : t.one.feels(device));
+    addEvent(at, order === needed ? t.alertPage.quorumReached(device, order) : t.alertPage.triggered(device));
   }
-  if (isSummarised) addEvent(Math.max(...more.map(({ at }) => Date.parse(at))), t.one.feelMore(more.length));
+  if (isSummarised) addEvent(Math.max(...more.map(({ at }) => Date.parse(at))), t.alertPage.moreTriggered(more.length));
   transitions.forEach((transition, index) => {
     const { text, isKey } = describeTransition(transition, transitions[index - 1], t);
     const { measure, readings, unit } = transition.evidence;
     const isWorse = index > 0 && transition.kind === 'updated' && isKey && measure !== undefined && readings.length > 0;
     const strongest = Math.max(...readings.map(({ value }) => value));
     const more = isWorse
-      ? t.one.upTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
+      ? t.alertPage.upTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
-    const foreign = index === 0 && foreignVotes > 0 ? t.one.foreignVotes(foreignVotes) : undefined;
+    const foreign = index === 0 && foreignVotes > 0 ? t.alertPage.triggeredOutsideZones(foreignVotes) : undefined;
     const at = alert.past === true ? transition.at : transition.decided_at;
     // A past alert has the worst severity of its excursion, which may have begun with a lower one.
     const isPastRaise = alert.past === true && transition.kind === 'raised';
@@ -64,7 +64,7 @@ export function buildTimeline(
     if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? foreign);
   });
   if (alert.past === true) addEvent(alert.raised_at, t.sensorHealth.pastAlertFound);
-  if (halfNotifiedMs !== undefined) addEvent(halfNotifiedMs, t.told.halfTold);
+  if (halfNotifiedMs !== undefined) addEvent(halfNotifiedMs, t.deliveries.halfNotified);
   for (const { decided_at: at, text } of revisionsOf(transitions, t, locale)) addEvent(at, text);
   const places = alert.state === 'cancelled' ? [] : (alert.places ?? []);
   for (const { name, arrives_at: at } of places.slice(0, MAX_ARRIVALS)) {
@@ -100,15 +100,19 @@ function describeTransition(
 ): { readonly text: string; readonly isKey: boolean } {
   switch (kind) {
     case 'raised':
-      return { text: t.one.raisedAs(t.severity[severity]), isKey: true };
+      return { text: t.alertPage.raisedAs(t.severity[severity]), isKey: true };
     case 'updated': {
-      if (acknowledges && actor.kind === 'operator') return { text: t.one.isOnIt(actor.handle), isKey: false };
+      if (acknowledges && actor.kind === 'operator')
+        return { text: t.alertPage.acknowledgedBy(actor.handle), isKey: false };
       // An update that leaves the severity unchanged gets no line.
       return { text: severity === before?.severity ? '' : t.severity[severity], isKey: true };
     }
     case 'cleared':
-      return { text: t.one.ended, isKey: true };
+      return { text: t.alertPage.resolved, isKey: true };
     case 'cancelled':
-      return { text: actor.kind === 'operator' ? t.one.cancelledBy(actor.handle) : t.one.withdrawn, isKey: true };
+      return {
+        text: actor.kind === 'operator' ? t.alertPage.cancelledBy(actor.handle) : t.alertPage.cancelled,
+        isKey: true,
+      };
   }
 }

@@ -19,7 +19,7 @@ export function AlertTimeline({ alert, deliveries }: TimelineProps) {
   const read = reader.value;
   const events = buildTimeline({ alert, halfNotifiedMs: medianNotifiedAt(deliveries) }, t, read.locale);
   return (
-    <Panel id="line" title={t.one.happened} aside={formatTimeZone(Date.parse(alert.began_at), read)}>
+    <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), read)}>
       <ol class="line">
         {events.map(({ atMs, text, more, isKey }, index) => {
           const before = events[index - 1]?.atMs;

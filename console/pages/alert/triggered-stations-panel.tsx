@@ -16,7 +16,7 @@ const MAX_SHOWN = 12;
 
 /** Each triggered station with its waveform around the trigger time. */
 export function TriggeredStationsPanel({ alert, waveforms }: Props) {
-  const t = texts.value.one;
+  const t = texts.value.alertPage;
   const { locale } = reader.value;
   const all = [...triggeredStationsOf(alert, locale)].sort((a, b) => a.order - b.order);
   const votes = all.slice(0, MAX_SHOWN);
@@ -26,7 +26,7 @@ export function TriggeredStationsPanel({ alert, waveforms }: Props) {
   return (
     <Panel
       id="votes"
-      title={all.length > votes.length ? t.firstVotes(votes.length, all.length) : t.votes(votes.length)}
+      title={all.length > votes.length ? t.firstTriggeredStations(votes.length, all.length) : t.votes(votes.length)}
       aside={first?.near && t.window(Math.round(lengthS(first.near)), axesOf(first))}
     >
       <ol class="votes">
@@ -65,7 +65,7 @@ function axisOf(metric: string): string {
 /** Describes the plotted axes: `x y z in m/s²`. */
 function axesOf({ near, unit }: Waveform): string {
   const axes = near?.traces.map(({ metric }) => axisOf(metric)).join(' ') ?? '';
-  return unit === null ? axes : `${axes} ${texts.value.one.inUnit(unitSymbol(unit))}`;
+  return unit === null ? axes : `${axes} ${texts.value.alertPage.inUnit(unitSymbol(unit))}`;
 }
 
 const LEFT = 12;
@@ -73,7 +73,7 @@ const TOP = 40;
 const LANE = 32;
 
 function Traces({ witness, near }: { readonly witness: StationEvidence; readonly near: Near }) {
-  const t = texts.value.one;
+  const t = texts.value.alertPage;
   const read = reader.value;
   const { traces, step_ms: stepMs } = near;
   const strongest = peakAmplitude(...traces.map(({ values }) => values));
@@ -84,7 +84,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
   const bottom = TOP + (traces.length - 1) * LANE + 22;
   const second = (ms: number): string => `${ms < 0 ? '−' : '+'}${Math.round(Math.abs(ms) / 1000)} s`;
   return (
-    <Plot label={t.quietThen(witness.name ?? '', clock)} height={bottom + 20}>
+    <Plot label={t.traceLabel(witness.name ?? '', clock)} height={bottom + 20}>
       {(width) => {
         const x = (ms: number): number => LEFT + ((ms - fromMs) / (endMs - fromMs)) * (width - LEFT);
         return (

@@ -10,7 +10,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   const t = texts.value.alerts;
   const groups = [
     { name: t.active, alerts: alerts.filter(({ state }) => state === 'active') },
-    { name: t.over, alerts: alerts.filter(({ state }) => state !== 'active') },
+    { name: t.ended, alerts: alerts.filter(({ state }) => state !== 'active') },
   ].filter((group) => group.alerts.length > 0);
   return (
     <table class="table cards past">
@@ -20,8 +20,8 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
           <th>{t.severity}</th>
           <th>{t.alert}</th>
           <th class="zone">{t.zone}</th>
-          <th class="by">{t.onIt}</th>
-          <th>{t.was}</th>
+          <th class="by">{t.acknowledged}</th>
+          <th>{t.cause}</th>
         </tr>
       </thead>
       {groups.map((group) => (
@@ -72,7 +72,8 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
 
 function acknowledgedBy({ acknowledged, raised_at: raisedAt, state, warned_only: isWarnedOnly }: Alert, t: Texts) {
   if (isWarnedOnly) return <span class="quiet">{t.alert.outsideZones}</span>;
-  if (acknowledged === null) return state === 'active' ? <b>{t.alert.nobodyShort}</b> : <span class="quiet">–</span>;
+  if (acknowledged === null)
+    return state === 'active' ? <b>{t.alert.unacknowledgedShort}</b> : <span class="quiet">–</span>;
   const afterS = (Date.parse(acknowledged.at) - Date.parse(raisedAt)) / 1000;
-  return t.alerts.by(acknowledged.by, t.span(roundDuration(afterS)));
+  return t.alerts.acknowledgedAfter(acknowledged.by, t.span(roundDuration(afterS)));
 }

@@ -196,7 +196,7 @@ function replaceAlert(active: Resource<readonly Alert[]>, changed: Alert): void 
 function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
   const t = texts.value.alerts;
   return (
-    <EmptyState title={isFiltered ? t.noneFits : t.noneThen}>
+    <EmptyState title={isFiltered ? t.noMatches : t.noneInPeriod}>
       {isFiltered && (
         <a class="btn" href="/alerts">
           {t.showAll}

@@ -19,11 +19,11 @@ export function UnacknowledgedAlert({ alert, show }: { readonly alert: Alert; re
         <div class="actions">
           {!alert.warned_only && (
             <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
-              {t.alert.take}
+              {t.alert.acknowledge}
             </button>
           )}
           <a class="btn" href={`/alerts/${alert.id}`}>
-            {t.alert.why}
+            {t.alert.details}
           </a>
         </div>
       </div>

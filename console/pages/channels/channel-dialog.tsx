@@ -60,7 +60,7 @@ export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
         channel === null
           ? undefined
           : {
-              text: channel.disabled ? t.switchOn : t.switchOff,
+              text: channel.disabled ? t.enable : t.disable,
               onSubmit: () => save({ disabled: !channel.disabled }),
             }
       }

@@ -47,7 +47,7 @@ function WebhookFields({ settings }: FieldsProps) {
   return (
     <>
       <SelectField label={t.preset} name="preset" options={Object.entries(t.presets)} defaultValue={settings?.preset} />
-      <Setting label={t.url} name="url" type="url" required={isNew} placeholder={isNew ? 'https://' : t.kept} />
+      <Setting label={t.url} name="url" type="url" required={isNew} placeholder={isNew ? 'https://' : t.unchanged} />
       <Secret label={t.token} name="token" isStored={settings?.has_token === true} />
     </>
   );
@@ -157,7 +157,7 @@ function Setting({ value, type = 'text', ...props }: SettingProps) {
 /** A write-only field: leaving it empty keeps the stored secret. */
 function Secret({ isStored, required = false, ...field }: SettingProps & { readonly isStored: boolean }) {
   const t = texts.value.channels;
-  const stored = isStored ? { placeholder: t.kept, hint: t.secretAgain } : {};
+  const stored = isStored ? { placeholder: t.unchanged, hint: t.secretAgain } : {};
   return <Setting {...stored} {...field} type="password" required={required && !isStored} />;
 }
 

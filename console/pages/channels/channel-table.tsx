@@ -25,9 +25,9 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
           <th>{t.name}</th>
           <th>{t.last}</th>
           <th class="last">{t.recent}</th>
-          <th class="num used">{t.half}</th>
+          <th class="num used">{t.medianDelay}</th>
           <th>
-            <span class="sr">{t.tryIt}</span>
+            <span class="sr">{t.sendTest}</span>
           </th>
         </tr>
       </thead>
@@ -70,7 +70,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
                 !channel.read_only &&
                 (channel.state === 'failing' ? (
                   <button class="btn main" onClick={() => edit(channel)}>
-                    {t.change}
+                    {t.edit}
                   </button>
                 ) : (
                   <SendTestButton channel={channel} reload={reload} />
@@ -103,10 +103,10 @@ function LastDelivery({ channel }: { readonly channel: Channel }) {
       </>
     );
   }
-  if (last === null) return <>{t.untried}</>;
+  if (last === null) return <>{t.unused}</>;
   return (
     <>
-      {last.failure !== null ? t.notArrived : channel.unconfirmed ? t.handedOver : t.arrived}
+      {last.failure !== null ? t.failed : channel.unconfirmed ? t.acceptedStatus : t.delivered}
       <small>{last.failure ?? clock(last.at)}</small>
     </>
   );
@@ -139,7 +139,7 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
     try {
       const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
       const { delivery } = await callApi(channelTestSchema, path, { method: 'POST' });
-      showToast(t.trying);
+      showToast(t.sendingTest);
       showToast(await waitForOutcome(delivery, channel));
     } catch (error) {
       showErrorToast(error);
@@ -150,7 +150,7 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
   };
   return (
     <button class="btn" disabled={isBusy || channel.disabled} onClick={() => void send()}>
-      {t.tryIt}
+      {t.sendTest}
     </button>
   );
 }
@@ -159,9 +159,9 @@ async function waitForOutcome(id: string, { name, unconfirmed }: Channel): Promi
   const t = texts.value.channels;
   for (let poll = 0; poll < MAX_POLLS; poll += 1) {
     const { state, reason } = await callApi(deliverySchema, `/v1/deliveries/${id}`);
-    if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.works(name);
-    if (reason !== null) return t.fails(reason);
+    if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.testDelivered(name);
+    if (reason !== null) return t.testFailed(reason);
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
-  return t.trying;
+  return t.sendingTest;
 }

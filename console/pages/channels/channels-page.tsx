@@ -37,7 +37,7 @@ export function ChannelsPage() {
         <header class="page-head">
           <h1>{t.title}</h1>
           {known !== undefined && known.length > 0 && (
-            <span class="soft">{failing === 0 ? t.well(known.length) : t.failing(failing, known.length)}</span>
+            <span class="soft">{failing === 0 ? t.healthy(known.length) : t.failing(failing, known.length)}</span>
           )}
         </header>
         <Panel
@@ -51,7 +51,7 @@ export function ChannelsPage() {
             )
           }
         >
-          <AsyncList from={channels} empty={<EmptyState title={t.first} hint={t.firstHint} />}>
+          <AsyncList from={channels} empty={<EmptyState title={t.empty} hint={t.emptyHint} />}>
             {(all) => <ChannelTable channels={all} edit={isAdmin ? edit : undefined} reload={channels.reload} />}
           </AsyncList>
         </Panel>

@@ -191,7 +191,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
             </p>
           ))}
       {isShared && <p class="soft">{texts.value.channels.shared}</p>}
-      {withoutEmail.length > 0 && <p class="soft">{t.withoutMails(withoutEmail.join(', '))}</p>}
+      {withoutEmail.length > 0 && <p class="soft">{t.unsubscribed(withoutEmail.join(', '))}</p>}
       {isChanged && (
         <div class="save" role="status">
           <Preview route={route} before={alerts} />
@@ -220,7 +220,7 @@ function Preview({ route, before }: { readonly route: Route; readonly before?: n
   if (alerts === undefined) return <span />;
   return (
     <span>
-      {before === undefined ? t.would(alerts) : `${t.would(alerts)}, ${t.difference(alerts - before)}`}.
+      {before === undefined ? t.wouldMatch(alerts) : `${t.wouldMatch(alerts)}, ${t.difference(alerts - before)}`}.
       {preview.data.value?.warnings?.map((warning) => (
         <strong key={warning} class="route-warning">
           {capitalise(warning)}.

@@ -37,12 +37,12 @@ export function AddKeyDialog({ device, reload, onClose }: AddKeyDialogProps) {
         <textarea class="input" name="key" required rows={5} maxLength={1000} spellcheck={false} autofocus />
       </Field>
       <SelectField
-        label={t.others}
+        label={t.existingKeys}
         name="overlap"
         options={[
-          ['', t.othersStay],
-          [DAY_S, t.othersDay],
-          [0, t.othersNow],
+          ['', t.keepValid],
+          [DAY_S, t.expireInDay],
+          [0, t.expireNow],
         ]}
       />
     </Dialog>

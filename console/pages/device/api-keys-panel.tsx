@@ -36,7 +36,7 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
         mayChange &&
         !isRotating && (
           <button class="link end" onClick={() => setRotating(true)}>
-            {t.newApiKey}
+            {t.rotateApiKey}
           </button>
         )
       }
@@ -44,15 +44,15 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
       {isRotating && (
         <Form class="body renew" onSubmit={rotate}>
           <SelectField
-            label={t.othersApi}
+            label={t.existingApiKeys}
             name="overlap"
             options={[
-              [HOUR_S, t.othersHour],
-              [24 * HOUR_S, t.othersDay],
-              [0, t.othersNow],
+              [HOUR_S, t.expireInHour],
+              [24 * HOUR_S, t.expireInDay],
+              [0, t.expireNow],
             ]}
           />
-          <FormActions submitLabel={t.newApiKey} onCancel={() => setRotating(false)} />
+          <FormActions submitLabel={t.rotateApiKey} onCancel={() => setRotating(false)} />
         </Form>
       )}
       {newKey !== undefined && (
@@ -66,7 +66,7 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
           <KeyRow
             key={key.id}
             item={key}
-            validLabel={t.opens}
+            validLabel={t.apiKeyValid}
             path={mayChange ? `/v1/api-keys/${encodeURIComponent(key.id)}` : undefined}
             reload={reload}
           />

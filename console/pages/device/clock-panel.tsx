@@ -24,10 +24,10 @@ export function ClockPanel({ id }: { readonly id: string }) {
   if (clock === undefined) return null;
   const { behind_ms: behindMs, samples, tolerance_ms: toleranceMs } = clock;
   return (
-    <Panel id="clock" title={t.device.clock} aside={samples.length > 0 && t.device.lastPacks(samples.length)}>
+    <Panel id="clock" title={t.device.clock} aside={samples.length > 0 && t.device.lastMessages(samples.length)}>
       <p class="description">
         {behindMs === null ? t.device.clockUnknown : <b>{describeOffset(behindMs, t, locale)}</b>}{' '}
-        {toleranceMs !== null && t.device.quorumAllows(formatDuration(toleranceMs, t, locale))}
+        {toleranceMs !== null && t.device.quorumTolerance(formatDuration(toleranceMs, t, locale))}
       </p>
       <div class="clock-plot">{samples.length > 1 && <OffsetPlot clock={clock} />}</div>
     </Panel>
@@ -35,8 +35,8 @@ export function ClockPanel({ id }: { readonly id: string }) {
 }
 
 function describeOffset(behindMs: number, t: Texts, locale: string): string {
-  if (Math.abs(behindMs) < 1) return t.device.clockRight;
-  return t.device.clockIs(t.off(formatDuration(Math.abs(behindMs), t, locale), behindMs > 0));
+  if (Math.abs(behindMs) < 1) return t.device.clockInSync;
+  return t.device.clockIs(t.clockOffset(formatDuration(Math.abs(behindMs), t, locale), behindMs > 0));
 }
 
 /** Formats a duration as `20 ms`, `1.2 s` or `32 min`. */

@@ -15,11 +15,11 @@ export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const names = formatMetrics(metrics.map(({ name }) => name));
   const facts: readonly (readonly [string, ComponentChildren])[] = [
     [t.zone, zones.map(({ name }) => name).join(', ')],
-    [t.place, position === null ? '' : placeOf(position, locale)],
+    [t.location, position === null ? '' : placeOf(position, locale)],
     [t.site, device.site],
     [t.owner, device.owner],
-    [t.alertsAre, texts.value.status[device.status]],
-    [t.sends, perS > 0 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
+    [t.alertMode, texts.value.status[device.status]],
+    [t.metrics, perS > 0 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
     [texts.value.sensorHealth.interval, intervalOf(device)],
     [t.tags, tags.join(', ')],
     [

@@ -50,8 +50,8 @@ export function DevicePage({ id }: { readonly id: string }) {
           {device.retired_at !== null
             ? t.retired(formatDay(Date.parse(device.retired_at), reader.value, now.value))
             : lastSeenMs === undefined
-              ? t.neverHeard
-              : t.heard(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
+              ? t.neverSeen
+              : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
         {currentUser.value?.role !== 'viewer' && <Actions known={known} loaded={loaded} />}
       </header>
@@ -92,7 +92,7 @@ function Actions({ known, loaded }: ActionsProps) {
     return (
       <div class="end">
         <button class="btn" onClick={() => void updateDevice(known, { disabled: false, retired: false }, loaded)}>
-          {t.bringBack}
+          {t.restore}
         </button>
       </div>
     );
@@ -119,7 +119,7 @@ function Actions({ known, loaded }: ActionsProps) {
         <Dialog
           title={t.disableTitle(name)}
           hint={t.disableHint}
-          submitLabel={t.disableDo}
+          submitLabel={t.disableConfirm}
           onSubmit={() => void updateDevice(known, { disabled: true }, loaded)}
           onClose={close}
         />
@@ -128,7 +128,7 @@ function Actions({ known, loaded }: ActionsProps) {
         <Dialog
           title={t.retireTitle(name)}
           hint={t.retireHint}
-          submitLabel={t.retireDo}
+          submitLabel={t.retireConfirm}
           onSubmit={retire}
           onClose={close}
         />

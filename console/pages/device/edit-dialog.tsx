@@ -43,7 +43,7 @@ export function EditDeviceDialog({ known, loaded, onClose }: EditDialogProps) {
         defaultValue={intervalS ?? ''}
       />
       <SelectField
-        label={t.alertsAre}
+        label={t.alertMode}
         name="status"
         defaultValue={status}
         options={capStatusSchema.options.map((option) => [option, texts.value.status[option]])}

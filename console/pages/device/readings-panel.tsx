@@ -63,11 +63,11 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
         <>
           {zoom !== undefined && (
             <button class="btn" onClick={() => setZoom(undefined)}>
-              {t.device.zoomOut}
+              {t.device.resetZoom}
             </button>
           )}
           <SegmentedControl
-            label={t.device.length}
+            label={t.device.timeRange}
             value={length}
             choices={(Object.keys(RANGE_MS) as RangeName[]).map((value) => ({ value, text: t.device.lengths[value] }))}
             onChange={(value) => {

@@ -23,12 +23,12 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
   return (
     <Panel
       id="refusals"
-      title={t.refusals}
+      title={t.rejectedMessages}
       aside={
-        packs !== undefined && packs > 0 && t.refusalsOf(formatNumber(rejected, locale), formatNumber(packs, locale))
+        packs !== undefined && packs > 0 && t.rejectedCount(formatNumber(rejected, locale), formatNumber(packs, locale))
       }
     >
-      <AsyncList from={loaded} empty={<EmptyState title={t.noRefusal} hint={t.noRefusalHint} />}>
+      <AsyncList from={loaded} empty={<EmptyState title={t.noRejections} hint={t.noRejectionsHint} />}>
         {(items) => (
           <ul>
             {items.map((refusal) => (
@@ -48,7 +48,7 @@ function RejectionRow({
 }) {
   const t = texts.value;
   const read = reader.value;
-  const [what, fix] = t.refusal[code] ?? [code, ''];
+  const [what, fix] = t.rejections[code] ?? [code, ''];
   return (
     <li class="row">
       <Icon name={ICONS[code] ?? 'cross'} />

@@ -39,7 +39,7 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
             <KeyRow
               key={key.id}
               item={key}
-              validLabel={isOnly ? t.signsNow : t.signs}
+              validLabel={isOnly ? t.keyActive : t.signs}
               path={mayChange ? pathOf(key.id) : undefined}
               reload={reload}
             />

@@ -28,7 +28,7 @@ export async function updateDevice(
     showToast(disabled === undefined ? t.saved : disabled ? t.disabled(name) : t.enabled(name));
   } catch (error) {
     loaded.mutate(() => known);
-    if (error instanceof ApiError && error.status === 412) showToast(t.changedMeanwhile);
+    if (error instanceof ApiError && error.status === 412) showToast(t.conflict);
     else showErrorToast(error);
   }
   loaded.reload();

@@ -52,14 +52,14 @@ export function AddDeviceDrawer() {
             { value: 'cli', text: t.commandLine },
             { value: 'shell', text: t.shell },
             { value: 'esp32', text: 'ESP32' },
-            { value: 'here', text: t.here },
+            { value: 'here', text: t.qrCode },
             { value: 'phone', text: texts.value.phone.kind },
           ]}
           onChange={setKind}
         />
         <TextField
           label={t.name}
-          hint={isValidName ? t.nameHint : t.nameWrong}
+          hint={isValidName ? t.nameHint : t.nameInvalid}
           value={name}
           spellcheck={false}
           autocomplete="off"
@@ -117,8 +117,8 @@ function FirstReading({ id }: { readonly id: string }) {
   return (
     <div class={`wait${hasReported ? ' reported' : ''}`} role="status">
       <Icon name={hasReported ? 'online' : 'silent'} />
-      <b>{hasReported ? t.arrived : t.waiting}</b>
-      <p>{hasReported ? <a href={`/devices/${encodeURIComponent(id)}`}>{t.see}</a> : t.waitingHint}</p>
+      <b>{hasReported ? t.firstReadingReceived : t.waiting}</b>
+      <p>{hasReported ? <a href={`/devices/${encodeURIComponent(id)}`}>{t.view}</a> : t.waitingHint}</p>
     </div>
   );
 }

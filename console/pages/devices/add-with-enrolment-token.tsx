@@ -23,9 +23,9 @@ export function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }
     return (
       <div class="field">
         <button type="button" class="btn main" onClick={() => void add()}>
-          {t.addIt}
+          {t.createToken}
         </button>
-        <small>{t.addItHint}</small>
+        <small>{t.createTokenHint}</small>
       </div>
     );
   }

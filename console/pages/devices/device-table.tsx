@@ -36,7 +36,7 @@ export function DeviceTable({ devices }: { readonly devices: readonly DeviceOver
         t.device,
         t.state,
         [t.zone, 'zone'],
-        t.lately(texts.value.span(roundDuration(length))),
+        t.recentPeriod(texts.value.span(roundDuration(length))),
         [t.value, 'num'],
         [t.clock, 'num'],
       ]}
@@ -98,7 +98,7 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
   if (behindMs === null) return <span class="quiet">–</span>;
   const seconds = Math.abs(behindMs) / 1000;
   if (Math.abs(behindMs) > MAX_CLOCK_OFFSET_MS)
-    return <span class="bad">{t.off(t.span(roundDuration(seconds)), behindMs > 0)}</span>;
+    return <span class="bad">{t.clockOffset(t.span(roundDuration(seconds)), behindMs > 0)}</span>;
   const sign = seconds < 0.005 ? '' : behindMs > 0 ? '−' : '+';
   return <>{`${sign}${formatNumber(seconds, reader.value.locale, 2)} s`}</>;
 }
@@ -108,7 +108,7 @@ function describeState(device: DeviceOverview, nowMs: number, t: Texts): string 
   const { state, refused, heard_at: lastSeenAt, late_by_s: lateByS } = device;
   if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(roundDuration(lateByS)));
   if (state !== 'silent') return undefined;
-  if (refused !== null) return t.devices.refused((t.refusal[refused]?.[0] ?? refused).toLowerCase());
+  if (refused !== null) return t.devices.rejected((t.rejections[refused]?.[0] ?? refused).toLowerCase());
   return lastSeenAt === null
     ? t.devices.never
     : t.devices.for(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));

@@ -37,7 +37,7 @@ export function DevicesPage() {
       <div class="page">
         <header class="page-head">
           <h1>{t.title}</h1>
-          {found !== undefined && <span class="soft">{t.heard(found.counts.online, totalOf(found))}</span>}
+          {found !== undefined && <span class="soft">{t.online(found.counts.online, totalOf(found))}</span>}
           {mayAdd && (
             <a class="btn main end" href={`${location.pathname}${location.search}#add`}>
               <Icon name="plus" /> {t.add}
@@ -109,7 +109,7 @@ function NoDevices({ devices, isSearch }: { readonly devices: Devices; readonly 
   const total = totalOf(devices);
   if (total === 0 && !isSearch) {
     return (
-      <EmptyState title={t.first} hint={t.firstHint}>
+      <EmptyState title={t.empty} hint={t.emptyHint}>
         {currentUser.value?.role !== 'viewer' && (
           <a class="btn main" href="/devices#add">
             {t.add}
@@ -119,9 +119,9 @@ function NoDevices({ devices, isSearch }: { readonly devices: Devices; readonly 
     );
   }
   return (
-    <EmptyState title={total === 0 ? t.none : t.noneInState} hint={total === 0 ? t.noneHint : undefined}>
+    <EmptyState title={total === 0 ? t.noMatches : t.noneInState} hint={total === 0 ? t.noMatchesHint : undefined}>
       <a class="btn" href="/devices">
-        {t.showEvery}
+        {t.showAll}
       </a>
     </EmptyState>
   );

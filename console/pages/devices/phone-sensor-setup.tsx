@@ -35,7 +35,7 @@ export function PhoneSensorSetup({ id, lat, lon }: Props) {
   if (current !== undefined) {
     return (
       <div class="field" role="status">
-        <p>{current.refused === null ? t.measures(current.device) : t.refused(current.refused)}</p>
+        <p>{current.refused === null ? t.measures(current.device) : t.rejected(current.refused)}</p>
         <button type="button" class="btn" onClick={stopPhoneSensor}>
           {t.stop}
         </button>
@@ -61,7 +61,7 @@ function NoMotionSensor() {
   const address = `${location.origin}/devices#add`;
   return (
     <div role="alert">
-      <p>{isReachable ? t.openThere : t.needsAddress}</p>
+      <p>{isReachable ? t.openOnPhone : t.needsAddress}</p>
       {isReachable && <QrCode text={address} label={address} />}
     </div>
   );

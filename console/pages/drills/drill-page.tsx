@@ -43,10 +43,10 @@ export function DrillPage({ id }: { readonly id: string }) {
           <div>
             <h1>
               {wasCancelled
-                ? t.drills.calledOff
+                ? t.drills.cancelled
                 : hasStarted
-                  ? t.drills.answered(drill.answered, drill.people)
-                  : t.drills.asks(drill.people)}
+                  ? t.drills.responded(drill.answered, drill.people)
+                  : t.drills.participantCount(drill.people)}
             </h1>
             <Summary drill={drill} />
           </div>
@@ -56,7 +56,7 @@ export function DrillPage({ id }: { readonly id: string }) {
                 class="btn main"
                 href={`/drills?people=${unanswered.map(({ person }) => person.handle).join('+')}#start`}
               >
-                {t.drills.again(unanswered.length)}
+                {t.drills.repeat(unanswered.length)}
               </a>
             )}
             {drill.state !== 'over' && !drill.read_only && <EndDrill drill={drill} reload={report.reload} />}
@@ -73,10 +73,10 @@ export function DrillPage({ id }: { readonly id: string }) {
               id="silent"
               title={
                 !hasStarted
-                  ? t.drills.asked
+                  ? t.drills.participants
                   : unanswered.length === 0
                     ? t.drills.all
-                    : t.drills.silent(unanswered.length)
+                    : t.drills.noResponseCount(unanswered.length)
               }
               aside={unreached > 0 && t.drills.unreachedOf(unreached)}
             >
@@ -87,7 +87,7 @@ export function DrillPage({ id }: { readonly id: string }) {
               </ul>
             </Panel>
             {drill.answered > 0 && (
-              <Panel id="fast" title={t.drills.fast} aside={t.drills.dot}>
+              <Panel id="fast" title={t.drills.responseTimes} aside={t.drills.dot}>
                 <div class="fast">
                   <ResponseTimePlot drill={drill} />
                 </div>
@@ -111,10 +111,10 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
   const time = (seconds: number): string => t.span(roundDuration(seconds));
   return (
     <p>
-      {medianS !== null && <b>{t.drills.half(time(medianS))} </b>}
+      {medianS !== null && <b>{t.drills.medianResponse(time(medianS))} </b>}
       {previous !== null && medianS !== null && (
         <>
-          {t.drills.before(
+          {t.drills.previous(
             formatLongDay(Date.parse(previous.starts_at), reader.value),
             time(previous.half_within_s),
           )}{' '}
@@ -124,7 +124,7 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
       {state === 'planned' && t.drills.planned(formatDateTime(Date.parse(startsAt), reader.value, now.value))}
       {endedBy !== null && (
         <>
-          {t.drills.ended} <a href={`/alerts/${endedBy}`}>{t.drills.theAlert}</a>
+          {t.drills.ended} <a href={`/alerts/${endedBy}`}>{t.drills.viewAlert}</a>
         </>
       )}
     </p>
@@ -136,7 +136,7 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
   const t = texts.value.drills;
 
   const isPlanned = drill.state === 'planned';
-  const action = isPlanned ? t.callOff : t.end;
+  const action = isPlanned ? t.cancel : t.end;
   const end = async (): Promise<void> => {
     await callApi(z.unknown(), `/v1/drills/${drill.id}`, { method: 'DELETE' });
     reload();
@@ -144,8 +144,8 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
   return (
     <ConfirmButton
       label={action}
-      title={isPlanned ? t.callOffTitle : t.endTitle}
-      hint={isPlanned ? t.callOffHint : t.endHint}
+      title={isPlanned ? t.cancelTitle : t.endTitle}
+      hint={isPlanned ? t.cancelHint : t.endHint}
       submitLabel={action}
       cancelLabel={t.keep}
       onSubmit={end}
@@ -168,7 +168,7 @@ function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
       title={isPlanned ? person.name : title(person.name)}
       description={
         reachedAt !== null && channel !== null
-          ? t.at(formatClock(Date.parse(reachedAt), reader.value), channel.name)
+          ? t.deliveredAt(formatClock(Date.parse(reachedAt), reader.value), channel.name)
           : reason
       }
     >
@@ -181,8 +181,8 @@ function Responses({ participants }: { readonly participants: readonly DrillPart
   const t = texts.value;
   if (participants.length === 0) return null;
   return (
-    <Panel id="answers" title={t.drills.who}>
-      <Table class="who" columns={[t.drills.person, t.drills.channel, [t.drills.after, 'num']]}>
+    <Panel id="answers" title={t.drills.responses}>
+      <Table class="who" columns={[t.drills.person, t.drills.channel, [t.drills.responseTime, 'num']]}>
         {participants.map(({ person, channel, after_s: afterS }) => (
           <tr key={person.handle}>
             <td>{person.name}</td>
@@ -210,7 +210,7 @@ function NextDrillPanel() {
           {next !== null && <p>{t.by(next.people, next.channels)}</p>}
         </div>
         <a class="act" href={next === null ? '/drills#start' : `/drills/${next.id}`}>
-          {next === null ? t.plan : t.change}
+          {next === null ? t.schedule : t.view}
         </a>
       </div>
     </Panel>

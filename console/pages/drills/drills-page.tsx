@@ -53,7 +53,7 @@ export function DrillsPage() {
 
 function outcomeOf(drill: Drill, t: Texts['drills']): string {
   if (drill.state === 'planned') return t.by(drill.people, drill.channels);
-  return isDrillCancelled(drill) ? t.calledOff : t.answered(drill.answered, drill.people);
+  return isDrillCancelled(drill) ? t.cancelled : t.responded(drill.answered, drill.people);
 }
 
 function StartDrill() {

@@ -31,12 +31,12 @@ function Groups({ id, title, what, groups }: GroupsProps) {
   const { locale } = reader.value;
   return (
     <Panel id={id} title={title}>
-      <Table columns={[what, [t.drills.answers, 'num'], [t.told.half, 'num']]}>
+      <Table columns={[what, [t.drills.respondedColumn, 'num'], [t.deliveries.medianDelay, 'num']]}>
         {groups.map(({ name, people, answered, medianS }) => (
           <tr key={name}>
             <td>{name}</td>
             <td class={`num${answered < people ? ' missing' : ''}`}>
-              {t.told.of(formatNumber(answered, locale), formatNumber(people, locale))}
+              {t.deliveries.of(formatNumber(answered, locale), formatNumber(people, locale))}
             </td>
             <td class="num">{medianS === undefined ? '–' : t.span(roundDuration(medianS))}</td>
           </tr>

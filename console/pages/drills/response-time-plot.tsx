@@ -30,7 +30,7 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
   const endS = Math.min(longest * 1.3, Math.max(60, (Date.parse(endsAt) - Date.parse(startsAt)) / 1000));
   const laneOf = (width: number): number => LANE_PX + (width < NARROW_PX ? NAME_PX : 0);
   return (
-    <Plot label={t.fast} height={(width) => TOP_PX + lanes.size * laneOf(width) + FOOT_PX}>
+    <Plot label={t.responseTimes} height={(width) => TOP_PX + lanes.size * laneOf(width) + FOOT_PX}>
       {(width, height) => {
         const isNarrow = width < NARROW_PX;
         const [left, right] = [isNarrow ? 12 : 88, isNarrow ? 60 : 84];
@@ -52,13 +52,13 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
               <>
                 <path class="half" d={`M${x(medianS)} ${TOP_PX}V${foot}`} />
                 <text class="half-word" x={x(medianS) - 4} y={TOP_PX - 10}>
-                  {t.halfLine}
+                  {t.median}
                 </text>
               </>
             )}
             <path class="ended" d={`M${width - right + 8} ${TOP_PX}V${foot}`} />
             <text x={width} y={TOP_PX - 10} text-anchor="end">
-              {t.noAnswer}
+              {t.noResponse}
             </text>
             {[...lanes].map(([name, people], lane) => (
               <Lane

@@ -54,7 +54,7 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
   return (
     <Panel
       id="report"
-      title={errorCount > 0 ? t.mistakes(errorCount) : t.imported(devices, added, changed)}
+      title={errorCount > 0 ? t.importErrors(errorCount) : t.imported(devices, added, changed)}
       aside={
         tokens.length > 0 && (
           <>
@@ -85,7 +85,7 @@ function ImportReport({ result }: { readonly result: ImportResult }) {
         </div>
       )}
       {mistakes.length > 0 && (
-        <Table columns={[[t.line, 'num'], t.column, t.mistake]}>
+        <Table columns={[[t.line, 'num'], t.column, t.error]}>
           {mistakes.map(({ line, column, detail }) => (
             <tr key={`${line} ${column ?? ''} ${detail}`}>
               <td class="num">{line}</td>

@@ -40,11 +40,11 @@ export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
         <div class="actions">
           {!alert.warned_only && (
             <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
-              {t.alert.take}
+              {t.alert.acknowledge}
             </button>
           )}
           <a class="btn" href={`/alerts/${alert.id}`}>
-            {t.alert.why}
+            {t.alert.details}
           </a>
         </div>
         {showDeliveries && <DeliverySummary alert={alert.id} />}
@@ -63,8 +63,8 @@ function DeliverySummary({ alert }: { readonly alert: string }) {
     <p class={arrived > 0 ? 'deliveries arrived' : 'deliveries'}>
       <Icon name={arrived > 0 ? 'check' : 'mail'} />
       <span>
-        {t.told.title(arrived, all)}
-        {medianS !== undefined && t.told.halfOf(formatDelay(medianS, t, reader.value.locale))}
+        {t.deliveries.title(arrived, all)}
+        {medianS !== undefined && t.deliveries.medianSuffix(formatDelay(medianS, t, reader.value.locale))}
       </span>
     </p>
   );

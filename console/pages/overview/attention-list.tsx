@@ -70,10 +70,10 @@ export function AttentionList({ alerts, platform, devices, error, isStale, reloa
         {hasNoAlerts && <NoActiveAlerts platform={platform} nextDrill={next} />}
         <Findings level="unknown" />
         <Findings level="warning" />
-        <Group name={t.taken} count={acknowledged.length}>
+        <Group name={t.acknowledged} count={acknowledged.length}>
           <AlertRows alerts={acknowledged} />
         </Group>
-        <Group name={t.practice} count={rest.length + running.length}>
+        <Group name={t.exercises} count={rest.length + running.length}>
           {running.map((drill) => (
             <DrillRow key={drill.id} drill={drill} />
           ))}
@@ -159,7 +159,7 @@ function DrillRow({ drill }: { readonly drill: Drill }) {
         <h3>
           <span class="status status-exercise">{t.status.Exercise}</span> <a href={`/drills/${id}`}>{name}</a>
         </h3>
-        <p>{t.drills.answered(answered, people)}</p>
+        <p>{t.drills.responded(answered, people)}</p>
       </div>
       <DateTime at={startsAt} />
     </li>

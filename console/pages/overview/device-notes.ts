@@ -14,12 +14,12 @@ export function deviceProblemNotes(
   for (const { id, state, heard_at: lastSeenAt } of devices) {
     if (state !== 'silent') continue;
     const offlineS = lastSeenAt === null ? undefined : (nowMs() - Date.parse(lastSeenAt)) / 1000;
-    notes.set(id, offlineS === undefined ? t.devices.never : t.now.silentFor(t.span(roundDuration(offlineS))));
+    notes.set(id, offlineS === undefined ? t.devices.never : t.now.offlineFor(t.span(roundDuration(offlineS))));
   }
   for (const { details } of findings) {
     if (details?.kind !== 'clocks-off') continue;
     for (const { id, behind_ms: ms } of details.devices) {
-      notes.set(id, t.now.clockIs(t.off(t.span(roundDuration(Math.abs(ms) / 1000)), ms > 0)));
+      notes.set(id, t.now.clockIs(t.clockOffset(t.span(roundDuration(Math.abs(ms) / 1000)), ms > 0)));
     }
   }
   return notes;

@@ -76,10 +76,10 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
       onReady={(ready) => (map.current = ready)}
     >
       <div class="over zoom">
-        <button class="btn square" aria-label={t.closer} onClick={() => map.current?.zoomIn()}>
+        <button class="btn square" aria-label={t.zoomIn} onClick={() => map.current?.zoomIn()}>
           <Icon name="plus" />
         </button>
-        <button class="btn square" aria-label={t.farther} onClick={() => map.current?.zoomOut()}>
+        <button class="btn square" aria-label={t.zoomOut} onClick={() => map.current?.zoomOut()}>
           <Icon name="minus" />
         </button>
       </div>

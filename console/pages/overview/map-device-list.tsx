@@ -19,7 +19,7 @@ export function MapDeviceList({ devices = [], platform }: Props) {
   return (
     <details class="foot" onToggle={(event) => open(event.currentTarget.open)}>
       <summary>
-        <Icon name={online > 0 ? 'online' : 'silent'} /> {t.heard(online, total)}
+        <Icon name={online > 0 ? 'online' : 'silent'} /> {t.devicesOnline(online, total)}
       </summary>
       {isOpen && (
         <ul class="on-map">

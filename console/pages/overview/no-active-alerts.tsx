@@ -35,9 +35,11 @@ export function NoActiveAlerts({ platform, nextDrill }: Props) {
   return (
     <>
       <div class="no-alerts">
-        <h2>{t.calm}</h2>
+        <h2>{t.noActiveAlerts}</h2>
         {counts !== undefined && (
-          <p>{counts.online === counts.total ? t.calmAll(counts.total) : t.calmSome(counts.online, counts.total)}</p>
+          <p>
+            {counts.online === counts.total ? t.allOnline(counts.total) : t.someOnline(counts.online, counts.total)}
+          </p>
         )}
       </div>
       <ul>

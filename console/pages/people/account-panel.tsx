@@ -65,7 +65,7 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
       </div>
       <section class="panel" aria-label={t.accounts}>
         {shown.length === 0 ? (
-          <EmptyState title={t.nobody} hint={t.nobodyHint}>
+          <EmptyState title={t.noMatches} hint={t.noMatchesHint}>
             <button
               class="btn"
               onClick={() => {
@@ -77,7 +77,7 @@ export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
             </button>
           </EmptyState>
         ) : (
-          <Table class="cards accounts" columns={[t.name, t.roleHead, t.zones, t.factor, [t.seen, 'num seen']]}>
+          <Table class="cards accounts" columns={[t.name, t.roleHead, t.zones, t.twoFactor, [t.lastSeen, 'num seen']]}>
             {shown.map((account) => (
               <AccountRow key={account.handle} account={account} loaded={loaded} />
             ))}
@@ -94,8 +94,8 @@ const searchTextOf = ({ name, handle, email, pending_email: pending, zones }: Ac
 /** Lists zone names, or the labels for "all zones" and "no zones". */
 export function formatZoneAccess(zones: Account['zones']): string {
   const t = texts.value.people;
-  if (zones === null) return t.everywhere;
-  return zones.length === 0 ? t.nowhere : zones.map(({ name }) => name).join(', ');
+  if (zones === null) return t.allZones;
+  return zones.length === 0 ? t.noZones : zones.map(({ name }) => name).join(', ');
 }
 
 function AccountRow({ account, loaded }: { readonly account: Account; readonly loaded: Resource<Accounts> }) {
@@ -177,7 +177,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         {account.has_second_factor ? (
           t.people.authenticator
         ) : (
-          <span class={lacksTwoFactor(account) ? 'flagged' : 'quiet'} data-label={`${t.people.factor}: `}>
+          <span class={lacksTwoFactor(account) ? 'flagged' : 'quiet'} data-label={`${t.people.twoFactor}: `}>
             {t.people.none}
           </span>
         )}

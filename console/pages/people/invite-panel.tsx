@@ -53,7 +53,7 @@ export function InvitePanel() {
             onChange={choose(setRole)}
             choices={roleSchema.options.map((value) => ({ value, text: t.role[value] }))}
           />
-          <small>{t.may[role]}</small>
+          <small>{t.roleDescriptions[role]}</small>
         </div>
         {(zones.data.value?.items.length ?? 0) > 0 && (
           <div class="field" role="group" aria-label={t.zones}>
@@ -73,7 +73,7 @@ export function InvitePanel() {
           </div>
         )}
         {created === undefined ? (
-          <button class="btn main">{t.makeLink}</button>
+          <button class="btn main">{t.createInvitation}</button>
         ) : (
           <div class="field" role="status">
             {t.sendLink}
@@ -107,7 +107,7 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
       description={t.notOpened(formatLongDay(Date.parse(createdAt), reader.value))}
     >
       <button class="link act" onClick={() => void revoke()}>
-        {t.takeBack}
+        {t.revokeInvitation}
       </button>
     </ListRow>
   );

@@ -57,7 +57,7 @@ export function ApiTokenPanel() {
       )}
       <AsyncList from={tokens} empty={!isAdding && <p class="body soft">{t.noTokens}</p>}>
         {(items) => (
-          <Table class="cards tokens" columns={[t.name, t.tokenMay, [t.until, 'until'], [t.lastUsed, 'num']]}>
+          <Table class="cards tokens" columns={[t.name, t.tokenScope, [t.expires, 'until'], [t.lastUsed, 'num']]}>
             {items.map((token) => (
               <TokenRow key={token.id} token={token} revoke={() => void revoke(token)} />
             ))}
@@ -85,7 +85,7 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
         {t.people.scope[scope]}, {zones === null ? t.people.sameZonesAs(token.account) : formatZoneAccess(zones)}
       </td>
       <td class="until soft">
-        {expiresAt === null ? t.people.neverEnds : formatLongDay(Date.parse(expiresAt), reader.value)}
+        {expiresAt === null ? t.people.neverExpires : formatLongDay(Date.parse(expiresAt), reader.value)}
       </td>
       <td class="num">
         <span class={idleMs > IDLE_WARNING_MS ? 'flagged' : undefined}>
@@ -128,14 +128,14 @@ function NewToken({ close }: { readonly close: () => void }) {
   return (
     <Form class="form" onSubmit={add}>
       <TextField label={t.tokenName} name="name" maxLength={100} required autofocus />
-      <SelectField label={t.tokenMay} name="scope" options={TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])} />
+      <SelectField label={t.tokenScope} name="scope" options={TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])} />
       <SelectField
-        label={t.until}
+        label={t.expires}
         name="days"
         defaultValue={LIFETIMES_DAYS[1]}
-        options={[...LIFETIMES_DAYS.map((days): SelectOption => [days, t.days(days)]), ['0', t.neverEnds]]}
+        options={[...LIFETIMES_DAYS.map((days): SelectOption => [days, t.days(days)]), ['0', t.neverExpires]]}
       />
-      <FormActions submitLabel={t.make} onCancel={close} />
+      <FormActions submitLabel={t.createToken} onCancel={close} />
     </Form>
   );
 }

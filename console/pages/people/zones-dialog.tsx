@@ -28,7 +28,7 @@ export function AccountZonesDialog({ account, change, onClose }: ZonesDialogProp
       <div class="zones">
         {hasGlobalRole('admin') && (
           <Checkbox
-            label={t.everywhere}
+            label={t.allZones}
             checked={chosen === null}
             onToggle={() => setChosen(chosen === null ? [] : null)}
           />

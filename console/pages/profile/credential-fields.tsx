@@ -26,7 +26,7 @@ export function ReauthenticationField() {
   if (currentUser.value?.reauthentication === 'sign-in') return <p>{profile.signInAgain}</p>;
   if (currentUser.value?.reauthentication !== 'password') return null;
   return (
-    <TextField label={people.passwordNow} type="password" name="current" autocomplete="current-password" required />
+    <TextField label={people.currentPassword} type="password" name="current" autocomplete="current-password" required />
   );
 }
 

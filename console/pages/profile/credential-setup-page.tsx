@@ -16,12 +16,12 @@ export function CredentialSetupPage({ missing }: { readonly missing: MissingCred
     void startSession();
   };
   return (
-    <PageLayout class="people credential-setup" title={t.owedTitle}>
-      <p>{t.owed[missing]}</p>
+    <PageLayout class="people credential-setup" title={t.setupTitle}>
+      <p>{t.setupRequired[missing]}</p>
       {isPassword ? <PasswordPanel isOpen={isSetUp !== true} /> : <TwoFactorPanel />}
       {isSetUp === true && (
         <button class="btn main" onClick={proceed}>
-          {t.goOn}
+          {t.continue}
         </button>
       )}
     </PageLayout>

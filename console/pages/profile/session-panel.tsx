@@ -28,7 +28,7 @@ export function SessionPanel() {
       title={t.people.sessions}
       aside={
         <button class="btn" onClick={() => void endAll()}>
-          {t.people.everywhereOut}
+          {t.people.signOutEverywhere}
         </button>
       }
     >
@@ -43,7 +43,7 @@ export function SessionPanel() {
               .join(', ')}
           >
             {isCurrent ? (
-              <span class="aside">{t.people.here}</span>
+              <span class="aside">{t.people.currentSession}</span>
             ) : (
               <button class="link act" onClick={() => void end(id)}>
                 {t.people.signOut}

@@ -37,7 +37,7 @@ export function SsoPanel({ provider, isLinked }: { readonly provider: string; re
         </button>
       </div>
       {isConfirming && (
-        <Dialog title={action} submitLabel={people.goOn} onSubmit={run} onClose={() => setConfirming(false)}>
+        <Dialog title={action} submitLabel={people.continue} onSubmit={run} onClose={() => setConfirming(false)}>
           <ReauthenticationField />
         </Dialog>
       )}

@@ -34,7 +34,7 @@ export function TwoFactorPanel() {
     setPending(undefined);
   });
   return (
-    <Panel id="factors" class="factors" title={t.factors}>
+    <Panel id="factors" class="factors" title={t.twoFactorTitle}>
       <ul>
         <ListRow
           icon={isEnabled ? 'check' : 'late'}

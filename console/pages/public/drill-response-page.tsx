@@ -19,31 +19,33 @@ export function DrillResponsePage() {
   const [answer, setAnswer] = useState<z.output<typeof answeredDrillSchema>>();
   const [failure, setFailure] = useState<string>();
   useEffect(() => {
-    document.title = t.got.title;
+    document.title = t.drillResponse.title;
   }, [t]);
   const respond = async (): Promise<void> => {
     try {
       setAnswer((await request(answeredDrillSchema, '/v1/drills/answers', { method: 'POST', body: { receipt } })).data);
     } catch (error) {
       const status = error instanceof ApiError ? error.status : undefined;
-      setFailure(status === 404 ? t.got.wrong : status === 409 ? t.got.over : describeError(error));
+      setFailure(
+        status === 404 ? t.drillResponse.invalidLink : status === 409 ? t.drillResponse.over : describeError(error),
+      );
     }
   };
   return (
     <main id="main" class="link-page is-exercise" tabIndex={-1}>
-      <div class="band band-exercise">{t.got.title}</div>
+      <div class="band band-exercise">{t.drillResponse.title}</div>
       {answer !== undefined ? (
         <div role="status">
-          <h1>{t.got.thanks(answer.person)}</h1>
-          <p>{t.got.after(t.span(roundDuration(answer.after_s)))}</p>
+          <h1>{t.drillResponse.thanks(answer.person)}</h1>
+          <p>{t.drillResponse.after(t.span(roundDuration(answer.after_s)))}</p>
         </div>
       ) : (
         <div>
           <h1>{t.drills.exercise}</h1>
-          <p role="status">{failure ?? t.got.text}</p>
+          <p role="status">{failure ?? t.drillResponse.text}</p>
           {failure === undefined && (
             <button class="btn main" onClick={() => void respond()}>
-              {t.got.button}
+              {t.drillResponse.button}
             </button>
           )}
         </div>

@@ -40,7 +40,7 @@ export function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
             {summarise(leading)}
           </p>
         )}
-        <p class="advice">{t.open.todo}</p>
+        <p class="advice">{t.publicPage.safetyAdvice}</p>
         <WarnedPlaces alert={leading} places={withOwnPlace(leading, own).slice(0, MAX_PLACES)} />
         {others.length > 0 && <h2>{t.earthquake.alsoActive}</h2>}
         {others.slice(0, MAX_OTHERS).map((alert) => (

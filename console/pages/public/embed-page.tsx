@@ -8,7 +8,7 @@ export function EmbedPage() {
   const { status } = usePublicPage();
   return (
     <main id="main" class="embedded">
-      <h1 class="sr">{texts.value.open.title}</h1>
+      <h1 class="sr">{texts.value.publicPage.title}</h1>
       <div role="status">
         <PublicStatusLine status={status} />
       </div>

@@ -20,7 +20,7 @@ import { selectLandmarks } from '../../components/landmarks.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PlaceAttribution } from '../../components/place-credit.tsx';
-import { language, languages, reader, speak, texts } from '../../i18n/texts.ts';
+import { language, languages, reader, setLanguage, texts } from '../../i18n/texts.ts';
 import { resolveArea, type SubscriptionArea, type AreaSelection } from './area.ts';
 import { ActiveEarthquakes } from './earthquakes.tsx';
 import { PublicStatusLine } from './status-line.tsx';
@@ -42,20 +42,20 @@ export function PublicPage() {
   const cancelled = findCancellation(known?.alerts ?? [], now.value);
   const title =
     current === undefined
-      ? t.open[cancelled === undefined ? network : 'cancelled']
+      ? t.publicPage[cancelled === undefined ? network : 'cancelled']
       : formatPublicAlertTitle(current, t);
   useDocumentTitle(title);
   const hint = {
     loading: '',
-    unavailable: t.open.unavailableHint,
-    offline: t.open.offlineHint,
-    impaired: t.open.impairedHint,
-    unverified: t.open.unverifiedHint,
-    quiet: t.open.heard(known?.stations_online ?? 0),
+    unavailable: t.publicPage.unavailableHint,
+    offline: t.publicPage.offlineHint,
+    impaired: t.publicPage.impairedHint,
+    unverified: t.publicPage.unverifiedHint,
+    quiet: t.publicPage.sensorsOnline(known?.stations_online ?? 0),
   }[network];
   const places = known?.places ?? [];
   const [choice, choose] = useState<AreaSelection>({ radiusKm: 100 });
-  const area = resolveArea(choice, places, t.open.away);
+  const area = resolveArea(choice, places, t.publicPage.distanceFrom);
   const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
   const others = known?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
   return (
@@ -71,7 +71,7 @@ export function PublicPage() {
           {languages
             .filter(({ id }) => id !== language.value)
             .map(({ id, name }) => (
-              <button key={id} class="link" lang={id} onClick={() => speak(id)}>
+              <button key={id} class="link" lang={id} onClick={() => setLanguage(id)}>
                 {name}
               </button>
             ))}
@@ -90,7 +90,7 @@ export function PublicPage() {
                   text={
                     cancelled === undefined
                       ? hint
-                      : t.open.cancelledHint(formatClock(cancelled.atMs, reader.value), cancelled.reason)
+                      : t.publicPage.cancelledHint(formatClock(cancelled.atMs, reader.value), cancelled.reason)
                   }
                 />
               ) : (
@@ -99,12 +99,12 @@ export function PublicPage() {
               {(cancelled !== undefined || (current !== undefined && network !== 'quiet')) && (
                 <div class="state">
                   <p>
-                    <b>{t.open[network]}.</b> {hint}
+                    <b>{t.publicPage[network]}.</b> {hint}
                   </p>
                 </div>
               )}
             </div>
-            <p class="unofficial">{t.open.official}</p>
+            <p class="unofficial">{t.publicPage.disclaimer}</p>
             {area !== undefined && (
               <SubscribeForm places={places} area={area} alerts={known?.alerts ?? []} choose={choose} />
             )}
@@ -123,7 +123,7 @@ export function PublicPage() {
           {known !== undefined && (
             <AlertHistory alerts={known.alerts} isComplete={known.history_complete && network !== 'unavailable'} />
           )}
-          <Panel id="embed" title={t.open.embed}>
+          <Panel id="embed" title={t.publicPage.embed}>
             <div class="body embed">
               <PublicStatusLine status={status} />
               <CopyableCode text={EMBED} />
@@ -176,7 +176,7 @@ function AreaMap({ alert, page, area, townId, move }: AreaMapProps) {
     boundingBox([...places.map(({ position }) => position), ...(wave === null ? [] : [wave.origin])]);
   const marker = useRef<DraggableMarker | undefined>(undefined);
   useEffect(() => {
-    if (area !== undefined) marker.current?.show(area.position, t.open.middle(area.name));
+    if (area !== undefined) marker.current?.show(area.position, t.publicPage.centre(area.name));
   }, [area?.position.lat, area?.position.lon, area?.name, t]);
   return (
     <MapView
@@ -184,11 +184,11 @@ function AreaMap({ alert, page, area, townId, move }: AreaMapProps) {
       scene={scene}
       view={view}
       padding={PADDING}
-      label={t.open.map}
+      label={t.publicPage.map}
       onReady={(map) => {
         if (area === undefined) return;
         marker.current = new DraggableMarker(map, area.position, move);
-        marker.current.show(area.position, t.open.middle(area.name));
+        marker.current.show(area.position, t.publicPage.centre(area.name));
       }}
     />
   );
@@ -203,12 +203,15 @@ function AlertHistory({
 }) {
   const t = texts.value;
   return (
-    <Panel id="past" title={t.open.past} aside={t.open.days}>
-      {!isComplete && <p class="body soft">{t.open.incomplete}</p>}
+    <Panel id="past" title={t.publicPage.past} aside={t.publicPage.days}>
+      {!isComplete && <p class="body soft">{t.publicPage.incomplete}</p>}
       {alerts.length === 0 ? (
-        isComplete && <p class="body soft">{t.open.none}</p>
+        isComplete && <p class="body soft">{t.publicPage.none}</p>
       ) : (
-        <Table class="cards past" columns={[t.open.when, t.open.severity, t.open.alert, t.open.what]}>
+        <Table
+          class="cards past"
+          columns={[t.publicPage.when, t.publicPage.severity, t.publicPage.alert, t.publicPage.outcome]}
+        >
           {alerts.map((alert) => (
             <tr key={alert.id}>
               <td>{formatDateTime(Date.parse(alert.began_at), reader.value, now.value)}</td>
@@ -223,10 +226,10 @@ function AlertHistory({
               </td>
               <td>
                 {alert.state === 'active'
-                  ? t.open.goesOn
+                  ? t.publicPage.ongoing
                   : alert.state === 'cancelled'
-                    ? t.open.wrong(alert.reason)
-                    : t.open.over}
+                    ? t.publicPage.falseAlarm(alert.reason)
+                    : t.publicPage.earthquake}
               </td>
             </tr>
           ))}

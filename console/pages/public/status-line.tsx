@@ -14,7 +14,7 @@ export function PublicStatusLine({ status: { network, earthquake } }: { readonly
     return (
       <a class={isDown ? 'line degraded' : 'line'} href="/public" target="_top">
         {network !== 'loading' && <Icon name={isDown ? 'silent' : 'online'} />}
-        <span>{t.open[network]}</span>
+        <span>{t.publicPage[network]}</span>
       </a>
     );
   }
@@ -28,7 +28,9 @@ export function PublicStatusLine({ status: { network, earthquake } }: { readonly
         {formatPublicAlertTitle(earthquake, t)}
       </span>
       <time dateTime={beganAt}>
-        {network === 'unavailable' ? t.open.stale : t.span(roundDuration((now.value - Date.parse(beganAt)) / 1000))}
+        {network === 'unavailable'
+          ? t.publicPage.stale
+          : t.span(roundDuration((now.value - Date.parse(beganAt)) / 1000))}
       </time>
     </a>
   );

@@ -21,7 +21,7 @@ interface SubscribeProps {
 
 /** Subscribes an email address to earthquake warnings for an area, with double opt-in. */
 export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) {
-  const t = texts.value.open;
+  const t = texts.value.publicPage;
   const { position, name, townId, radiusKm } = area;
   const [email, setEmail] = useState('');
   const [minIntensity, setMinIntensity] = useState<number>();
@@ -44,9 +44,9 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
   };
   return (
     <Form class="area" onSubmit={send}>
-      <h2>{t.tellMe}</h2>
+      <h2>{t.subscribeTitle}</h2>
       <div class="pair">
-        <Field label={t.around}>
+        <Field label={t.location}>
           <select
             class="select"
             value={townId ?? ''}
@@ -63,7 +63,7 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
             ))}
           </select>
         </Field>
-        <Field label={t.within}>
+        <Field label={t.radius}>
           <select
             class="select"
             value={radiusKm}
@@ -88,7 +88,9 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
         <TextField label={t.email} type="email" autocomplete="email" required value={email} onValueChange={setEmail} />
         <button class="btn main">{t.subscribe}</button>
       </div>
-      <small role="status">{message ?? `${t.would(countWarnings(alerts, area, minIntensity))} ${t.twice}`}</small>
+      <small role="status">
+        {message ?? `${t.pastWarnings(countWarnings(alerts, area, minIntensity))} ${t.subscribeHint}`}
+      </small>
     </Form>
   );
 }

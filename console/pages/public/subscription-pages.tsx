@@ -18,7 +18,7 @@ interface StepProps {
 
 /** Landing page of an email link. Only the button acts, because email scanners follow links. */
 function Step({ title, text, button, act }: StepProps) {
-  const t = texts.value.open;
+  const t = texts.value.publicPage;
   const [message, setMessage] = useState<string>();
   const press = async (): Promise<void> => {
     try {
@@ -43,7 +43,7 @@ function Step({ title, text, button, act }: StepProps) {
 }
 
 export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
-  const t = texts.value.open;
+  const t = texts.value.publicPage;
   const path = '/v1/public/subscriptions/confirmation';
   const act = async (): Promise<string> => {
     const { data } = await request(confirmedSubscriptionSchema, path, { method: 'POST', body: { token } });
@@ -52,11 +52,11 @@ export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
     const { levels, other } = texts.value.routes.minIntensity;
     return t.confirmedMinimum(place, levels[minimum - WARNING_INTENSITY] ?? other(minimum));
   };
-  return <Step title={t.tellMe} text={t.confirmHint} button={t.subscribe} act={act} />;
+  return <Step title={t.subscribeTitle} text={t.confirmHint} button={t.subscribe} act={act} />;
 }
 
 export function UnsubscribePage({ token }: { readonly token: string }) {
-  const t = texts.value.open;
+  const t = texts.value.publicPage;
   const [hasLeft, setLeft] = useState(false);
   const path = `/leave/${encodeURIComponent(token)}`;
   // Tokens with `~` belong to a route's recipient, who has an account and can resubscribe.
@@ -64,20 +64,20 @@ export function UnsubscribePage({ token }: { readonly token: string }) {
   const unsubscribe = async (): Promise<string> => {
     await request(z.unknown(), path, { method: 'POST' });
     setLeft(isRouteRecipient);
-    return isRouteRecipient ? t.leftRoute : t.left;
+    return isRouteRecipient ? t.unsubscribedRoute : t.unsubscribed;
   };
   const resubscribe = async (): Promise<string> => {
     await request(z.unknown(), path, { method: 'DELETE' });
-    return t.back;
+    return t.resubscribed;
   };
   return hasLeft ? (
-    <Step key="back" title={t.stop} text={t.leftRoute} button={t.again} act={resubscribe} />
+    <Step key="back" title={t.unsubscribe} text={t.unsubscribedRoute} button={t.resubscribe} act={resubscribe} />
   ) : (
     <Step
       key="leave"
-      title={t.stop}
-      text={isRouteRecipient ? t.stopRoute : t.stopHint}
-      button={t.stop}
+      title={t.unsubscribe}
+      text={isRouteRecipient ? t.unsubscribeRouteHint : t.unsubscribeHint}
+      button={t.unsubscribe}
       act={unsubscribe}
     />
   );

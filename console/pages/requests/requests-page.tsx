@@ -70,7 +70,7 @@ export function RequestsPage() {
             <h2>{t.none}</h2>
           </div>
         ) : (
-          <Table class="cards" columns={[t.when, t.from, t.who, t.what, [t.answer, 'num']]}>
+          <Table class="cards" columns={[t.when, t.from, t.who, t.request, [t.status, 'num']]}>
             {found.items.map((request, index) => (
               <RequestRow key={`${request.at} ${index}`} request={request} />
             ))}
@@ -102,7 +102,7 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
       </td>
       <td>{who?.replace(/^operator:/, '') ?? (tried === null || tried === '' ? '' : t.triedNames(tried))}</td>
       <td>
-        <span class="mono">{route === null ? t.noPage : `${method} ${route}`}</span>{' '}
+        <span class="mono">{route === null ? t.unknownPath : `${method} ${route}`}</span>{' '}
         {probe !== null && <small>{probe}</small>}
       </td>
       <td class="num">

@@ -37,9 +37,9 @@ export function BacktestPanel({
   return (
     <section class="panel" aria-busy={progress !== undefined}>
       <header>
-        <h2>{t.wouldHave}</h2>
+        <h2>{t.backtest}</h2>
         <span class="end">
-          {progress !== undefined && <progress aria-label={t.looking} value={progress} />}
+          {progress !== undefined && <progress aria-label={t.backtestRunning} value={progress} />}
           <SegmentedControl
             label={t.length}
             value={period}
@@ -50,7 +50,7 @@ export function BacktestPanel({
       </header>
       {result === undefined ? (
         <p class="verdict" role="status">
-          {error !== undefined ? describeError(error) : isInvalid ? t.mendFirst : t.looking}
+          {error !== undefined ? describeError(error) : isInvalid ? t.fixErrorsFirst : t.backtestRunning}
         </p>
       ) : (
         <>
@@ -99,7 +99,7 @@ function Verdict({ result }: { readonly result: BacktestResult }) {
     <p class="verdict" role="status">
       <b>{t.alertsIn(count, length)}</b>
       {version === null ? '.' : t.comparedWith(count - before, version)}{' '}
-      {result.devices === 0 ? t.nobodyWatched : result.shortened && t.shortened}
+      {result.devices === 0 ? t.noMatchingDevices : result.shortened && t.shortened}
     </p>
   );
 }
@@ -110,8 +110,8 @@ function ChangedAlerts({ result }: { readonly result: BacktestResult }) {
   const added = result.told.filter(({ told_in_force: known }) => !known);
   return (
     <>
-      <BacktestAlertTable title={t.noLonger} alerts={result.no_longer_told} />
-      <BacktestAlertTable title={result.version_in_force === null ? t.told : t.inAddition} alerts={added} />
+      <BacktestAlertTable title={t.removedAlerts} alerts={result.no_longer_told} />
+      <BacktestAlertTable title={result.version_in_force === null ? t.alerts : t.addedAlerts} alerts={added} />
     </>
   );
 }
@@ -121,7 +121,7 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
   const read = reader.value;
   if (alerts.length === 0) return null;
   return (
-    <Table class="cards diff" columns={[title, [t.measured, 'num'], t.itWas, null]}>
+    <Table class="cards diff" columns={[title, [t.measured, 'num'], t.cause, null]}>
       {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
         <tr key={`${at}${device ?? ''}`}>
           <td>
@@ -133,7 +133,7 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
               ? strongest !== null && formatQuantity(strongest, unit, read.locale)
               : t.magnitude(magnitude.toFixed(1))}
           </td>
-          <td>{cause ?? <span class="quiet">{t.nobodyKnows}</span>}</td>
+          <td>{cause ?? <span class="quiet">{t.noCause}</span>}</td>
           <td class="num">{device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}</td>
         </tr>
       ))}

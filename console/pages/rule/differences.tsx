@@ -12,7 +12,7 @@ export function FieldDifferences({ differences }: { readonly differences: readon
           <dd>
             {before !== undefined && before !== null && <del>{formatValue(before)}</del>}{' '}
             {after === undefined || after === null ? (
-              <span class="quiet">{t.nothing}</span>
+              <span class="quiet">{t.notSet}</span>
             ) : (
               <ins>{formatValue(after)}</ins>
             )}

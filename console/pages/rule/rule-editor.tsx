@@ -38,7 +38,7 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
         <h1>
           {known.headline} <span class="mono">{known.id}</span>
         </h1>
-        <span class="soft">{known.enabled ? t.inForce(known.version) : t.off}</span>
+        <span class="soft">{known.enabled ? t.activeVersion(known.version) : t.disabled}</span>
         {known.read_only && <span class="soft">{texts.value.channels.shared}</span>}
         {mayChange && !known.read_only && (
           <div class="end">
@@ -51,14 +51,14 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
                 label={t.delete}
                 title={t.deleteTitle(known.headline)}
                 hint={t.deleteHint}
-                submitLabel={t.deleteDo}
+                submitLabel={t.deleteConfirm}
                 cancelLabel={t.keep}
                 onSubmit={remove}
               />
             )}
             {known.enabled && (
               <button class="btn" disabled={isSaving} onClick={() => void draft.save(false)}>
-                {t.switchOff}
+                {t.disable}
               </button>
             )}
             {known.enabled ? (
@@ -73,7 +73,7 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
               <>
                 {isChanged && (
                   <button class="btn" disabled={!isValid || isSaving} onClick={() => void draft.save(false)}>
-                    {t.saveOff}
+                    {t.saveDisabled}
                   </button>
                 )}
                 <button class="btn main" disabled={!isValid || isSaving} onClick={() => void draft.save(true)}>
@@ -87,7 +87,7 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
       {conflict !== undefined && (
         <section class="panel conflict" role="alert">
           <header>
-            <h2>{t.meanwhile(conflict.version)}</h2>
+            <h2>{t.conflict(conflict.version)}</h2>
           </header>
           <FieldDifferences differences={conflict.differences} />
         </section>
@@ -138,8 +138,8 @@ function JsonEditor({ definition, change }: JsonEditorProps) {
   };
   return (
     <details class="panel as-text">
-      <summary>{t.asText}</summary>
-      <Field label={isInvalid ? t.noJson : t.asTextHint}>
+      <summary>{t.editAsJson}</summary>
+      <Field label={isInvalid ? t.invalidJson : t.editAsJsonHint}>
         <textarea
           class="input mono"
           rows={16}

@@ -50,23 +50,23 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
   return (
     <Form class="panel">
       <header>
-        <h2>{t.tellWhen}</h2>
+        <h2>{t.condition}</h2>
       </header>
       <div class="form">
         {row({ path: 'headline', label: 'headline', input: 'text' })}
         <div class="halves">{fields.map(row)}</div>
         {scopeFieldsOf(kind).length > 0 && (
           <details>
-            <summary>{t.whichDevices}</summary>
+            <summary>{t.scope}</summary>
             <div class="form">{scopeFieldsOf(kind).map(row)}</div>
           </details>
         )}
         <Severities draft={draft} change={change} />
         {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields {...{ draft, errorAt, row, change }} />}
         <div class="field">
-          {t.alertsAre}
+          {t.alertMode}
           <SegmentedControl
-            label={t.alertsAre}
+            label={t.alertMode}
             value={status}
             choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
             onChange={(value) => change(withField(draft, 'status', value))}

@@ -59,7 +59,11 @@ function RuleTable({ rules }: { readonly rules: readonly RuleResource[] }) {
             </td>
             <td>{texts.value.rule.kinds[kind] ?? kind}</td>
             <td>
-              {enabled ? <SeverityBadge severity={severity} status={status} /> : <span class="quiet">{t.off}</span>}
+              {enabled ? (
+                <SeverityBadge severity={severity} status={status} />
+              ) : (
+                <span class="quiet">{t.disabled}</span>
+              )}
             </td>
             <td class="soft">{t.versionOf(version, formatDay(Date.parse(changedAt), reader.value, now.value))}</td>
           </tr>

@@ -44,7 +44,7 @@ export function RuleTemplatePicker({ known }: { readonly known: readonly RuleRes
   return (
     <section class="panel" aria-label={t.add}>
       <header>
-        <h2>{t.beginWith}</h2>
+        <h2>{t.chooseTemplate}</h2>
       </header>
       <AsyncContent from={templates}>
         {({ items }) => (

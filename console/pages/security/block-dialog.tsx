@@ -25,13 +25,13 @@ export function BlockClientDialog({ reload, onClose }: BlockDialogProps) {
     reload();
   };
   return (
-    <Dialog title={t.blockTitle} hint={t.blockHint} submitLabel={t.blockDo} onSubmit={block} onClose={onClose}>
-      <TextField label={t.whom} class="mono" name="whom" required maxLength={50} autofocus />
+    <Dialog title={t.blockTitle} hint={t.blockHint} submitLabel={t.blockConfirm} onSubmit={block} onClose={onClose}>
+      <TextField label={t.blockTarget} class="mono" name="whom" required maxLength={50} autofocus />
       <TextField label={t.reason} name="reason" maxLength={200} />
       <SelectField
-        label={t.howLong}
+        label={t.duration}
         name="for_s"
-        options={DURATIONS_S.map((seconds) => [seconds, t.lengths[seconds]])}
+        options={DURATIONS_S.map((seconds) => [seconds, t.durations[seconds]])}
       />
     </Dialog>
   );

@@ -31,7 +31,7 @@ export function describeAnomaly(anomaly: Anomaly, { security: t, and }: Texts, l
   const { kind, address, who, name, count, tried } = anomaly;
   const handle = who?.startsWith('operator:') === true ? who.slice('operator:'.length) : undefined;
   const isToken = who !== null && handle === undefined;
-  const subject = kind === 'wrong-passwords' ? and(tried) : (name ?? handle ?? t.stranger);
+  const subject = kind === 'wrong-passwords' ? and(tried) : (name ?? handle ?? t.anonymous);
   return {
     icon: ICONS[kind],
     title: t.anomalies[kind](subject, count ?? 0),

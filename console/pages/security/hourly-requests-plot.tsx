@@ -69,7 +69,7 @@ export function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
                 y={Math.max(TOP - 4, BASE - height(refused) - 4)}
                 text-anchor="middle"
               >
-                {t.refusedAt(formatNumber(refused, read.locale))}
+                {t.rejectedCount(formatNumber(refused, read.locale))}
               </text>
             ))}
             <text x={width} y={HEIGHT - 4} text-anchor="end">

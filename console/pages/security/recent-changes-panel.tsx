@@ -45,8 +45,8 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
       <DateTime at={at} />
       <span class="who">{actor.replace(/^operator:/, '')}</span>
       <div>
-        {formatAuditSubject(subject, t.things)}
-        {after === null && <span class="soft"> {t.gone}</span>}
+        {formatAuditSubject(subject, t.resourceTypes)}
+        {after === null && <span class="soft"> {t.deleted}</span>}
         <span class="diff">
           {diffFields(before ?? {}, after ?? {})
             .slice(0, MAX_FIELDS)
@@ -73,7 +73,7 @@ function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }
   return (
     <p class={broken === null ? 'chain' : 'chain broken'}>
       <Icon name={broken === null ? 'check' : 'cross'} />
-      <span>{broken === null ? t.whole(count, at) : t.altered(broken.seq, at)}</span>
+      <span>{broken === null ? t.auditVerified(count, at) : t.auditAltered(broken.seq, at)}</span>
     </p>
   );
 }

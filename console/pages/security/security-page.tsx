@@ -52,14 +52,14 @@ function Overview({ security, reload }: { readonly security: SecuritySummary; re
   return (
     <>
       <p class="page-summary">
-        <b>{summarise(stopped, t)}</b> {open.length > 0 && t.security.needs(open.length)}{' '}
-        {stopped.length > 0 && t.security.devicesGoOn}
+        <b>{summarise(stopped, t)}</b> {open.length > 0 && t.security.reviewCount(open.length)}{' '}
+        {stopped.length > 0 && t.security.devicesUnaffected}
       </p>
       <div class="cols">
         <div>
           <AnomaliesPanel
             id="look"
-            title={open.length === 0 ? t.security.lookNone : t.security.look}
+            title={open.length === 0 ? t.security.nothingToReview : t.security.needsReview}
             anomalies={open}
           />
           {stopped.length > 0 && <AnomaliesPanel id="stopped" title={t.security.stopped} anomalies={stopped} />}
@@ -76,5 +76,5 @@ const isHandled = ({ stopped, kind }: Anomaly): boolean =>
 
 function summarise(stopped: readonly Anomaly[], { security: t }: Texts): string {
   const clients = new Set(stopped.map(({ address }) => address)).size;
-  return clients === 0 ? t.quiet : `${t.tried(clients)} ${t.allBlocked(clients)}`;
+  return clients === 0 ? t.noIntrusions : `${t.suspiciousClients(clients)} ${t.allBlocked(clients)}`;
 }

@@ -19,11 +19,11 @@ interface Props {
 export function TrafficPanel({ security: { hours, visitors }, reload }: Props) {
   const t = texts.value.security;
   return (
-    <Panel id="came" title={t.came} aside={t.cameHint}>
+    <Panel id="came" title={t.traffic} aside={t.trafficHint}>
       <div class="hours">
         <HourlyRequestsPlot hours={hours} />
       </div>
-      <Table class="cards traffic" columns={[t.from, t.who, [t.refused, 'num'], [t.done, 'num']]}>
+      <Table class="cards traffic" columns={[t.from, t.who, [t.refused, 'num'], [t.action, 'num']]}>
         {visitors.map((visitor) => (
           <ClientRow key={visitor.address} visitor={visitor} reload={reload} />
         ))}
@@ -48,7 +48,7 @@ function ClientRow({ visitor, reload }: { readonly visitor: ClientTraffic; reado
       <td class="num">{t.security.of(formatNumber(refused, locale), formatNumber(requests, locale))}</td>
       <td class="num">
         {block === null ? (
-          <span class="soft">{t.security.letThrough}</span>
+          <span class="soft">{t.security.allowed}</span>
         ) : (
           <>
             <BlockedUntil block={block} />
@@ -70,7 +70,7 @@ export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly bl
     <span class="blocked">
       <Icon name="stop" />
       {expiresAt === null
-        ? t.blockedForGood
+        ? t.blockedPermanently
         : t.blockedUntil(formatDateTime(Date.parse(expiresAt), reader.value, now.value))}
     </span>
   );
@@ -86,7 +86,7 @@ export async function unblock({ id, address, country }: ClientBlock): Promise<vo
 }
 
 function placeOf({ address, country, city }: ClientTraffic, { security: t }: Texts, locale: string): string {
-  if (address === '127.0.0.1' || address === '::/64') return t.here;
+  if (address === '127.0.0.1' || address === '::/64') return t.localhost;
   if (country === null) return t.unknownPlace;
   return [city, formatCountry(country, locale)].filter((part) => part !== null).join(', ');
 }
@@ -94,5 +94,5 @@ function placeOf({ address, country, city }: ClientTraffic, { security: t }: Tex
 function describeUsers({ people, people_count: count, tried }: ClientTraffic, { security: t, and }: Texts): string {
   if (people.length > 0)
     return count === people.length ? and(people) : t.people(people.join(', '), count - people.length);
-  return tried.length > 0 ? t.triedNames(and(tried)) : t.nobodyKnown;
+  return tried.length > 0 ? t.triedNames(and(tried)) : t.unauthenticated;
 }

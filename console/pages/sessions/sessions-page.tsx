@@ -22,7 +22,7 @@ export function SessionsPage() {
         {found === undefined ? (
           loaded.error.value !== undefined && <LoadFailure error={loaded.error.value} reload={loaded.reload} />
         ) : (
-          <Table class="cards" columns={[t.who, t.from, t.since, t.used, null]}>
+          <Table class="cards" columns={[t.who, t.from, t.since, t.lastUsed, null]}>
             {found.map(({ id, handle, client, address, country, created_at: createdAt, used_at: usedAt }) => (
               <tr key={id}>
                 <td>
@@ -36,7 +36,7 @@ export function SessionsPage() {
                 <td>{formatDateTime(Date.parse(usedAt), read, now.value)}</td>
                 <td class="num">
                   <button class="btn" onClick={() => void signOutEverywhere(handle).then(loaded.reload)}>
-                    {t.out}
+                    {t.signOutEverywhere}
                   </button>
                 </td>
               </tr>

@@ -14,5 +14,5 @@ export function describeAuthError(error: unknown, messages: Readonly<Record<stri
 /** Explains the `?refused=` with which the API redirects after a failed single sign-on. */
 export function describeSsoError(): string | undefined {
   const reason = currentUrl.value.searchParams.get('refused');
-  return Object.entries(texts.value.signIn.refused).find(([code]) => code === reason)?.[1];
+  return Object.entries(texts.value.signIn.ssoErrors).find(([code]) => code === reason)?.[1];
 }

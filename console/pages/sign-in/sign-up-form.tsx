@@ -22,7 +22,7 @@ interface SignUpFormProps {
 export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
   const { signIn: t, people, profile } = texts.value;
   const [ssoProblem, setSsoProblem] = useState<string>();
-  const messages = { unauthorized: t.refused['invitation-invalid'], 'account-exists': t.usernameTaken };
+  const messages = { unauthorized: t.ssoErrors['invitation-invalid'], 'account-exists': t.usernameTaken };
   const registrationOf = (data: FormData) => ({
     code,
     handle: getFormText(data, 'handle'),
@@ -83,6 +83,6 @@ function InvitationGrant({ code }: { readonly code: string }) {
     );
   }, [code]);
   if (preview === undefined) return null;
-  const zones = preview.zones?.map(({ name }) => name).join(', ') ?? people.everywhere;
-  return <p>{t.invitationGrant(people.role[preview.role], zones || people.nowhere)}</p>;
+  const zones = preview.zones?.map(({ name }) => name).join(', ') ?? people.allZones;
+  return <p>{t.invitationGrant(people.role[preview.role], zones || people.noZones)}</p>;
 }

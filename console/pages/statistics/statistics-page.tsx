@@ -43,7 +43,7 @@ export function StatisticsPage() {
       header={
         <div class="end">
           <SegmentedControl
-            label={t.length}
+            label={t.timeRange}
             value={length}
             choices={TIME_RANGES.map((value) => ({ value, text: t.lengths[value] }))}
             onChange={(value: TimeRange) => setQuery({ length: value })}
@@ -87,7 +87,7 @@ export function StatisticsPage() {
 
 function describeUptime({ availability }: Statistics, t: Texts): string {
   if (availability === null) return t.statistics.noDevices;
-  return t.statistics.heardOf(formatPercent(availability, reader.value.locale));
+  return t.statistics.uptimeSummary(formatPercent(availability, reader.value.locale));
 }
 
 function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string {
@@ -95,13 +95,13 @@ function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string 
   const { alerts, slowest_s: slowestS } = acknowledged;
   // State the acknowledgement time only if every alert was acknowledged; otherwise it would hide the missed ones.
   if (count === 0 || alerts < count || slowestS === null) return t.statistics.alerts(count);
-  return t.statistics.alertsTaken(count, t.span(roundDuration(slowestS)));
+  return t.statistics.alertsAcknowledged(count, t.span(roundDuration(slowestS)));
 }
 
 function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, t: Texts): string {
   if (medianS === null) return '';
   const { locale } = reader.value;
-  return t.statistics.toldWithin(
+  return t.statistics.medianDelaySummary(
     medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(roundDuration(medianS)),
   );
 }

@@ -121,7 +121,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
               )}
               place={place}
             >
-              {t.silentNote(notes.silent.devices, notes.silent.zone?.name)}
+              {t.offlineNote(notes.silent.devices, notes.silent.zone?.name)}
             </Note>
           )}
         </>
@@ -151,7 +151,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
       ? []
       : [
           {
-            name: t.told,
+            name: t.medianDelay,
             value: told.median_s === null ? '' : seconds(told.median_s),
             more: t.slowest(seconds(told.slowest_s)),
             draw: ({ x, floor }: LaneLayout) => (
@@ -169,7 +169,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
           },
         ]),
     {
-      name: t.refused,
+      name: t.rejected,
       value: number(totals.refused),
       more: t.newest(number(steps.at(-1)?.refused ?? 0), step === 'day'),
       draw: (place) => (
@@ -178,7 +178,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
           <Bars values={steps.map(({ refused }) => refused)} place={place} />
           {notes.refused !== null && (
             <BarNote step={stepAt(notes.refused.from)} count={steps.length} place={place}>
-              {t.refusedNote(all.refusal[notes.refused.code]?.[0] ?? notes.refused.code, notes.refused.devices)}
+              {t.rejectedNote(all.rejections[notes.refused.code]?.[0] ?? notes.refused.code, notes.refused.devices)}
             </BarNote>
           )}
         </>

@@ -11,7 +11,7 @@ export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statis
     <Panel id="zones" title={t.byZone}>
       <Table
         class="cards zones"
-        columns={[t.zone, [t.devicesOf, 'num'], [t.heard, 'num'], [t.alertsLane, 'num'], [t.refused, 'num']]}
+        columns={[t.zone, [t.deviceCount, 'num'], [t.uptime, 'num'], [t.alertsLane, 'num'], [t.rejected, 'num']]}
       >
         {zones.map(({ zone, devices, availability, alerts, refused }) => (
           <tr key={zone?.id ?? ''}>
@@ -25,7 +25,7 @@ export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statis
               )}
             </td>
             <td class="num">{number(devices)}</td>
-            <td class="num" data-word={t.heard.toLowerCase()}>
+            <td class="num" data-word={t.uptime.toLowerCase()}>
               {availability === null ? '–' : formatPercent(availability, locale)}
             </td>
             <td class="num">{number(alerts)}</td>
@@ -43,14 +43,14 @@ export function RejectionCodesPanel({ statistics: { refusals } }: { readonly sta
   const t = texts.value;
   const maxCount = Math.max(1, ...refusals.map(({ count }) => count));
   return (
-    <Panel id="codes" title={refusals.length === 0 ? t.statistics.noneRefused : t.statistics.why}>
+    <Panel id="codes" title={refusals.length === 0 ? t.statistics.noRejections : t.statistics.rejectionReasons}>
       {refusals.length > 0 && (
         <table class="table codes">
           <tbody>
             {refusals.map(({ code, count }) => (
               <tr key={code}>
                 <td>
-                  {t.refusal[code]?.[0] ?? code}
+                  {t.rejections[code]?.[0] ?? code}
                   <small class="mono">{code}</small>
                 </td>
                 <td>

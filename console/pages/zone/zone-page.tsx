@@ -93,8 +93,8 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
         <h1>{known?.data.name ?? t.draw}</h1>
         <TextField label={t.name} value={name} maxLength={200} onValueChange={setName} />
         <Field
-          label={t.corners}
-          hint={known !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.cornersHint}
+          label={t.vertices}
+          hint={known !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.verticesHint}
         >
           <textarea
             class="input mono"
@@ -116,7 +116,7 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
             disabled={corners.length === 0}
             onClick={() => setCorners(corners.slice(0, -1))}
           >
-            {t.oneBack}
+            {t.undoVertex}
           </button>
           {known !== undefined && (
             <button type="button" class="btn" onClick={() => void remove()}>

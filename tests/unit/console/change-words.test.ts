@@ -10,9 +10,9 @@ import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 
 test('a change says what was changed, and where it is changed again', () => {
-  assert.equal(formatAuditSubject('rule:strong-motion', en.security.things), 'Rule strong-motion');
-  assert.equal(formatAuditSubject('rule:strong-motion', es.security.things), 'Regla strong-motion');
-  assert.equal(formatAuditSubject('something:else', en.security.things), 'something else');
+  assert.equal(formatAuditSubject('rule:strong-motion', en.security.resourceTypes), 'Rule strong-motion');
+  assert.equal(formatAuditSubject('rule:strong-motion', es.security.resourceTypes), 'Regla strong-motion');
+  assert.equal(formatAuditSubject('something:else', en.security.resourceTypes), 'something else');
   assert.equal(auditSubjectPath('device:mx-001'), '/devices/mx-001');
   assert.equal(auditSubjectPath('partition:readings_p20260101'), undefined);
 });

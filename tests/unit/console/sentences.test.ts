@@ -67,7 +67,7 @@ const OTHERS = new Set([
 ]);
 
 test('each code by which a pack is refused has words and a way out, in each language', () => {
-  for (const { refusal, language } of [en, es]) {
+  for (const { rejections: refusal, language } of [en, es]) {
     for (const code of PROBLEM_CODES.filter((each) => !OTHERS.has(each))) {
       const [what, fix] = refusal[code] ?? [];
       assert.ok(what !== undefined && fix !== undefined && fix.length > 10, `${language}: ${code}`);
