@@ -309,9 +309,9 @@ test('an account and an address have so many connections, and may have another o
 test('a broadcaster that nobody could listen to does not start, and says what to set', async () => {
   for (const [settings, why] of [
     [{}, /TELLTALE_BROADCASTER_JWKS_PATH.*TELLTALE_BROADCASTER_PUBLIC=true/],
-    [{ TELLTALE_BROADCASTER_PUBLIC: 'true', TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'none.json') }, /no JWKS/],
-    [{ TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'none.json') }, /no JWKS.*telltale token/],
-    [{ TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'signing-key.json') }, /no JWKS/],
+    [{ TELLTALE_BROADCASTER_PUBLIC: 'true', TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'none.json') }, /not a JWKS/],
+    [{ TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'none.json') }, /not a JWKS.*telltale token/],
+    [{ TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'signing-key.json') }, /not a JWKS/],
     [{ TELLTALE_BROADCASTER_PUBLIC: 'true', TELLTALE_BROADCASTER_ORIGINS: 'example.org' }, /origin/],
   ] as const) {
     await using program = await startProgram('services/broadcaster/main.js', [], {

@@ -233,7 +233,7 @@ test('settings that no service starts with: another number of shards, an unknown
     fix: /did you mean TELLTALE_INGEST_PORT\?/,
   });
   assertFinds(diagnosis, 'settings', 'problem', {
-    found: /nobody could listen/,
+    found: /no client could subscribe/,
     fix: /TELLTALE_BROADCASTER_PUBLIC=true/,
   });
   assert.equal(diagnosis.checks.filter(({ check }) => check === 'settings').length, 2);

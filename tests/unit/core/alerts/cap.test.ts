@@ -200,7 +200,7 @@ test('a sender that would break the references and no area are refused', () => {
       writeCap({ transition: RAISED, earlier: [] }, SOURCE, [
         { description: 'line', polygon: AREA.polygon.slice(0, 2) },
       ]),
-    /corners/,
+    /three vertices/,
   );
 });
 

@@ -83,8 +83,8 @@ test('an all-clear gives the duration and the peak, and asks for nothing', async
   const { content, mail } = await assertSays(
     track(...RECOVERED),
     { rule, reason: 'resolved' },
-    /is over\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nThe value recovered to 230 V\. At peak severity: Mains meter measured 150 V, below 180 V\./,
-    /^Resuelta: .+ha terminado\..+duró 5 min 12 s\. Gravedad máxima: Extrema\.\nEl valor volvió a 230 V\. En la gravedad máxima: .+150 V/s,
+    /is resolved\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nThe value recovered to 230 V\. At peak severity: Mains meter measured 150 V, below 180 V\./,
+    /^Resuelta: .+está resuelta\..+duró 5 min 12 s\. Gravedad máxima: Extrema\.\nEl valor volvió a 230 V\. En la gravedad máxima: .+150 V/s,
   );
   assert.equal(mail.subject, 'Resolved: Low voltage: Mains meter');
   assert.equal(content.urgency, 'quiet');
@@ -110,7 +110,7 @@ test('an end through a configuration change says why, and is no false alarm', as
   ] as const) {
     const { mail } = await assertSays(alert, { ...setting, reason: 'cancelled' }, en, es);
     assert.match(mail.subject, /^No longer monitored: /);
-    assert.doesNotMatch(mail.text + mail.html, /false alarm|is over/i);
+    assert.doesNotMatch(mail.text + mail.html, /false alarm|is resolved\./i);
   }
 });
 

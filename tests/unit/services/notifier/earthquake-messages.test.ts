@@ -192,7 +192,8 @@ test('an all-clear says that another earthquake alert is still active', async ()
     hasOtherEarthquake: true,
   });
   assert.equal(mail.subject, 'Resolved: Earthquake near Ometepec. Another earthquake alert is still active.');
-  for (const part of [mail.text, mail.html]) assert.match(part, /is over\. Another earthquake alert is still active\./);
+  for (const part of [mail.text, mail.html])
+    assert.match(part, /is resolved\. Another earthquake alert is still active\./);
 });
 
 test("a town is not listed again after the recipient's zone that is named after it", async () => {
