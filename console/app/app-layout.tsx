@@ -6,7 +6,7 @@ import { formatClock, formatUtc, formatTimeZone } from '../format/times.ts';
 import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../components/icon.tsx';
 import { PlaceAttribution } from '../components/place-credit.tsx';
-import { language, languages, reader, setLanguage, texts } from '../i18n/texts.ts';
+import { language, languages, userLocale, setLanguage, texts } from '../i18n/texts.ts';
 import { Logo } from './logo.tsx';
 import { findManualUrl } from './manual.ts';
 import { findPage, mayOpenPage, accessibleSections, PAGES, type NavSection } from './pages.tsx';
@@ -77,7 +77,7 @@ function Clock() {
   const ms = now.value;
   return (
     <time class="clock" dateTime={new Date(ms).toISOString()} title={formatUtc(ms)}>
-      {formatClock(ms, reader.value)} <span>{formatTimeZone(ms, reader.value)}</span>
+      {formatClock(ms, userLocale.value)} <span>{formatTimeZone(ms, userLocale.value)}</span>
     </time>
   );
 }

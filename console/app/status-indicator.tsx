@@ -5,7 +5,7 @@ import { capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
 import { Icon } from '../components/icon.tsx';
 import { healthTexts } from '../i18n/health.ts';
-import { language, reader, texts } from '../i18n/texts.ts';
+import { language, userLocale, texts } from '../i18n/texts.ts';
 
 const HEALTH_INTERVAL_MS = 10_000;
 const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'cross' } as const;
@@ -25,7 +25,7 @@ export function StatusIndicator() {
           <b>
             {since === null
               ? t.frame.connecting
-              : t.frame.disconnectedSince(formatClock(since, reader.value, 'minute'))}
+              : t.frame.disconnectedSince(formatClock(since, userLocale.value, 'minute'))}
           </b>
         </span>
       </span>

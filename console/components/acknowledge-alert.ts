@@ -5,22 +5,26 @@ import { nowMs } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { showToast, showErrorToast } from '../app/toast.tsx';
 import { formatClock } from '../format/times.ts';
-import { reader, texts } from '../i18n/texts.ts';
+import { userLocale, texts } from '../i18n/texts.ts';
 
 /** Replaces the displayed alert with a newer version. */
-type ShowAlert = (alert: Alert) => void;
+type AlertListener = (alert: Alert) => void;
 
 /** Acknowledges an alert optimistically, and reverts the display if the request fails. */
-export async function acknowledgeAlert(alert: Alert, durationMs: number | undefined, show: ShowAlert): Promise<void> {
+export async function acknowledgeAlert(
+  alert: Alert,
+  durationMs: number | undefined,
+  onAlertChange: AlertListener,
+): Promise<void> {
   const until = durationMs === undefined ? null : new Date(nowMs() + durationMs).toISOString();
   const at = new Date(nowMs()).toISOString();
-  show({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
+  onAlertChange({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
   const path = `/v1/alerts/${alert.id}/acknowledgement`;
   const body: z.input<typeof acknowledgeSchema> = until === null ? {} : { until };
   try {
-    show(await callApi(alertSchema, path, { method: 'PUT', body }));
+    onAlertChange(await callApi(alertSchema, path, { method: 'PUT', body }));
   } catch (error) {
-    show(alert);
+    onAlertChange(alert);
     showErrorToast(error);
     return;
   }
@@ -28,6 +32,6 @@ export async function acknowledgeAlert(alert: Alert, durationMs: number | undefi
   const message =
     until === null
       ? t.acknowledgedByYou
-      : t.acknowledgedByYouUntil(formatClock(Date.parse(until), reader.value, 'minute'));
-  showToast(message, () => void callApi(alertSchema, path, { method: 'DELETE' }).then(show, showErrorToast));
+      : t.acknowledgedByYouUntil(formatClock(Date.parse(until), userLocale.value, 'minute'));
+  showToast(message, () => void callApi(alertSchema, path, { method: 'DELETE' }).then(onAlertChange, showErrorToast));
 }

@@ -2,14 +2,14 @@ import type { Alert } from '../../contracts/api/alerts.ts';
 import { now } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { formatClock, formatDay, roundDuration, type LocaleSettings } from '../format/times.ts';
-import { reader, texts, type Texts } from '../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../i18n/texts.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
 /** Describes the alert's state: resolved, cancelled, unacknowledged, or who acknowledged it. */
 export function describeAlertState(
   { acknowledged, state, warned_only: isWarnedOnly }: Alert,
   t: Texts,
-  read: LocaleSettings,
+  localeSettings: LocaleSettings,
 ): string {
   if (state === 'cancelled') return t.alert.cancelled;
   if (state === 'cleared') return t.alert.resolved;
@@ -18,7 +18,7 @@ export function describeAlertState(
   const { by, until } = acknowledged;
   const isMe = by === currentUser.value?.handle;
   if (until === null) return isMe ? t.alert.acknowledgedByYou : t.alert.acknowledgedBy(by);
-  const clock = formatClock(Date.parse(until), read, 'minute');
+  const clock = formatClock(Date.parse(until), localeSettings, 'minute');
   return isMe ? t.alert.acknowledgedByYouUntil(clock) : t.alert.acknowledgedByUntil(by, clock);
 }
 
@@ -35,13 +35,13 @@ export function AlertBanner({
   readonly alwaysShowState?: boolean;
 }) {
   const t = texts.value;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const raisedAt = alert.past === true ? alert.began_at : alert.raised_at;
   const raisedMs = Date.parse(raisedAt);
   const isUnacknowledged = needsAcknowledgement(alert);
   const variant = alert.status === 'Actual' ? alert.severity.toLowerCase() : alert.status.toLowerCase();
   const isOld = now.value - raisedMs > 86_400_000;
-  const clock = `${isOld ? `${formatDay(raisedMs, read, now.value)}, ` : ''}${formatClock(raisedMs, read)}`;
+  const clock = `${isOld ? `${formatDay(raisedMs, localeSettings, now.value)}, ` : ''}${formatClock(raisedMs, localeSettings)}`;
   return (
     <div class={`band band-${variant}${isUnacknowledged ? '' : ' muted'}`}>
       {alert.status !== 'Actual' && (
@@ -49,7 +49,7 @@ export function AlertBanner({
       )}
       <Icon name={severityIcon(alert.severity, alert.status)} /> {t.severity[alert.severity]}{' '}
       {(alwaysShowState || !isUnacknowledged) && (
-        <span class={alert.state === 'active' ? 'on' : 'outcome'}>{describeAlertState(alert, t, read)}</span>
+        <span class={alert.state === 'active' ? 'on' : 'outcome'}>{describeAlertState(alert, t, localeSettings)}</span>
       )}
       <time dateTime={raisedAt}>
         {t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt']} {clock},{' '}

@@ -18,7 +18,7 @@ export function formatAlertTitle({ headline: stored, near, device, past, status 
 }
 
 /** The worker stores at most this many stations as evidence for an alert. */
-const MAX_WITNESSES = 150;
+const MAX_STATIONS = 150;
 const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 'too-far', 'no-position']);
 
 /**
@@ -36,7 +36,7 @@ export function describeQuorum(
   const others = witnesses.filter(({ no_vote: noVote }) => noVote !== null && !NOT_ONLINE_NEARBY.has(noVote.reason));
   const isCountable =
     others.length > 0 &&
-    witnesses.length < MAX_WITNESSES &&
+    witnesses.length < MAX_STATIONS &&
     witnesses.every(({ vote, distance_m: awayM }) => vote === null || (awayM ?? 0) <= withinM);
   const count = isCountable
     ? t.earthquake.stationsOf(votes, votes + others.length, formatKm(withinM, locale))

@@ -1,7 +1,7 @@
 import { now } from '../api/clock.ts';
 import type { CapStatus, Severity } from '../../core/alerts/alert.ts';
 import { formatDateTime } from '../format/times.ts';
-import { reader, texts } from '../i18n/texts.ts';
+import { userLocale, texts } from '../i18n/texts.ts';
 import { Icon, severityIcon } from './icon.tsx';
 import type { DeviceState } from '../../contracts/api/devices.ts';
 
@@ -17,7 +17,7 @@ export function SeverityBadge({ severity, status }: { readonly severity: Severit
 
 /** An ISO timestamp in the user's time zone; the date is omitted if it is today. */
 export function DateTime({ at }: { readonly at: string }) {
-  return <time dateTime={at}>{formatDateTime(Date.parse(at), reader.value, now.value)}</time>;
+  return <time dateTime={at}>{formatDateTime(Date.parse(at), userLocale.value, now.value)}</time>;
 }
 
 /** A device's state as an icon and a label. */

@@ -50,7 +50,12 @@ export function Dialog(props: DialogProps) {
         {error !== undefined && <p role="alert">{error}</p>}
         <div class="actions">
           {secondaryAction !== undefined && (
-            <button type="button" class="btn" disabled={isBusy} onClick={() => void runAndClose(secondaryAction.onSubmit)}>
+            <button
+              type="button"
+              class="btn"
+              disabled={isBusy}
+              onClick={() => void runAndClose(secondaryAction.onSubmit)}
+            >
               {secondaryAction.text}
             </button>
           )}

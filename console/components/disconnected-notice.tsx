@@ -1,6 +1,6 @@
 import { formatClock } from '../format/times.ts';
 import { alertStreamStatus, reconnectAlertStream } from '../live/live-alerts.ts';
-import { reader, texts } from '../i18n/texts.ts';
+import { userLocale, texts } from '../i18n/texts.ts';
 
 /** Warns that the alert stream is disconnected, so that an empty list is not mistaken for "no alerts". */
 export function DisconnectedNotice() {
@@ -10,7 +10,7 @@ export function DisconnectedNotice() {
   return (
     <div class="empty" role="alert">
       <h2>{t.disconnected}</h2>
-      <p>{since === null ? t.connecting : t.disconnectedSince(formatClock(since, reader.value))}</p>
+      <p>{since === null ? t.connecting : t.disconnectedSince(formatClock(since, userLocale.value))}</p>
       <button class="btn" onClick={reconnectAlertStream}>
         {t.tryNow}
       </button>

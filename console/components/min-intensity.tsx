@@ -1,5 +1,6 @@
 import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { texts } from '../i18n/texts.ts';
+import { Select } from './form.tsx';
 
 interface Props {
   readonly value: number | undefined;
@@ -15,22 +16,14 @@ export function MinIntensitySelect({ value, isOptional = false, disabled = false
   // The API accepts higher and fractional values.
   if (value !== undefined && !options.has(value)) options.set(value, other(value));
   return (
-    <select
-      class="select"
+    <Select
       name="min_intensity"
       value={value ?? (isOptional ? '' : WARNING_INTENSITY)}
       disabled={disabled}
-      onChange={(event) => {
-        const chosen = event.currentTarget.value;
-        change(chosen === '' ? undefined : Number(chosen));
-      }}
+      options={[...options]}
+      onValueChange={(chosen) => change(chosen === '' ? undefined : Number(chosen))}
     >
       {isOptional && <option value="">{any}</option>}
-      {[...options].map(([intensity, label]) => (
-        <option key={intensity} value={intensity}>
-          {label}
-        </option>
-      ))}
-    </select>
+    </Select>
   );
 }

@@ -24,10 +24,10 @@ const CLOCK = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const;
 /** Formats the time of day: `17:39:59`, or `17:39:47.9` with tenths. */
 export function formatClock(
   ms: number,
-  reader: LocaleSettings,
+  userLocale: LocaleSettings,
   precision: 'minute' | 'second' | 'tenth' = 'second',
 ): string {
-  return getFormatter(reader, {
+  return getFormatter(userLocale, {
     ...CLOCK,
     ...(precision !== 'minute' && { second: '2-digit' }),
     ...(precision === 'tenth' && { fractionalSecondDigits: 1 }),
@@ -35,22 +35,22 @@ export function formatClock(
 }
 
 /** Formats a date as `16 Feb`, adding the year unless it is the current one. */
-export function formatDay(ms: number, reader: LocaleSettings, now = ms): string {
-  const year = getFormatter(reader, { year: 'numeric' });
+export function formatDay(ms: number, userLocale: LocaleSettings, now = ms): string {
+  const year = getFormatter(userLocale, { year: 'numeric' });
   const isOther = year.format(ms) !== year.format(now);
-  return getFormatter(reader, { day: 'numeric', month: 'short', ...(isOther && { year: 'numeric' }) }).format(ms);
+  return getFormatter(userLocale, { day: 'numeric', month: 'short', ...(isOther && { year: 'numeric' }) }).format(ms);
 }
 
 /** Formats a date as `18 January`. */
-export function formatLongDay(ms: number, reader: LocaleSettings): string {
-  return getFormatter(reader, { day: 'numeric', month: 'long' }).format(ms);
+export function formatLongDay(ms: number, userLocale: LocaleSettings): string {
+  return getFormatter(userLocale, { day: 'numeric', month: 'long' }).format(ms);
 }
 
 /** Formats a timestamp as `17:39` if it is today, otherwise as `16 Feb, 17:39`. */
-export function formatDateTime(ms: number, reader: LocaleSettings, now: number): string {
-  const clock = formatClock(ms, reader, 'minute');
-  const day = getFormatter(reader, { dateStyle: 'short' });
-  return day.format(ms) === day.format(now) ? clock : `${formatDay(ms, reader, now)}, ${clock}`;
+export function formatDateTime(ms: number, userLocale: LocaleSettings, now: number): string {
+  const clock = formatClock(ms, userLocale, 'minute');
+  const day = getFormatter(userLocale, { dateStyle: 'short' });
+  return day.format(ms) === day.format(now) ? clock : `${formatDay(ms, userLocale, now)}, ${clock}`;
 }
 
 /** Locales that define abbreviations for their own time zones: `CST`, `CET`, `AEST`, `IST`. */

@@ -26,7 +26,7 @@ export const languages = Object.entries(LANGUAGES).map(([id, { language: name }]
 export const texts = computed<Texts>(() => LANGUAGES[language.value]);
 
 /** Locale and time zone for formatting. Uses the browser's regional variant of the language if it has one. */
-export const reader = computed<LocaleSettings>(() => ({
+export const userLocale = computed<LocaleSettings>(() => ({
   locale: navigator.languages.find((tag) => tag.startsWith(`${language.value}-`)) ?? DEFAULT_REGION[language.value],
   timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
 }));

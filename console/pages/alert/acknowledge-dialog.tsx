@@ -7,11 +7,11 @@ import { texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly alert: Alert;
-  readonly show: (alert: Alert) => void;
+  readonly onAlertChange: (alert: Alert) => void;
 }
 
 /** Opened by a notification's acknowledge link. It asks for confirmation, because email scanners open links too. */
-export function AcknowledgeDialog({ alert, show }: Props) {
+export function AcknowledgeDialog({ alert, onAlertChange }: Props) {
   const t = texts.value;
   const dropHash = (): void => navigate(location.pathname + location.search, 'replace');
   const acknowledge = async (): Promise<void> => {
@@ -20,7 +20,7 @@ export function AcknowledgeDialog({ alert, show }: Props) {
       body: {},
     });
     dropHash();
-    show(acknowledged);
+    onAlertChange(acknowledged);
   };
   return (
     <Dialog

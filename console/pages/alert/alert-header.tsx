@@ -6,22 +6,22 @@ import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
 import { CancelAlertDialog } from './cancel-dialog.tsx';
 import { firstWarning } from './warning-times.ts';
 
 interface AlertHeaderProps {
   readonly alert: AlertDetails;
-  readonly show: (alert: Alert) => void;
+  readonly onAlertChange: (alert: Alert) => void;
 }
 
 const HOUR_MS = 3_600_000;
 
 /** The alert's title, summary and action buttons. */
-export function AlertHeader({ alert, show }: AlertHeaderProps) {
+export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const length = useRef<HTMLSelectElement>(null);
   const [isCancelling, setCancelling] = useState(false);
   const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
@@ -50,7 +50,7 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
           <span class="take">
             <button
               class="btn main"
-              onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, show)}
+              onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, onAlertChange)}
             >
               {t.alert.acknowledge}
             </button>
@@ -65,8 +65,10 @@ export function AlertHeader({ alert, show }: AlertHeaderProps) {
               {t.alertPage.cancel}
             </button>
           )}
-          {wantsAcknowledge && <AcknowledgeDialog alert={alert} show={show} />}
-          {isCancelling && <CancelAlertDialog alert={alert} show={show} onClose={() => setCancelling(false)} />}
+          {wantsAcknowledge && <AcknowledgeDialog alert={alert} onAlertChange={onAlertChange} />}
+          {isCancelling && (
+            <CancelAlertDialog alert={alert} onAlertChange={onAlertChange} onClose={() => setCancelling(false)} />
+          )}
         </div>
       )}
     </header>

@@ -42,14 +42,14 @@ export function AlertPage({ id }: { readonly id: string }) {
   useDocumentTitle(title ?? t.frame.alerts);
 
   if (alert === undefined) return <LoadingPage error={details.error.value} reload={details.reload} />;
-  const show = (changed: Alert): void => details.mutate((known) => ({ ...known, ...changed }));
+  const onAlertChange = (changed: Alert): void => details.mutate((known) => ({ ...known, ...changed }));
   const traces = waveforms.data.value;
   const known = places.data.value ?? [];
   return (
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
       <AlertBanner alert={alert} alwaysShowState />
       <div class="page">
-        <AlertHeader alert={alert} show={show} />
+        <AlertHeader alert={alert} onAlertChange={onAlertChange} />
         <div class="cols">
           <div>
             <ExpectedShaking alert={alert} />
@@ -60,7 +60,7 @@ export function AlertPage({ id }: { readonly id: string }) {
           <div>
             <LocationPanel alert={alert} places={known} />
             <CommentsPanel alert={alert} reload={details.reload} />
-            <CausePanel alert={alert} show={show} />
+            <CausePanel alert={alert} onAlertChange={onAlertChange} />
             <DeliveriesPanel deliveries={deliveries} />
             <AlertTimeline alert={alert} deliveries={deliveries ?? []} />
           </div>

@@ -7,18 +7,18 @@ import { texts } from '../../i18n/texts.ts';
 
 interface CancelDialogProps {
   readonly alert: Alert;
-  readonly show: (alert: Alert) => void;
+  readonly onAlertChange: (alert: Alert) => void;
   readonly onClose: () => void;
 }
 
 const MAX_REASON_LENGTH = 200;
 
 /** Cancels an alert as a false alarm; its recipients are notified with the reason. */
-export function CancelAlertDialog({ alert, show, onClose }: CancelDialogProps) {
+export function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps) {
   const t = texts.value.alertPage;
   const cancel = async (form: FormData): Promise<void> => {
     const body = { reason: getFormText(form, 'reason') };
-    show(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
+    onAlertChange(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
   };
   return (
     <Dialog

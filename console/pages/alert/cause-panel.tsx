@@ -11,11 +11,11 @@ const MAX_CAUSE_LENGTH = 100;
 
 interface CauseProps {
   readonly alert: AlertDetails;
-  readonly show: (alert: Alert) => void;
+  readonly onAlertChange: (alert: Alert) => void;
 }
 
 /** Shows and edits the alert's recorded cause, which backtests display to help tune rules. */
-export function CausePanel({ alert, show }: CauseProps) {
+export function CausePanel({ alert, onAlertChange }: CauseProps) {
   const t = texts.value.alertPage;
   const { id, cause } = alert;
   const [text, setText] = useState<string | undefined>(undefined);
@@ -25,7 +25,7 @@ export function CausePanel({ alert, show }: CauseProps) {
   const save = async (): Promise<void> => {
     const trimmed = (text ?? saved).trim();
     const body = { text: trimmed === '' ? null : trimmed };
-    show(await callApi(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
+    onAlertChange(await callApi(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
     setText(undefined);
     showToast(t.causeSaved);
   };

@@ -8,7 +8,7 @@ import { Form } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { formatClock, formatDateTime } from '../../format/times.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 const MAX_COMMENT_LENGTH = 2000;
 const DAY_MS = 86_400_000;
@@ -25,7 +25,9 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
   });
   const clock = (at: string): string => {
     const ms = Date.parse(at);
-    return now.value - ms < DAY_MS ? formatClock(ms, reader.value) : formatDateTime(ms, reader.value, now.value);
+    return now.value - ms < DAY_MS
+      ? formatClock(ms, userLocale.value)
+      : formatDateTime(ms, userLocale.value, now.value);
   };
   const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;
   if (!mayWrite && alert.comments.length === 0) return null;

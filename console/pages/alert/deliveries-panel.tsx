@@ -9,7 +9,7 @@ import {
   isDeliveryScheduled,
   isDeliveryDue,
 } from '../../components/use-deliveries.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 const MAX_LISTED_FAILURES = 10;
 
@@ -61,7 +61,7 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
 
 function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] }) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const channels = new Map<string, Delivery[]>();
   for (const delivery of deliveries) {
     channels.set(delivery.channel.id, [...(channels.get(delivery.channel.id) ?? []), delivery]);

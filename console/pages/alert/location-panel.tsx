@@ -10,7 +10,7 @@ import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import { toScenePlaces, triggeredStationsOf } from '../../map/alert-scene.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
 const AROUND_M = 320_000;
@@ -18,7 +18,7 @@ const AROUND_M = 320_000;
 /** A small map of the epicentre, intensity rings and triggered stations. */
 export function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readonly places: readonly Place[] }) {
   const { alertPage: t, earthquake } = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const { wave, position, status } = alert;
   const scene = useMemo((): MapScene => {
     const real = alert.state === 'cancelled' ? undefined : alert;

@@ -1,6 +1,6 @@
 import { formatKm } from '../../format/measures.ts';
 import { minMaxPath, peakAmplitude } from '../../components/trace.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import type { StationRow } from './station-rows.ts';
 
 export interface RecordSectionScale {
@@ -34,7 +34,7 @@ export function RecordSectionRow({ row, reason, middle, scale }: SectionRowProps
   const { x, left, right, width, isSmall, raisedS, endS, beganMs } = scale;
   const t = texts.value;
   const km =
-    witness.distance_m === null ? '' : formatKm(Math.round(witness.distance_m / 1000) * 1000, reader.value.locale);
+    witness.distance_m === null ? '' : formatKm(Math.round(witness.distance_m / 1000) * 1000, userLocale.value.locale);
   const hasWaveform = whole !== null;
   const isWarned = hasWaveform && shakingS !== undefined && shakingS > raisedS + MIN_WARNING_S && shakingS < endS;
   const vote = witness.vote === null ? undefined : (Date.parse(witness.vote.at) - beganMs) / 1000;

@@ -4,7 +4,7 @@ import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Plot } from '../../components/plot.tsx';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { buildStationRows, type StationRow } from './station-rows.ts';
 import { RecordSectionRow, type RecordSectionScale } from './record-section-row.tsx';
 
@@ -53,7 +53,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
                     {Math.abs(x(s) - x(raisedS)) > 32 && (
                       <text x={x(s)} y={24} text-anchor="middle">
                         {s > 0
-                          ? `${formatNumber(s, reader.value.locale)} s`
+                          ? `${formatNumber(s, userLocale.value.locale)} s`
                           : isSmall || alert.wave === null
                             ? '0'
                             : t.alertPage.origin}
@@ -105,15 +105,15 @@ function Delay({ delay }: { readonly delay: NonNullable<AlertDetails['delay']> }
 }
 
 const BEFORE_S = 5;
-const MIN_S = 30;
-const MAX_S = 300;
+const MIN_WINDOW_S = 30;
+const MAX_WINDOW_S = 300;
 
 function endOf(rows: readonly StationRow[], raisedS: number): number {
   const last = Math.max(
     raisedS + 10,
     ...rows.map(({ shakingS, endS }) => Math.min(endS ?? Infinity, (shakingS ?? 0) + 20)),
   );
-  return Math.min(MAX_S, Math.max(MIN_S, last));
+  return Math.min(MAX_WINDOW_S, Math.max(MIN_WINDOW_S, last));
 }
 
 function ticksOf(endS: number, isSmall: boolean): readonly number[] {

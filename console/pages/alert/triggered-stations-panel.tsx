@@ -5,7 +5,7 @@ import { formatClock } from '../../format/times.ts';
 import { triggeredStationsOf } from '../../map/alert-scene.ts';
 import { Plot } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly alert: AlertDetails;
@@ -17,7 +17,7 @@ const MAX_SHOWN = 12;
 /** Each triggered station with its waveform around the trigger time. */
 export function TriggeredStationsPanel({ alert, waveforms }: Props) {
   const t = texts.value.alertPage;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const all = [...triggeredStationsOf(alert, locale)].sort((a, b) => a.order - b.order);
   const votes = all.slice(0, MAX_SHOWN);
   if (votes.length === 0) return null;
@@ -74,13 +74,13 @@ const LANE = 32;
 
 function Traces({ witness, near }: { readonly witness: StationEvidence; readonly near: Near }) {
   const t = texts.value.alertPage;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const { traces, step_ms: stepMs } = near;
   const strongest = peakAmplitude(...traces.map(({ values }) => values));
   const fromMs = Date.parse(near.from);
   const triggerMs = witness.vote === null ? fromMs : Date.parse(witness.vote.at);
   const endMs = fromMs + lengthS(near) * 1000;
-  const clock = formatClock(triggerMs, read, 'tenth');
+  const clock = formatClock(triggerMs, localeSettings, 'tenth');
   const bottom = TOP + (traces.length - 1) * LANE + 22;
   const second = (ms: number): string => `${ms < 0 ? '−' : '+'}${Math.round(Math.abs(ms) / 1000)} s`;
   return (
@@ -113,7 +113,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
               {second(endMs - triggerMs)}
             </text>
             <text class="halo" x={width} y={14} text-anchor="end">
-              {t.upTo(formatAmplitude(strongest, read.locale))}
+              {t.upTo(formatAmplitude(strongest, localeSettings.locale))}
             </text>
           </>
         );

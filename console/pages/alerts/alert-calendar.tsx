@@ -2,7 +2,7 @@ import type { AlertDays } from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { formatDay } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 /** Maximum severity icons per day; further alerts are shown as a count. */
 const MAX_MARKS = 3;
@@ -21,13 +21,13 @@ interface AlertCalendarProps {
 export function AlertCalendar({ days, counted, isActual, chosen, choose }: AlertCalendarProps) {
   const t = texts.value;
   const byDay = new Map(counted?.items.map(({ day, alerts }) => [day, alerts]));
-  const read = { ...reader.value, timeZone: 'UTC' };
+  const localeSettings = { ...userLocale.value, timeZone: 'UTC' };
   return (
     <div class="days" role="group" aria-label={t.alerts.days}>
       {days.map((day, index) => {
         const alerts = byDay.get(day) ?? {};
         const all = severitySchema.options.flatMap((severity) => Array<Severity>(alerts[severity] ?? 0).fill(severity));
-        const name = formatDay(Date.parse(day), read);
+        const name = formatDay(Date.parse(day), localeSettings);
         const summary = severitySchema.options
           .filter((severity) => alerts[severity] !== undefined)
           .map((severity) => `${alerts[severity]} ${t.severity[severity]}`);

@@ -3,7 +3,7 @@ import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { formatClock, formatDay, formatTimeZone, roundDuration } from '../../format/times.ts';
 import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
 /** Lists alerts in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
@@ -16,7 +16,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
     <table class="table cards past">
       <thead>
         <tr>
-          <th>{t.when(formatTimeZone(now.value, reader.value))}</th>
+          <th>{t.when(formatTimeZone(now.value, userLocale.value))}</th>
           <th>{t.severity}</th>
           <th>{t.alert}</th>
           <th class="zone">{t.zone}</th>
@@ -42,13 +42,13 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
 
 function AlertTableRow({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const raisedMs = Date.parse(alert.past === true ? alert.began_at : alert.raised_at);
   const isActual = alert.status === 'Actual';
   return (
     <tr>
       <td>
-        {formatDay(raisedMs, read, now.value)}, {formatClock(raisedMs, read, 'minute')}
+        {formatDay(raisedMs, localeSettings, now.value)}, {formatClock(raisedMs, localeSettings, 'minute')}
       </td>
       <td>
         {isActual ? (
@@ -61,7 +61,9 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
         <a class="name" href={`/alerts/${alert.id}`}>
           {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
-        <small>{alert.state === 'cancelled' ? t.alert.cancelled : describeEvidence(alert, t, read.locale)}</small>
+        <small>
+          {alert.state === 'cancelled' ? t.alert.cancelled : describeEvidence(alert, t, localeSettings.locale)}
+        </small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>
       <td class="by soft">{acknowledgedBy(alert, t)}</td>

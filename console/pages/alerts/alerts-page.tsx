@@ -18,7 +18,7 @@ import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { AlertTable } from './alert-table.tsx';
 import { AlertCalendar } from './alert-calendar.tsx';
 import { UnacknowledgedAlert } from './unacknowledged-alert.tsx';
@@ -37,7 +37,7 @@ const DATE = /^\d{4}-\d{2}-\d{2}$/;
 /** Unacknowledged alerts, followed by the filterable alert history. */
 export function AlertsPage() {
   const t = texts.value.alerts;
-  const { timeZone, locale } = reader.value;
+  const { timeZone, locale } = userLocale.value;
   const query = currentUrl.value.searchParams;
   const param = (name: string): string | undefined => query.get(name) ?? undefined;
   const dateIn = (name: string): string | undefined => (DATE.test(param(name) ?? '') ? param(name) : undefined);
@@ -74,20 +74,22 @@ export function AlertsPage() {
     if (changes === 0) return;
     for (const each of [past, counted, active]) each.refresh();
   }, [changes]);
-  const known = active.data.value;
-  const open = known?.filter(needsAcknowledgement) ?? [];
+  const activeAlerts = active.data.value;
+  const open = activeAlerts?.filter(needsAcknowledgement) ?? [];
   const isDisconnected = alertStreamStatus.value.state === 'disconnected';
   const found = past.data.value;
   const counts = countsOf(counted.data.value, day);
-  const read = { locale, timeZone: 'UTC' };
-  const range = [days[0] ?? last, last].map((date) => formatLongDay(Date.parse(date), read));
+  const localeSettings = { locale, timeZone: 'UTC' };
+  const range = [days[0] ?? last, last].map((date) => formatLongDay(Date.parse(date), localeSettings));
   return (
     <PageLayout
       class="alerts"
       title={t.title}
       header={
         <>
-          {known !== undefined && !isDisconnected && <span class="soft">{t.summary(known.length, open.length)}</span>}
+          {activeAlerts !== undefined && !isDisconnected && (
+            <span class="soft">{t.summary(activeAlerts.length, open.length)}</span>
+          )}
           <div class="end">
             <button
               class="btn"
@@ -102,7 +104,7 @@ export function AlertsPage() {
     >
       {isDisconnected && <DisconnectedNotice />}
       {open.slice(0, MAX_CARDS).map((alert) => (
-        <UnacknowledgedAlert key={alert.id} alert={alert} show={(changed) => replaceAlert(active, changed)} />
+        <UnacknowledgedAlert key={alert.id} alert={alert} onAlertChange={(changed) => replaceAlert(active, changed)} />
       ))}
       <div class="toolbar" role="search">
         <SearchFilter text={param('text') ?? ''} label={t.search} hint={t.searchHint} />
@@ -190,7 +192,7 @@ function countsOf(counted: AlertDays | undefined, day: string | undefined) {
 }
 
 function replaceAlert(active: Resource<readonly Alert[]>, changed: Alert): void {
-  active.mutate((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
+  active.mutate((activeAlerts) => activeAlerts.map((alert) => (alert.id === changed.id ? changed : alert)));
 }
 
 function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {

@@ -2,10 +2,16 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { AlertBanner } from '../../components/alert-banner.tsx';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 /** A prominent card for an unacknowledged alert. */
-export function UnacknowledgedAlert({ alert, show }: { readonly alert: Alert; readonly show: (alert: Alert) => void }) {
+export function UnacknowledgedAlert({
+  alert,
+  onAlertChange,
+}: {
+  readonly alert: Alert;
+  readonly onAlertChange: (alert: Alert) => void;
+}) {
   const t = texts.value;
   const title = formatAlertTitle(alert, t);
   return (
@@ -15,10 +21,10 @@ export function UnacknowledgedAlert({ alert, show }: { readonly alert: Alert; re
         <h2>
           <a href={`/alerts/${alert.id}`}>{title}</a>
         </h2>
-        <p>{describeEvidence(alert, t, reader.value.locale)}</p>
+        <p>{describeEvidence(alert, t, userLocale.value.locale)}</p>
         <div class="actions">
           {!alert.warned_only && (
-            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
+            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
               {t.alert.acknowledge}
             </button>
           )}

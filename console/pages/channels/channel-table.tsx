@@ -7,7 +7,7 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 interface TableProps {
   readonly channels: readonly Channel[];
@@ -63,7 +63,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
             <td class="num used">
               {channel.half_within_s === null
                 ? '–'
-                : `${formatNumber(channel.half_within_s, reader.value.locale, 1)} s`}
+                : `${formatNumber(channel.half_within_s, userLocale.value.locale, 1)} s`}
             </td>
             <td class="num">
               {edit !== undefined &&
@@ -86,7 +86,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
 function LastDelivery({ channel }: { readonly channel: Channel }) {
   const t = texts.value.channels;
   const { state, last, failure, failing_since: since } = channel;
-  const clock = (at: string): string => formatDateTime(Date.parse(at), reader.value, now.value);
+  const clock = (at: string): string => formatDateTime(Date.parse(at), userLocale.value, now.value);
   if (state === 'failing' && since !== null) {
     return (
       <>

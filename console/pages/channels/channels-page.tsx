@@ -29,15 +29,17 @@ export function ChannelsPage() {
   const [edited, edit] = useState<Channel | null>();
   const [secret, setSecret] = useState<string | null>(null);
   useDocumentTitle(t.title);
-  const known = channels.data.value?.items;
-  const failing = known?.filter(({ failing_since: since }) => since !== null).length ?? 0;
+  const allChannels = channels.data.value?.items;
+  const failing = allChannels?.filter(({ failing_since: since }) => since !== null).length ?? 0;
   return (
     <main id="main" class="channels" tabIndex={-1}>
       <div class="page">
         <header class="page-head">
           <h1>{t.title}</h1>
-          {known !== undefined && known.length > 0 && (
-            <span class="soft">{failing === 0 ? t.healthy(known.length) : t.failing(failing, known.length)}</span>
+          {allChannels !== undefined && allChannels.length > 0 && (
+            <span class="soft">
+              {failing === 0 ? t.healthy(allChannels.length) : t.failing(failing, allChannels.length)}
+            </span>
           )}
         </header>
         <Panel
@@ -55,10 +57,14 @@ export function ChannelsPage() {
             {(all) => <ChannelTable channels={all} edit={isAdmin ? edit : undefined} reload={channels.reload} />}
           </AsyncList>
         </Panel>
-        {known !== undefined && known.length > 0 && (
+        {allChannels !== undefined && allChannels.length > 0 && (
           <RoutesPanel
             routes={routes.data.value?.items ?? []}
-            choices={{ channels: known, zones: zones.data.value?.items ?? [], people: people.data.value?.items ?? [] }}
+            choices={{
+              channels: allChannels,
+              zones: zones.data.value?.items ?? [],
+              people: people.data.value?.items ?? [],
+            }}
             reload={routes.reload}
           />
         )}

@@ -12,7 +12,7 @@ import { useAction } from '../../components/use-action.ts';
 import { capitalise, health } from '../../live/health.ts';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
-import { language, reader, texts } from '../../i18n/texts.ts';
+import { language, userLocale, texts } from '../../i18n/texts.ts';
 import type { RouteChoices } from './route-choices.ts';
 import { withRoutePart, toRouteSentence } from './route-sentence.ts';
 import { RouteSentenceEditor } from './route-sentence-editor.tsx';
@@ -59,7 +59,7 @@ interface DraftProps {
 function defaultRoute({ channels }: RouteChoices): Route {
   const channel = channels.find(({ zones }) => zones === null) ?? channels[0];
   return routeSchema.parse({
-    time_zone: reader.value.timeZone,
+    time_zone: userLocale.value.timeZone,
     min_severity: 'Moderate',
     to: { roles: ['operator'] },
     channels: [channel?.id],
@@ -91,7 +91,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
           saved={initial}
           disabled={false}
           choices={choices}
-          change={(part, value) => setRoute(withRoutePart(route, part, value, reader.value.timeZone))}
+          change={(part, value) => setRoute(withRoutePart(route, part, value, userLocale.value.timeZone))}
         />
       </p>
       <RouteIntensity route={route} disabled={false} change={setRoute} />
@@ -169,7 +169,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
           saved={saved}
           disabled={!mayChange}
           choices={choices}
-          change={(part, value) => setRoute(withRoutePart(route, part, value, reader.value.timeZone))}
+          change={(part, value) => setRoute(withRoutePart(route, part, value, userLocale.value.timeZone))}
         />
       </p>
       <p class="deliveries">

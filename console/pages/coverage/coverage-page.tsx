@@ -14,7 +14,7 @@ import type { MapScene } from '../../map/scene.ts';
 import { toScenePlaces } from '../../map/alert-scene.ts';
 import { Icon } from '../../components/icon.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { isCovered, coverageFeatures } from './coverage-shapes.ts';
 import { WarningTimes } from './warning-times.tsx';
 import './coverage.css';
@@ -65,7 +65,7 @@ function Summary({
   readonly rule: NonNullable<CoverageReport['rule']>;
 }) {
   const t = texts.value.coverage;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const { repairs, new_device: newDevice, online, places } = report;
   const area = report.coverage.area_km2;
   // Sum the rounded parts, so that the displayed numbers add up.

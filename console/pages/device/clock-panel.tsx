@@ -5,7 +5,7 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatClock, roundDuration } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
 const REFRESH_INTERVAL_MS = 10_000;
 const LEFT = 48;
@@ -17,7 +17,7 @@ const MIN_BAND_HEIGHT = 28;
 
 export function ClockPanel({ id }: { readonly id: string }) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/clock`;
   const loaded = useApi(deviceClockSchema, path, REFRESH_INTERVAL_MS);
   const clock = loaded.data.value;
@@ -48,13 +48,13 @@ function formatDuration(ms: number, t: Texts, locale: string): string {
 /** Plots the device's clock offset over time against the tolerance of the quorum rules. */
 function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonly clock: Clock }) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const ahead = samples.map(({ behind_ms: ms }) => -ms);
   const fullScale = Math.max(peakAmplitude(ahead), toleranceMs ?? 0) * 1.2 || 1;
   const y = (ms: number): number => MIDDLE - (ms / fullScale) * HALF;
   const line = toleranceMs ?? fullScale / 1.2;
   const ends = [samples[0]?.at, samples.at(-1)?.at].map((at) =>
-    !at ? '' : formatClock(Date.parse(at), reader.value, 'minute'),
+    !at ? '' : formatClock(Date.parse(at), userLocale.value, 'minute'),
   );
   const range = [Math.min(...ahead), Math.max(...ahead)].map((ms) => formatDuration(Math.abs(ms), t, locale));
   return (

@@ -4,12 +4,12 @@ import { Panel } from '../../components/layout.tsx';
 import { formatMetrics, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 /** The device's properties; empty ones are omitted. */
 export function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const t = texts.value.device;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const { position, metrics, rules, zones, tags, availability } = device;
   const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
   const names = formatMetrics(metrics.map(({ name }) => name));

@@ -10,7 +10,7 @@ import { formatDay, roundDuration } from '../../format/times.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { DeviceStateBadge } from '../../components/badges.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { DeviceDetailsPanel } from './details-panel.tsx';
 import { ApiKeysPanel } from './api-keys-panel.tsx';
 import { updateDevice, type DeviceResponse } from './update-device.ts';
@@ -32,11 +32,11 @@ export function DevicePage({ id }: { readonly id: string }) {
     (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }),
     REFRESH_INTERVAL_MS,
   );
-  const known = loaded.data.value;
-  const name = known?.data.name ?? id;
+  const current = loaded.data.value;
+  const name = current?.data.name ?? id;
   useDocumentTitle(name);
-  if (known === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
-  const device = known.data;
+  if (current === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
+  const device = current.data;
   const mayChange = currentUser.value?.role !== 'viewer' && device.retired_at === null;
   const lastSeenMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
   return (
@@ -48,12 +48,12 @@ export function DevicePage({ id }: { readonly id: string }) {
         <DeviceStateBadge state={device.state} />
         <span class="soft">
           {device.retired_at !== null
-            ? t.retired(formatDay(Date.parse(device.retired_at), reader.value, now.value))
+            ? t.retired(formatDay(Date.parse(device.retired_at), userLocale.value, now.value))
             : lastSeenMs === undefined
               ? t.neverSeen
               : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
-        {currentUser.value?.role !== 'viewer' && <Actions known={known} loaded={loaded} />}
+        {currentUser.value?.role !== 'viewer' && <Actions current={current} loaded={loaded} />}
       </header>
       <ReadingsPanel device={device} />
       <div class="cols">
@@ -73,15 +73,15 @@ export function DevicePage({ id }: { readonly id: string }) {
 }
 
 interface ActionsProps {
-  readonly known: DeviceResponse;
+  readonly current: DeviceResponse;
   readonly loaded: Resource<DeviceResponse>;
 }
 
-function Actions({ known, loaded }: ActionsProps) {
+function Actions({ current, loaded }: ActionsProps) {
   const t = texts.value.device;
   const [dialog, open] = useState<'edit' | 'disable' | 'retire'>();
   const close = (): void => open(undefined);
-  const { id, name: given, state, retired_at: retiredAt } = known.data;
+  const { id, name: given, state, retired_at: retiredAt } = current.data;
   const name = given ?? id;
   const retire = async (): Promise<void> => {
     await callApi(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { method: 'DELETE' });
@@ -91,7 +91,7 @@ function Actions({ known, loaded }: ActionsProps) {
   if (retiredAt !== null) {
     return (
       <div class="end">
-        <button class="btn" onClick={() => void updateDevice(known, { disabled: false, retired: false }, loaded)}>
+        <button class="btn" onClick={() => void updateDevice(current, { disabled: false, retired: false }, loaded)}>
           {t.restore}
         </button>
       </div>
@@ -103,7 +103,7 @@ function Actions({ known, loaded }: ActionsProps) {
         {t.edit}
       </button>
       {state === 'disabled' ? (
-        <button class="btn" onClick={() => void updateDevice(known, { disabled: false }, loaded)}>
+        <button class="btn" onClick={() => void updateDevice(current, { disabled: false }, loaded)}>
           {t.enable}
         </button>
       ) : (
@@ -114,13 +114,13 @@ function Actions({ known, loaded }: ActionsProps) {
       <button class="btn" onClick={() => open('retire')}>
         {t.retire}
       </button>
-      {dialog === 'edit' && <EditDeviceDialog known={known} loaded={loaded} onClose={close} />}
+      {dialog === 'edit' && <EditDeviceDialog current={current} loaded={loaded} onClose={close} />}
       {dialog === 'disable' && (
         <Dialog
           title={t.disableTitle(name)}
           hint={t.disableHint}
           submitLabel={t.disableConfirm}
-          onSubmit={() => void updateDevice(known, { disabled: true }, loaded)}
+          onSubmit={() => void updateDevice(current, { disabled: true }, loaded)}
           onClose={close}
         />
       )}

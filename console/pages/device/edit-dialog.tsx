@@ -12,14 +12,14 @@ const MAX_INTERVAL_S = 2_592_000;
 const TAGS = '\\s*([A-Za-z0-9][A-Za-z0-9_.\\-]*\\s*)*';
 
 interface EditDialogProps {
-  readonly known: DeviceResponse;
+  readonly current: DeviceResponse;
   readonly loaded: Resource<DeviceResponse>;
   readonly onClose: () => void;
 }
 
-export function EditDeviceDialog({ known, loaded, onClose }: EditDialogProps) {
+export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) {
   const t = texts.value.device;
-  const { id, name, tags, status, report_interval_s: intervalS } = known.data;
+  const { id, name, tags, status, report_interval_s: intervalS } = current.data;
   const save = (form: FormData): void => {
     const change = {
       name: getFormText(form, 'name').trim() || null,
@@ -27,7 +27,7 @@ export function EditDeviceDialog({ known, loaded, onClose }: EditDialogProps) {
       status: capStatusSchema.parse(form.get('status')),
       report_interval_s: Number(getFormText(form, 'interval')) || null,
     };
-    void updateDevice(known, change, loaded);
+    void updateDevice(current, change, loaded);
   };
   return (
     <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>

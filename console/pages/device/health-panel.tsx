@@ -5,12 +5,12 @@ import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 type Skipped = SensorHealth['skipped'][number];
 
 const significant = (value: number): string =>
-  Math.abs(value).toLocaleString(reader.value.locale, { maximumSignificantDigits: 3 });
+  Math.abs(value).toLocaleString(userLocale.value.locale, { maximumSignificantDigits: 3 });
 
 /** Sensor faults with their cause and fix, skipped readings, and accelerometer statistics. */
 export function SensorHealthPanel({ device: { health, problems = [] } }: { readonly device: Device }) {
@@ -53,7 +53,7 @@ function ProblemRow({ problem }: { readonly problem: Exclude<SensorProblemView, 
 
 function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonly isCurrent: boolean }) {
   const t = texts.value;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const { rule, reason, metric, count, last_at: at } = skipped;
   const [cause, fix] = t.sensorHealth.skips[reason];
   return (
@@ -68,7 +68,10 @@ function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonl
         <p class="fix">{fix}</p>
       </div>
       <span class="aside">
-        {t.device.times(formatNumber(count, read.locale), formatDateTime(Date.parse(at), read, now.value))}
+        {t.device.times(
+          formatNumber(count, localeSettings.locale),
+          formatDateTime(Date.parse(at), localeSettings, now.value),
+        )}
       </span>
     </li>
   );
@@ -76,7 +79,7 @@ function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonl
 
 function Measurements({ sensor }: { readonly sensor: NonNullable<SensorHealth['accelerometer']> }) {
   const t = texts.value.sensorHealth;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const { at_rest_m_s2: atRest, tilt_degrees: tilt } = sensor;
   const facts = [
     [t.noise, `${significant(sensor.noise_m_s2)} m/s²`],

@@ -6,7 +6,7 @@ import { showToast } from '../../app/toast.tsx';
 import { formatDay } from '../../format/times.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 type Key = Device['api_keys'][number];
 type KeyStatus = 'signs' | 'notYet' | 'expired' | 'revoked';
@@ -23,9 +23,8 @@ interface KeyRowProps {
 /** A signing key or API key with its validity period and a Revoke button. */
 export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   const t = texts.value.device;
-
   const status = keyStatus(item, now.value);
-  const day = (at: string): string => formatDay(Date.parse(at), reader.value, now.value);
+  const day = (at: string): string => formatDay(Date.parse(at), userLocale.value, now.value);
   const end = item.revoked_at ?? item.not_after;
   const isRevocable = status === 'signs' || status === 'notYet';
   const revoke = async (): Promise<void> => {

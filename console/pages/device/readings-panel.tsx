@@ -11,7 +11,7 @@ import { formatClock, formatDateTime } from '../../format/times.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { EmptyState, AsyncContent } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { toReadingsPlotData } from './lanes.ts';
 import { plotReadings } from './readings-plot.ts';
 
@@ -94,7 +94,7 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
 function NoReadings({ device }: { readonly device: Device }) {
   const t = texts.value.device;
   const newest = Math.max(...device.metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
-  const last = Number.isFinite(newest) ? t.lastReading(formatDateTime(newest, reader.value, nowMs())) : undefined;
+  const last = Number.isFinite(newest) ? t.lastReading(formatDateTime(newest, userLocale.value, nowMs())) : undefined;
   return <EmptyState title={t.noReadings} hint={last} />;
 }
 
@@ -108,7 +108,7 @@ interface ReadingsPlotProps {
 
 function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProps) {
   const t = texts.value;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const host = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -138,7 +138,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
       data: toReadingsPlotData(readings),
       range,
       marks,
-      reader: read,
+      userLocale: localeSettings,
       zoom,
       point,
     });
@@ -149,10 +149,10 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
       Math.min(...min.map((value) => value ?? Infinity)),
       Math.max(...max.map((value) => value ?? -Infinity)),
     ];
-    const [low = '', high = ''] = ends.map((value) => formatQuantity(value, unit, read.locale));
+    const [low = '', high = ''] = ends.map((value) => formatQuantity(value, unit, localeSettings.locale));
     return t.device.between(metric, low, high);
   });
-  const [from, to] = range.map((ms) => formatDateTime(ms, read, range[1]));
+  const [from, to] = range.map((ms) => formatDateTime(ms, localeSettings, range[1]));
   return (
     <div
       ref={host}
@@ -172,7 +172,7 @@ function measuredIn({ series }: Readings): string {
 
 /** The time and values under the pointer. */
 function readOut({ from, series }: Readings, atMs: number): string {
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const after = atMs - Date.parse(from);
   const values = series.map(({ metric, at_ms: at, min, max }) => {
     const next = at.findIndex((ms) => ms >= after);
@@ -180,7 +180,7 @@ function readOut({ from, series }: Readings, atMs: number): string {
     if (typeof low !== 'number' || typeof high !== 'number') return `${metric} –`;
     return `${metric} ${formatAmplitude(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
   });
-  return [formatClock(atMs, reader.value), ...values].join('   ');
+  return [formatClock(atMs, userLocale.value), ...values].join('   ');
 }
 
 async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal): Promise<Readings> {

@@ -21,7 +21,7 @@ interface PlotOptions {
   /** The plotted time range in Unix milliseconds. */
   readonly range: readonly [from: number, to: number];
   readonly marks: readonly PlotAnnotation[];
-  readonly reader: LocaleSettings;
+  readonly userLocale: LocaleSettings;
   /** Called when the user selects a time range by dragging. */
   readonly zoom: (from: number, to: number) => void;
   /** Called with the time under the pointer in Unix milliseconds, or undefined when the pointer leaves. */
@@ -36,7 +36,7 @@ const NARROW = 600;
 const DAY_S = 86_400;
 
 export function plotReadings(host: HTMLElement, options: PlotOptions): UPlot {
-  const { width, data, range, reader, marks } = options;
+  const { width, data, range, userLocale, marks } = options;
   const { lanes, times, lines } = data;
   const [grid, text, trace] = ['grid', 'text-3', 'trace'].map(resolveColour);
   const font = `11px ${getComputedStyle(document.body).fontFamily}`;
@@ -64,15 +64,15 @@ export function plotReadings(host: HTMLElement, options: PlotOptions): UPlot {
           values: (_plot, splits) =>
             splits.map((s) =>
               isLong
-                ? formatDay(s * 1000, reader)
-                : formatClock(s * 1000, reader, stepOf(splits) < 60 ? 'second' : 'minute'),
+                ? formatDay(s * 1000, userLocale)
+                : formatClock(s * 1000, userLocale, stepOf(splits) < 60 ? 'second' : 'minute'),
             ),
         },
         { show: true, size: LEFT, values: () => [], grid: { show: false }, ticks: { show: false } },
       ],
       series: [{}, ...lanes.map(() => ({ stroke: trace ?? '', width: 1, points: { show: false } }))],
       hooks: {
-        drawAxes: [(drawn) => drawLanes(drawn, lanes, reader.locale, font)],
+        drawAxes: [(drawn) => drawLanes(drawn, lanes, userLocale.locale, font)],
         draw: [(drawn) => drawMarks(drawn, marks, font)],
         setSelect: [
           (drawn) => {

@@ -6,7 +6,7 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon, type IconName } from '../../components/icon.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 const REFRESH_INTERVAL_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
@@ -14,7 +14,7 @@ const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', '
 /** Lists the device's rejected messages by error code, each with its fix. */
 export function RejectionsPanel({ id }: { readonly id: string }) {
   const t = texts.value.device;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const path = `/v1/devices/${encodeURIComponent(id)}/refusals`;
   const loaded = useApi(deviceRejectionsSchema, path, REFRESH_INTERVAL_MS);
   const rejections = loaded.data.value;
@@ -47,7 +47,7 @@ function RejectionRow({
   readonly refusal: DeviceRejections['items'][number];
 }) {
   const t = texts.value;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const [what, fix] = t.rejections[code] ?? [code, ''];
   return (
     <li class="row">
@@ -58,7 +58,10 @@ function RejectionRow({
         <span class="mono">{code}</span>
       </div>
       <span class="aside">
-        {t.device.times(formatNumber(count, read.locale), formatDateTime(Date.parse(at), read, now.value))}
+        {t.device.times(
+          formatNumber(count, localeSettings.locale),
+          formatDateTime(Date.parse(at), localeSettings, now.value),
+        )}
       </span>
     </li>
   );

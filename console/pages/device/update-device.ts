@@ -10,12 +10,12 @@ export type DeviceResponse = ApiResponse<Device>;
 
 /** Updates a device optimistically, and reverts the display if the request fails or conflicts with another edit. */
 export async function updateDevice(
-  known: DeviceResponse,
+  current: DeviceResponse,
   change: ChangeDevice,
   loaded: Resource<DeviceResponse>,
 ): Promise<void> {
   const t = texts.value.device;
-  const { data, etag } = known;
+  const { data, etag } = current;
   const { disabled, ...described } = change;
   const state = disabled === undefined ? data.state : disabled ? 'disabled' : 'silent';
   loaded.mutate((shown) => ({ ...shown, data: { ...shown.data, ...described, state } as Device }));
@@ -27,7 +27,7 @@ export async function updateDevice(
     const name = changed.data.name ?? data.id;
     showToast(disabled === undefined ? t.saved : disabled ? t.disabled(name) : t.enabled(name));
   } catch (error) {
-    loaded.mutate(() => known);
+    loaded.mutate(() => current);
     if (error instanceof ApiError && error.status === 412) showToast(t.conflict);
     else showErrorToast(error);
   }

@@ -7,7 +7,7 @@ import { formatNumber, formatQuantity, formatReading } from '../../format/measur
 import { roundDuration } from '../../format/times.ts';
 import { Sparkline } from '../../components/sparkline.tsx';
 import { DeviceStateBadge, SeverityBadge } from '../../components/badges.tsx';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { peakAmplitude } from '../../components/trace.ts';
 
 const REFRESH_INTERVAL_MS = 5000;
@@ -100,7 +100,7 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
   if (Math.abs(behindMs) > MAX_CLOCK_OFFSET_MS)
     return <span class="bad">{t.clockOffset(t.span(roundDuration(seconds)), behindMs > 0)}</span>;
   const sign = seconds < 0.005 ? '' : behindMs > 0 ? '−' : '+';
-  return <>{`${sign}${formatNumber(seconds, reader.value.locale, 2)} s`}</>;
+  return <>{`${sign}${formatNumber(seconds, userLocale.value.locale, 2)} s`}</>;
 }
 
 /** Explains why a device is late or offline. */
@@ -139,7 +139,7 @@ interface LatestValueProps {
  */
 function LatestValue({ latest, activity }: LatestValueProps) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   if (activity?.unit === 'm/s2' && activity.peaks.some((peak) => peak !== null)) {
     return (
       <>

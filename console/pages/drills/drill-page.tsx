@@ -10,7 +10,7 @@ import { channelIcon } from '../../components/channel-icon.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { ResponseTimePlot } from './response-time-plot.tsx';
 import { ResponseTables } from './response-tables.tsx';
 import { isDrillCancelled } from './drill-cancelled.ts';
@@ -115,13 +115,13 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
       {previous !== null && medianS !== null && (
         <>
           {t.drills.previous(
-            formatLongDay(Date.parse(previous.starts_at), reader.value),
+            formatLongDay(Date.parse(previous.starts_at), userLocale.value),
             time(previous.half_within_s),
           )}{' '}
         </>
       )}
       {state === 'running' && t.drills.running}
-      {state === 'planned' && t.drills.planned(formatDateTime(Date.parse(startsAt), reader.value, now.value))}
+      {state === 'planned' && t.drills.planned(formatDateTime(Date.parse(startsAt), userLocale.value, now.value))}
       {endedBy !== null && (
         <>
           {t.drills.ended} <a href={`/alerts/${endedBy}`}>{t.drills.viewAlert}</a>
@@ -134,7 +134,6 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
 /** Button that ends a running drill early, or cancels a planned one. */
 function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly reload: () => void }) {
   const t = texts.value.drills;
-
   const isPlanned = drill.state === 'planned';
   const action = isPlanned ? t.cancel : t.end;
   const end = async (): Promise<void> => {
@@ -168,7 +167,7 @@ function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
       title={isPlanned ? person.name : title(person.name)}
       description={
         reachedAt !== null && channel !== null
-          ? t.deliveredAt(formatClock(Date.parse(reachedAt), reader.value), channel.name)
+          ? t.deliveredAt(formatClock(Date.parse(reachedAt), userLocale.value), channel.name)
           : reason
       }
     >
@@ -206,7 +205,7 @@ function NextDrillPanel() {
       <div class="row">
         <Icon name="clock" />
         <div>
-          <h3>{next === null ? t.noNext : formatDateTime(Date.parse(next.starts_at), reader.value, now.value)}</h3>
+          <h3>{next === null ? t.noNext : formatDateTime(Date.parse(next.starts_at), userLocale.value, now.value)}</h3>
           {next !== null && <p>{t.by(next.people, next.channels)}</p>}
         </div>
         <a class="act" href={next === null ? '/drills#start' : `/drills/${next.id}`}>

@@ -8,7 +8,7 @@ import { Form, TextField, Checkbox } from '../../components/form.tsx';
 import { useDocumentTitle, Panel, ListRow } from '../../components/layout.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { getFormText } from '../../format/form-data.ts';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { isDrillCancelled } from './drill-cancelled.ts';
 import './drills.css';
 
@@ -69,7 +69,7 @@ function StartDrill() {
       to: { people, roles: people.length === 0 ? ['operator'] : [] },
       channels:
         channels.data.value?.items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id) ?? [],
-      time_zone: reader.value.timeZone,
+      time_zone: userLocale.value.timeZone,
       ...(text('at') !== '' && { at: text('at') }),
       at_night: form.has('at_night'),
     };

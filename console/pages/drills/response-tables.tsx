@@ -2,7 +2,7 @@ import type { DrillParticipant } from '../../../contracts/api/drills.ts';
 import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { groupResponses, type ResponseGroup } from './response-groups.ts';
 
 /** Response rates and median response times by channel and by zone. */
@@ -28,7 +28,7 @@ interface GroupsProps {
 
 function Groups({ id, title, what, groups }: GroupsProps) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   return (
     <Panel id={id} title={title}>
       <Table columns={[what, [t.drills.respondedColumn, 'num'], [t.deliveries.medianDelay, 'num']]}>

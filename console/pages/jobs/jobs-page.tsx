@@ -7,7 +7,7 @@ import { showErrorToast } from '../../app/toast.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 const REFRESH_INTERVAL_MS = 2000;
@@ -65,7 +65,7 @@ function JobRow({ job, stop }: { readonly job: Job; readonly stop: () => void })
         </a>
       </td>
       <td>{by}</td>
-      <td>{formatDateTime(Date.parse(createdAt), reader.value, now.value)}</td>
+      <td>{formatDateTime(Date.parse(createdAt), userLocale.value, now.value)}</td>
       <td>
         {t.states[state]} {state === 'running' && <progress aria-label={t.states.running} value={progress} />}
         {problem}

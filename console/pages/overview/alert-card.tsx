@@ -5,7 +5,7 @@ import { summariseEarthquake } from '../../components/earthquake.ts';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { Icon } from '../../components/icon.tsx';
 import { summariseDeliveries, formatDelay, useDeliveries, isDeliveryDue } from '../../components/use-deliveries.ts';
 
@@ -16,13 +16,13 @@ interface AlertCardProps {
   readonly alert: Alert;
   /** Whether to load the delivery summary. Off during an alert storm, to avoid one request per alert. */
   readonly showDeliveries: boolean;
-  readonly show: (alert: Alert) => void;
+  readonly onAlertChange: (alert: Alert) => void;
 }
 
 /** A prominent card for an unacknowledged alert: the only solid colour on the page. */
-export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
+export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardProps) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const id = `alarm-${alert.id}`;
   const evidence = [describeQuorum(alert, t, locale), describePeakReading(alert, t, locale)].filter(
     (each) => each !== undefined,
@@ -39,7 +39,7 @@ export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
         {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
         <div class="actions">
           {!alert.warned_only && (
-            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, show)}>
+            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
               {t.alert.acknowledge}
             </button>
           )}
@@ -56,15 +56,15 @@ export function AlertCard({ alert, showDeliveries, show }: AlertCardProps) {
 /** One line that says how many of an alert's notifications have been delivered. */
 function DeliverySummary({ alert }: { readonly alert: string }) {
   const t = texts.value;
-  const known = useDeliveries(alert)?.filter(isDeliveryDue);
-  if (known === undefined || known.length === 0) return null;
-  const { all, arrived, medianS } = summariseDeliveries(known);
+  const deliveries = useDeliveries(alert)?.filter(isDeliveryDue);
+  if (deliveries === undefined || deliveries.length === 0) return null;
+  const { all, arrived, medianS } = summariseDeliveries(deliveries);
   return (
     <p class={arrived > 0 ? 'deliveries arrived' : 'deliveries'}>
       <Icon name={arrived > 0 ? 'check' : 'mail'} />
       <span>
         {t.deliveries.title(arrived, all)}
-        {medianS !== undefined && t.deliveries.medianSuffix(formatDelay(medianS, t, reader.value.locale))}
+        {medianS !== undefined && t.deliveries.medianSuffix(formatDelay(medianS, t, userLocale.value.locale))}
       </span>
     </p>
   );

@@ -5,12 +5,12 @@ import { describeEvidence, formatAlertTitle } from '../../components/alert-text.
 import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 /** A compact list row for an active alert. */
 export function AlertRow({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const isActual = alert.status === 'Actual';
   const status = alert.status.toLowerCase();
   return (
@@ -25,12 +25,12 @@ export function AlertRow({ alert }: { readonly alert: Alert }) {
         </h3>
         {alert.shaking !== undefined && <p>{summariseEarthquake(alert, now.value, t, locale)}</p>}
         {!needsAcknowledgement(alert) ? (
-          <p>{describeAlertState(alert, t, reader.value)}</p>
+          <p>{describeAlertState(alert, t, userLocale.value)}</p>
         ) : (
           alert.shaking === undefined && <p>{describeEvidence(alert, t, locale)}</p>
         )}
       </div>
-      <time dateTime={alert.raised_at}>{formatDateTime(Date.parse(alert.raised_at), reader.value, nowMs())}</time>
+      <time dateTime={alert.raised_at}>{formatDateTime(Date.parse(alert.raised_at), userLocale.value, nowMs())}</time>
     </li>
   );
 }

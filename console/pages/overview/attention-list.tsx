@@ -29,7 +29,7 @@ interface Props {
   /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
   readonly isStale: boolean;
   readonly reload: () => void;
-  readonly show: (alert: Alert) => void;
+  readonly onAlertChange: (alert: Alert) => void;
 }
 
 /** Maximum number of full alert cards; further alerts are compact rows, so that they stay visible. */
@@ -38,7 +38,7 @@ const MAX_CARDS = 3;
 const MAX_ROWS = 50;
 
 /** The overview's list in order of urgency: unacknowledged alerts, problems, then everything else. */
-export function AttentionList({ alerts, platform, devices, error, isStale, reload, show }: Props) {
+export function AttentionList({ alerts, platform, devices, error, isStale, reload, onAlertChange }: Props) {
   const t = texts.value.now;
   const active = alerts ?? [];
   const unacknowledged = active.filter(needsAcknowledgement).sort(byUrgency);
@@ -61,7 +61,12 @@ export function AttentionList({ alerts, platform, devices, error, isStale, reloa
           </p>
         )}
         {first.slice(0, MAX_CARDS).map((alert) => (
-          <AlertCard key={alert.id} alert={alert} showDeliveries={first.length <= MAX_CARDS} show={show} />
+          <AlertCard
+            key={alert.id}
+            alert={alert}
+            showDeliveries={first.length <= MAX_CARDS}
+            onAlertChange={onAlertChange}
+          />
         ))}
         <Group name={texts.value.alerts.title} count={first.length - MAX_CARDS}>
           <AlertRows alerts={first.slice(MAX_CARDS)} />

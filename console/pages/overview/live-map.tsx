@@ -12,7 +12,7 @@ import { MapView, type MapBounds } from '../../map/map-view.tsx';
 import { triggeredStationsOf } from '../../map/alert-scene.ts';
 import { Icon } from '../../components/icon.tsx';
 import { compareByImportance } from '../../components/earthquake.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { DemoBanner } from './demo.tsx';
 import { MapLegend } from './legend.tsx';
 import { buildOverviewScene } from './overview-scene.ts';
@@ -42,7 +42,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
     if (focus !== undefined) details.refresh();
   }, [focus?.version]);
   const known = details.data.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const votes = useMemo(
     () => (known !== undefined && known.id === focus?.id ? triggeredStationsOf(known, locale) : []),
     [known, focus?.id, locale],

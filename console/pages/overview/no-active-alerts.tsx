@@ -10,7 +10,7 @@ import { health } from '../../live/health.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import type { IconName } from '../../components/icon.tsx';
 import { healthTexts } from '../../i18n/health.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly platform: Platform | undefined;
@@ -100,7 +100,9 @@ interface FactProps {
 function Fact({ icon, title, at, age, children }: FactProps) {
   return (
     <ListRow icon={icon} title={title} description={children}>
-      {at !== undefined && <time dateTime={at}>{age ?? formatDateTime(Date.parse(at), reader.value, now.value)}</time>}
+      {at !== undefined && (
+        <time dateTime={at}>{age ?? formatDateTime(Date.parse(at), userLocale.value, now.value)}</time>
+      )}
     </ListRow>
   );
 }

@@ -51,8 +51,8 @@ export function OverviewPage() {
     devicePollIntervalMs,
   );
   const begin = devices.data.peek() === undefined ? setFirst : undefined;
-  const known = devices.data.value ?? first;
-  const { alerts, isStale, error, reload, show } = useActiveAlerts(known, places.data.value);
+  const mapDevices = devices.data.value ?? first;
+  const { alerts, isStale, error, reload, onAlertChange } = useActiveAlerts(mapDevices, places.data.value);
   const { hash } = currentUrl.value;
   useEffect(() => {
     sheet.value = hash === '#map' ? 'no' : 'half';
@@ -66,8 +66,8 @@ export function OverviewPage() {
   const findings = health.value?.findings;
   // Recomputed every minute because the notes contain relative times.
   const notes = useMemo(
-    () => deviceProblemNotes(known ?? [], findings ?? [], all),
-    [known, findings, all, minute.value],
+    () => deviceProblemNotes(mapDevices ?? [], findings ?? [], all),
+    [mapDevices, findings, all, minute.value],
   );
   return (
     <main id="main" class="now" tabIndex={-1}>
@@ -79,16 +79,16 @@ export function OverviewPage() {
         <AttentionList
           alerts={alerts}
           platform={platform.data.value}
-          devices={known}
+          devices={mapDevices}
           error={error}
           isStale={isStale}
           reload={reload}
-          show={show}
+          onAlertChange={onAlertChange}
         />
       </section>
       <LiveMap
         alerts={alerts}
-        devices={known}
+        devices={mapDevices}
         places={places.data.value ?? (places.error.value === undefined ? undefined : [])}
         notes={notes}
         demo={platform.data.value?.demo ?? null}

@@ -8,7 +8,7 @@ import { intensityAreas } from '../../map/intensity-rings.ts';
 import { toScenePlaces } from '../../map/alert-scene.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
-import { reader } from '../../i18n/texts.ts';
+import { userLocale } from '../../i18n/texts.ts';
 
 interface SceneInput {
   readonly focus: Alert | undefined;
@@ -64,7 +64,8 @@ function markOf({ id, position, severity, status, headline, device, shaking }: A
   if (position === null) return [];
   const look = status === 'Actual' ? `sev-${severity.toLowerCase()}` : 'is-exercise sev-severe';
   const icon = severityIcon(severity, status);
-  const size = shaking?.magnitude === undefined ? '' : ` ${formatMagnitude(shaking.magnitude, reader.value.locale)}`;
+  const size =
+    shaking?.magnitude === undefined ? '' : ` ${formatMagnitude(shaking.magnitude, userLocale.value.locale)}`;
   return [
     { id, position: pointToPosition(position), title: device?.name ?? `${headline}${size}`, icon, className: look },
   ];

@@ -47,9 +47,9 @@ export function useActiveAlerts(devices: readonly MapDevice[] | undefined, place
     const merged = applyAlertFrames(listed ?? [], latestFrames.values(), nameOf, places);
     return listed === undefined && merged.length === 0 ? undefined : merged;
   }, [usesFrames, listed, devices, places, changes]);
-  const show = (changed: Alert): void =>
+  const onAlertChange = (changed: Alert): void =>
     list.mutate((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
-  return { alerts, isStale, error, reload: list.reload, show };
+  return { alerts, isStale, error, reload: list.reload, onAlertChange };
 }
 
 /** Returns `flag` once it has been stable for `onMs` (if true) or `offMs` (if false). */

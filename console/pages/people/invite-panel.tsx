@@ -16,7 +16,7 @@ import { Panel, ListRow } from '../../components/layout.tsx';
 import { formatLongDay } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
 const REFRESH_INTERVAL_MS = 15_000;
@@ -78,7 +78,7 @@ export function InvitePanel() {
           <div class="field" role="status">
             {t.sendLink}
             <CopyableCode text={created.link} />
-            <small>{t.linkHint(formatLongDay(Date.parse(created.until), reader.value))}</small>
+            <small>{t.linkHint(formatLongDay(Date.parse(created.until), userLocale.value))}</small>
           </div>
         )}
       </Form>
@@ -104,7 +104,7 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
     <ListRow
       icon="clock"
       title={t.invited(t.role[role], formatZoneAccess(zones))}
-      description={t.notOpened(formatLongDay(Date.parse(createdAt), reader.value))}
+      description={t.notOpened(formatLongDay(Date.parse(createdAt), userLocale.value))}
     >
       <button class="link act" onClick={() => void revoke()}>
         {t.revokeInvitation}

@@ -13,7 +13,7 @@ import { formatLongDay, roundDuration } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { AsyncList } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
 const REFRESH_INTERVAL_MS = 15_000;
@@ -85,7 +85,7 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
         {t.people.scope[scope]}, {zones === null ? t.people.sameZonesAs(token.account) : formatZoneAccess(zones)}
       </td>
       <td class="until soft">
-        {expiresAt === null ? t.people.neverExpires : formatLongDay(Date.parse(expiresAt), reader.value)}
+        {expiresAt === null ? t.people.neverExpires : formatLongDay(Date.parse(expiresAt), userLocale.value)}
       </td>
       <td class="num">
         <span class={idleMs > IDLE_WARNING_MS ? 'flagged' : undefined}>

@@ -10,7 +10,7 @@ import { formatPosition } from '../../format/measures.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 const PATH = '/v1/named-places';
 
@@ -50,7 +50,7 @@ export function PlacesPage() {
                         place.name
                       )}
                     </td>
-                    <td class="num">{formatPosition(lat, lon, reader.value.locale, 3)}</td>
+                    <td class="num">{formatPosition(lat, lon, userLocale.value.locale, 3)}</td>
                   </tr>
                 );
               })}

@@ -5,7 +5,7 @@ import { totpSecretSchema, recoveryCodesSchema } from '../../../contracts/api/se
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { withErrorToast } from '../../app/toast.tsx';
-import { FormActions, TextField } from '../../components/form.tsx';
+import { FormActions, TextField, Form } from '../../components/form.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -97,16 +97,10 @@ function CodeForm({ send, close, children }: CodeFormProps) {
   const t = texts.value.people;
   const [code, setCode] = useState('');
   return (
-    <form
-      class="form"
-      onSubmit={(event) => {
-        event.preventDefault();
-        send(code.trim());
-      }}
-    >
+    <Form class="form" onSubmit={() => send(code.trim())}>
       {children}
       <TextField label={t.code} autocomplete="one-time-code" required autofocus value={code} onValueChange={setCode} />
       <FormActions submitLabel={t.send} onCancel={close} />
-    </form>
+    </Form>
   );
 }

@@ -4,7 +4,7 @@ import { formatClock, roundDuration } from '../../format/times.ts';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { withOwnPlace, type SubscriptionArea } from './area.ts';
 import { formatPublicAlertTitle } from './alert-title.ts';
 
@@ -21,16 +21,17 @@ interface EarthquakesProps {
 
 export function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
   const t = texts.value;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const beganMs = Date.parse(leading.began_at);
   const summarise = (alert: PublicAlert): string =>
-    summariseEarthquake(alert, now.value, t, read.locale, own && withOwnPlace(alert, own)[0]);
+    summariseEarthquake(alert, now.value, t, localeSettings.locale, own && withOwnPlace(alert, own)[0]);
   return (
     <>
       <div class={`band band-${leading.severity.toLowerCase()}`}>
         <Icon name={severityIcon(leading.severity)} /> {t.severity[leading.severity]}{' '}
         <time dateTime={leading.began_at} aria-live="off">
-          {t.earthquake.beganAt} {formatClock(beganMs, read)}, {t.ago(roundDuration((now.value - beganMs) / 1000))}
+          {t.earthquake.beganAt} {formatClock(beganMs, localeSettings)},{' '}
+          {t.ago(roundDuration((now.value - beganMs) / 1000))}
         </time>
       </div>
       <div class="state">

@@ -20,7 +20,7 @@ import { selectLandmarks } from '../../components/landmarks.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PlaceAttribution } from '../../components/place-credit.tsx';
-import { language, languages, reader, setLanguage, texts } from '../../i18n/texts.ts';
+import { language, languages, userLocale, setLanguage, texts } from '../../i18n/texts.ts';
 import { resolveArea, type SubscriptionArea, type AreaSelection } from './area.ts';
 import { ActiveEarthquakes } from './earthquakes.tsx';
 import { PublicStatusLine } from './status-line.tsx';
@@ -37,9 +37,9 @@ const EMBED = `<iframe src="${location.origin}/embed" width="320" height="40" ti
 /** The public page for residents: current earthquakes, safety advice, subscription form and history. */
 export function PublicPage() {
   const t = texts.value;
-  const { page: known, status } = usePublicPage();
+  const { page, status } = usePublicPage();
   const { network, earthquake: current } = status;
-  const cancelled = findCancellation(known?.alerts ?? [], now.value);
+  const cancelled = findCancellation(page?.alerts ?? [], now.value);
   const title =
     current === undefined
       ? t.publicPage[cancelled === undefined ? network : 'cancelled']
@@ -51,13 +51,13 @@ export function PublicPage() {
     offline: t.publicPage.offlineHint,
     impaired: t.publicPage.impairedHint,
     unverified: t.publicPage.unverifiedHint,
-    quiet: t.publicPage.sensorsOnline(known?.stations_online ?? 0),
+    quiet: t.publicPage.sensorsOnline(page?.stations_online ?? 0),
   }[network];
-  const places = known?.places ?? [];
+  const places = page?.places ?? [];
   const [choice, choose] = useState<AreaSelection>({ radiusKm: 100 });
   const area = resolveArea(choice, places, t.publicPage.distanceFrom);
   const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
-  const others = known?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
+  const others = page?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
   return (
     <>
       <header class="top">
@@ -66,7 +66,7 @@ export function PublicPage() {
         </span>
         <div class="top-end">
           <time class="clock">
-            {formatClock(now.value, reader.value)} <span>{formatTimeZone(now.value, reader.value)}</span>
+            {formatClock(now.value, userLocale.value)} <span>{formatTimeZone(now.value, userLocale.value)}</span>
           </time>
           {languages
             .filter(({ id }) => id !== language.value)
@@ -90,7 +90,7 @@ export function PublicPage() {
                   text={
                     cancelled === undefined
                       ? hint
-                      : t.publicPage.cancelledHint(formatClock(cancelled.atMs, reader.value), cancelled.reason)
+                      : t.publicPage.cancelledHint(formatClock(cancelled.atMs, userLocale.value), cancelled.reason)
                   }
                 />
               ) : (
@@ -106,13 +106,13 @@ export function PublicPage() {
             </div>
             <p class="unofficial">{t.publicPage.disclaimer}</p>
             {area !== undefined && (
-              <SubscribeForm places={places} area={area} alerts={known?.alerts ?? []} choose={choose} />
+              <SubscribeForm places={places} area={area} alerts={page?.alerts ?? []} choose={choose} />
             )}
           </div>
-          {known !== undefined && (
+          {page !== undefined && (
             <AreaMap
               alert={current}
-              page={known}
+              page={page}
               area={area}
               townId={choice.townId}
               move={(spot) => choose((before) => ({ ...before, spot }))}
@@ -120,8 +120,8 @@ export function PublicPage() {
           )}
         </section>
         <div class="cols">
-          {known !== undefined && (
-            <AlertHistory alerts={known.alerts} isComplete={known.history_complete && network !== 'unavailable'} />
+          {page !== undefined && (
+            <AlertHistory alerts={page.alerts} isComplete={page.history_complete && network !== 'unavailable'} />
           )}
           <Panel id="embed" title={t.publicPage.embed}>
             <div class="body embed">
@@ -214,14 +214,15 @@ function AlertHistory({
         >
           {alerts.map((alert) => (
             <tr key={alert.id}>
-              <td>{formatDateTime(Date.parse(alert.began_at), reader.value, now.value)}</td>
+              <td>{formatDateTime(Date.parse(alert.began_at), userLocale.value, now.value)}</td>
               <td>
                 <SeverityBadge severity={alert.severity} />
               </td>
               <td>
                 {formatPublicAlertTitle(alert, t)}
                 <small>
-                  {describeMagnitude(alert, t, reader.value.locale)} {describeQuorum(alert, t, reader.value.locale)}
+                  {describeMagnitude(alert, t, userLocale.value.locale)}{' '}
+                  {describeQuorum(alert, t, userLocale.value.locale)}
                 </small>
               </td>
               <td>

@@ -2,7 +2,7 @@ import { now } from '../../api/clock.ts';
 import { roundDuration } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { formatMagnitude } from '../../components/earthquake.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatPublicAlertTitle } from './alert-title.ts';
 import type { PublicStatus } from './public-status.ts';
 
@@ -24,7 +24,7 @@ export function PublicStatusLine({ status: { network, earthquake } }: { readonly
     <a class={`line band-${severity.toLowerCase()}`} href="/public" target="_top">
       <Icon name={severityIcon(severity)} />
       <span>
-        {magnitude !== undefined && `~${formatMagnitude(magnitude, reader.value.locale)} `}
+        {magnitude !== undefined && `~${formatMagnitude(magnitude, userLocale.value.locale)} `}
         {formatPublicAlertTitle(earthquake, t)}
       </span>
       <time dateTime={beganAt}>

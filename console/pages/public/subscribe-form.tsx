@@ -4,9 +4,9 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { request } from '../../api/request.ts';
 import { describeError } from '../../app/toast.tsx';
-import { Form, Field, TextField } from '../../components/form.tsx';
+import { Form, Field, TextField, SelectField } from '../../components/form.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
-import { language, reader, texts } from '../../i18n/texts.ts';
+import { language, userLocale, texts } from '../../i18n/texts.ts';
 import { countWarnings, sortPlacesForMenu, type SubscriptionArea, type AreaSelection } from './area.ts';
 
 const RADII_KM = [30, 60, 100, 200] as const;
@@ -33,7 +33,7 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
       ...{ email, position: { type: 'Point', coordinates: [position.lon, position.lat] } },
       radius_km: radiusKm,
       min_intensity: minIntensity,
-      ...{ language: language.value, time_zone: reader.value.timeZone },
+      ...{ language: language.value, time_zone: userLocale.value.timeZone },
     };
     try {
       await request(z.unknown(), '/v1/public/subscriptions', { method: 'POST', body });
@@ -46,40 +46,21 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
     <Form class="area" onSubmit={send}>
       <h2>{t.subscribeTitle}</h2>
       <div class="pair">
-        <Field label={t.location}>
-          <select
-            class="select"
-            value={townId ?? ''}
-            onChange={(event) => {
-              const { value } = event.currentTarget;
-              choose(({ radiusKm: km }) => ({ townId: value, radiusKm: km }));
-            }}
-          >
-            {townId === undefined && <option value="">{name}</option>}
-            {sortPlacesForMenu(places, reader.value.locale).map(({ id, name }) => (
-              <option key={id} value={id}>
-                {name}
-              </option>
-            ))}
-          </select>
-        </Field>
-        <Field label={t.radius}>
-          <select
-            class="select"
-            value={radiusKm}
-            disabled={minIntensity !== undefined}
-            onChange={(event) => {
-              const km = Number(event.currentTarget.value);
-              choose((known) => ({ ...known, radiusKm: km }));
-            }}
-          >
-            {RADII_KM.map((km) => (
-              <option key={km} value={km}>
-                {km} km
-              </option>
-            ))}
-          </select>
-        </Field>
+        <SelectField
+          label={t.location}
+          value={townId ?? ''}
+          options={sortPlacesForMenu(places, userLocale.value.locale).map((place) => [place.id, place.name])}
+          onValueChange={(value) => choose(({ radiusKm: km }) => ({ townId: value, radiusKm: km }))}
+        >
+          {townId === undefined && <option value="">{name}</option>}
+        </SelectField>
+        <SelectField
+          label={t.radius}
+          value={radiusKm}
+          disabled={minIntensity !== undefined}
+          options={RADII_KM.map((km) => [km, `${km} km`])}
+          onValueChange={(value) => choose((selection) => ({ ...selection, radiusKm: Number(value) }))}
+        />
       </div>
       <Field label={texts.value.routes.minIntensity.ofSubscription}>
         <MinIntensitySelect isOptional value={minIntensity} change={setMinIntensity} />

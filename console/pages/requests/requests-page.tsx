@@ -8,7 +8,7 @@ import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { LoadFailure } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatCountry } from '../security/describe-anomaly.ts';
 import { exportRequests } from './export-requests.ts';
 import './requests.css';
@@ -88,10 +88,12 @@ export function RequestsPage() {
 
 function RequestRow({ request }: { readonly request: LoggedRequest }) {
   const t = texts.value.security;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const { at, address: from, country, city, who, tried, method, route, probe, status, times } = request;
   const place =
-    country === null ? '' : [city, formatCountry(country, read.locale)].filter((part) => part !== null).join(', ');
+    country === null
+      ? ''
+      : [city, formatCountry(country, localeSettings.locale)].filter((part) => part !== null).join(', ');
   return (
     <tr>
       <td>
@@ -106,7 +108,7 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
         {probe !== null && <small>{probe}</small>}
       </td>
       <td class="num">
-        {status} {times > 1 && <small>{t.times(formatNumber(times, read.locale))}</small>}
+        {status} {times > 1 && <small>{t.times(formatNumber(times, localeSettings.locale))}</small>}
       </td>
     </tr>
   );

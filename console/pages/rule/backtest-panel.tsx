@@ -5,7 +5,7 @@ import { Table } from '../../components/layout.tsx';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { getField, withField, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
 import type { BacktestState } from './use-backtest.ts';
@@ -54,7 +54,7 @@ export function BacktestPanel({
         </p>
       ) : (
         <>
-          <Verdict result={result} />
+          <BacktestSummary result={result} />
           <div class="month">
             <BacktestPlot result={result} limit={limitOf(definition, stored, change)} />
           </div>
@@ -91,7 +91,7 @@ function withClear(definition: RuleDraft, limit: number): RuleDraft {
   return isBeyond ? withField(definition, 'clear_limit', limit) : definition;
 }
 
-function Verdict({ result }: { readonly result: BacktestResult }) {
+function BacktestSummary({ result }: { readonly result: BacktestResult }) {
   const t = texts.value.rule;
   const { count, count_in_force: before, version_in_force: version } = result;
   const length = texts.value.span(roundDuration((Date.parse(result.to) - Date.parse(result.from)) / 1000));
@@ -118,19 +118,19 @@ function ChangedAlerts({ result }: { readonly result: BacktestResult }) {
 
 function BacktestAlertTable({ title, alerts }: { readonly title: string; readonly alerts: readonly BacktestAlert[] }) {
   const t = texts.value.rule;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   if (alerts.length === 0) return null;
   return (
     <Table class="cards diff" columns={[title, [t.measured, 'num'], t.cause, null]}>
       {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
         <tr key={`${at}${device ?? ''}`}>
           <td>
-            {formatDateTime(Date.parse(at), read, now.value)}, {device ?? t.several}{' '}
+            {formatDateTime(Date.parse(at), localeSettings, now.value)}, {device ?? t.several}{' '}
             <span class="quiet">{texts.value.severity[severity]}</span>
           </td>
           <td class="num">
             {magnitude === undefined
-              ? strongest !== null && formatQuantity(strongest, unit, read.locale)
+              ? strongest !== null && formatQuantity(strongest, unit, localeSettings.locale)
               : t.magnitude(magnitude.toFixed(1))}
           </td>
           <td>{cause ?? <span class="quiet">{t.noCause}</span>}</td>

@@ -2,7 +2,7 @@ import type { BacktestResult } from '../../../contracts/api/jobs.ts';
 import { formatQuantity, formatAmplitude } from '../../format/measures.ts';
 import { formatClock, formatDay } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { createThresholdScale, type ThresholdScale } from './threshold-scale.ts';
 
 export interface DraggableThreshold {
@@ -33,14 +33,14 @@ const TWO_DAYS_MS = 2 * 86_400_000;
  */
 export function BacktestPlot({ result, limit }: BacktestPlotProps) {
   const t = texts.value.rule;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const [fromMs, toMs] = [Date.parse(result.from), Date.parse(result.to)];
   const hasValues = limit !== undefined && result.peaks.length > 0;
   const values = hasValues ? VALUES : 0;
   const base = TOP + values;
   const height = base + 2 * LANE + 30;
   const formatTime = (ms: number): string =>
-    toMs - fromMs > TWO_DAYS_MS ? formatDay(ms, read) : formatClock(ms, read, 'minute');
+    toMs - fromMs > TWO_DAYS_MS ? formatDay(ms, localeSettings) : formatClock(ms, localeSettings, 'minute');
   const activeAlerts = [...result.told.filter(({ told_in_force: known }) => known), ...result.no_longer_told];
   return (
     <Plot label={t.plotLabel(result.count, result.count_in_force)} height={height} role="group">
@@ -97,7 +97,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
                   <g key={tick}>
                     <path class="grid" d={`M${left} ${scale.yOf(tick)}H${width - RIGHT}`} />
                     <text x={left - 8} y={scale.yOf(tick) + 4} text-anchor="end">
-                      {formatAmplitude(tick, read.locale)}
+                      {formatAmplitude(tick, localeSettings.locale)}
                     </text>
                   </g>
                 ))}
@@ -125,7 +125,7 @@ const KEYS: Readonly<Record<string, number>> = { ArrowUp: -1, ArrowDown: 1, Page
 
 function LimitLine({ limit, scale, left, right }: LimitLineProps) {
   const t = texts.value.rule;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const y = scale.yOf(limit.value);
   const text = formatQuantity(limit.value, limit.unit, locale);
   const activeY = limit.activeValue === undefined ? undefined : scale.yOf(limit.activeValue);

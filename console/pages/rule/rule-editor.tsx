@@ -16,31 +16,30 @@ import { useBacktest } from './use-backtest.ts';
 import { useRuleValidation } from './use-rule-validation.ts';
 import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
 
-export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) {
+export function RuleEditor({ current: loaded }: { readonly current: RuleResponse }) {
   const t = texts.value.rule;
   const draft = useRuleDraft(loaded);
-  const { known, definition, isChanged, isSaving, conflict } = draft;
+  const { current, definition, isChanged, isSaving, conflict } = draft;
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const mayChange = currentUser.value?.role !== 'viewer';
   const check = useRuleValidation(definition);
   const errors = check?.errors ?? [];
   const isValid = check !== undefined && errors.length === 0;
   const backtest = useBacktest(isValid && mayChange ? definition : undefined, period);
-
   const remove = async (): Promise<void> => {
-    await callApi(deletedRuleSchema, `/v1/rules/${encodeURIComponent(known.id)}`, { method: 'DELETE' });
+    await callApi(deletedRuleSchema, `/v1/rules/${encodeURIComponent(current.id)}`, { method: 'DELETE' });
     navigate('/rules');
-    showToast(t.deleted(known.headline));
+    showToast(t.deleted(current.headline));
   };
   return (
     <main id="main" class="page rule" tabIndex={-1}>
       <header class="page-head">
         <h1>
-          {known.headline} <span class="mono">{known.id}</span>
+          {current.headline} <span class="mono">{current.id}</span>
         </h1>
-        <span class="soft">{known.enabled ? t.activeVersion(known.version) : t.disabled}</span>
-        {known.read_only && <span class="soft">{texts.value.channels.shared}</span>}
-        {mayChange && !known.read_only && (
+        <span class="soft">{current.enabled ? t.activeVersion(current.version) : t.disabled}</span>
+        {current.read_only && <span class="soft">{texts.value.channels.shared}</span>}
+        {mayChange && !current.read_only && (
           <div class="end">
             {isChanged ? (
               <button class="btn" onClick={draft.discard}>
@@ -49,25 +48,25 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
             ) : (
               <ConfirmButton
                 label={t.delete}
-                title={t.deleteTitle(known.headline)}
+                title={t.deleteTitle(current.headline)}
                 hint={t.deleteHint}
                 submitLabel={t.deleteConfirm}
                 cancelLabel={t.keep}
                 onSubmit={remove}
               />
             )}
-            {known.enabled && (
+            {current.enabled && (
               <button class="btn" disabled={isSaving} onClick={() => void draft.save(false)}>
                 {t.disable}
               </button>
             )}
-            {known.enabled ? (
+            {current.enabled ? (
               <button
                 class="btn main"
                 disabled={!isValid || !isChanged || isSaving}
                 onClick={() => void draft.save(true)}
               >
-                {t.saveAs(known.version + 1)}
+                {t.saveAs(current.version + 1)}
               </button>
             ) : (
               <>
@@ -94,7 +93,7 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
       )}
       <div class="cols">
         <div class="stack">
-          <RuleForm draft={definition} stored={known.definition} errors={errors} change={draft.change} />
+          <RuleForm draft={definition} stored={current.definition} errors={errors} change={draft.change} />
           {check !== undefined && check.warnings.length > 0 && (
             <ul class="panel warnings" role="status">
               {check.warnings.map((warning) => (
@@ -107,7 +106,7 @@ export function RuleEditor({ known: loaded }: { readonly known: RuleResponse }) 
         {mayChange && (
           <BacktestPanel
             {...{ backtest, period, setPeriod, definition }}
-            stored={known.definition}
+            stored={current.definition}
             change={draft.change}
             isInvalid={errors.length > 0}
           />

@@ -10,9 +10,9 @@ import './rule.css';
 export function RulePage({ id }: { readonly id: string }) {
   const path = `/v1/rules/${encodeURIComponent(id)}`;
   const loaded = useResource(id, (signal) => callApiWithEtag(ruleResourceSchema, path, { signal }));
-  const known = loaded.data.value;
-  const title = known?.data.headline ?? id;
+  const current = loaded.data.value;
+  const title = current?.data.headline ?? id;
   useDocumentTitle(title);
-  if (known !== undefined) return <RuleEditor key={id} known={known} />;
+  if (current !== undefined) return <RuleEditor key={id} current={current} />;
   return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
 }

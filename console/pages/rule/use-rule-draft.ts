@@ -16,7 +16,7 @@ export interface EditConflict {
 }
 
 export interface RuleDraftState {
-  readonly known: RuleResource;
+  readonly current: RuleResource;
   readonly definition: RuleDraft;
   readonly isChanged: boolean;
   readonly isSaving: boolean;
@@ -31,7 +31,7 @@ export interface RuleDraftState {
  */
 export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
   const t = texts.value.rule;
-  const [known, setKnown] = useState(loaded);
+  const [current, setCurrent] = useState(loaded);
   const [definition, setDefinition] = useState<RuleDraft>(loaded.data.definition);
   const [conflict, setConflict] = useState<EditConflict | undefined>(undefined);
   const [isSaving, setSaving] = useState(false);
@@ -39,28 +39,28 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
 
   const mergeLatestVersion = async (): Promise<void> => {
     const theirs = await callApiWithEtag(ruleResourceSchema, path);
-    const before = known.data.definition;
+    const before = current.data.definition;
     setConflict({
       version: theirs.data.version,
       differences: diffFields(
-        { ...before, enabled: known.data.enabled },
+        { ...before, enabled: current.data.enabled },
         { ...theirs.data.definition, enabled: theirs.data.enabled },
       ),
     });
     setDefinition(mergeChanges(before, definition, theirs.data.definition));
-    setKnown(theirs);
+    setCurrent(theirs);
   };
 
   const save = async (enabled: boolean): Promise<void> => {
     setSaving(true);
     try {
-      const headers = known.etag === null ? {} : { 'if-match': known.etag };
+      const headers = current.etag === null ? {} : { 'if-match': current.etag };
       const saved = await callApiWithEtag(savedRuleSchema, path, {
         method: 'PUT',
         body: { ...definition, enabled },
         headers,
       });
-      setKnown(saved);
+      setCurrent(saved);
       setDefinition(saved.data.definition);
       setConflict(undefined);
       showToast(t.saved(saved.data.version));
@@ -73,9 +73,9 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
   };
 
   return {
-    ...{ known: known.data, definition, conflict, isSaving, save },
-    isChanged: diffFields(known.data.definition, definition).length > 0,
+    ...{ current: current.data, definition, conflict, isSaving, save },
+    isChanged: diffFields(current.data.definition, definition).length > 0,
     change: setDefinition,
-    discard: () => setDefinition(known.data.definition),
+    discard: () => setDefinition(current.data.definition),
   };
 }

@@ -8,7 +8,7 @@ import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatDay } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { AsyncList } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { RuleTemplatePicker } from './template-picker.tsx';
 import './rules.css';
 
@@ -36,7 +36,7 @@ export function RulesPage() {
         </>
       }
     >
-      {isAdding && <RuleTemplatePicker known={found ?? []} />}
+      {isAdding && <RuleTemplatePicker existingRules={found ?? []} />}
       <AsyncList from={rules} empty={null}>
         {(all) => <RuleTable rules={all} />}
       </AsyncList>
@@ -65,7 +65,7 @@ function RuleTable({ rules }: { readonly rules: readonly RuleResource[] }) {
                 <span class="quiet">{t.disabled}</span>
               )}
             </td>
-            <td class="soft">{t.versionOf(version, formatDay(Date.parse(changedAt), reader.value, now.value))}</td>
+            <td class="soft">{t.versionOf(version, formatDay(Date.parse(changedAt), userLocale.value, now.value))}</td>
           </tr>
         ))}
       </Table>

@@ -19,14 +19,14 @@ import { restrictTemplatesToZones } from './restrict-templates.ts';
 const isTriggerRule = ({ emits }: Readonly<Record<string, unknown>>): boolean => emits === 'trigger';
 
 /** Creates rules from a template. Rules that raise alerts start disabled, so that they can be backtested first. */
-export function RuleTemplatePicker({ known }: { readonly known: readonly RuleResource[] }) {
+export function RuleTemplatePicker({ existingRules }: { readonly existingRules: readonly RuleResource[] }) {
   const t = texts.value.rules;
   const templates = useApi(ruleTemplatesSchema, '/v1/rule-templates');
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const add = async ({ id, rules }: RuleTemplate): Promise<void> => {
     setChosen(id);
     try {
-      const added = withUniqueRuleIds(rules, new Set(known.map((rule) => rule.id)));
+      const added = withUniqueRuleIds(rules, new Set(existingRules.map((rule) => rule.id)));
       for (const rule of added) {
         await callApi(savedRuleSchema, '/v1/rules', {
           method: 'POST',

@@ -3,7 +3,7 @@ import { callApi } from '../../api/api.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { DateTime } from '../../components/badges.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { describeAnomaly } from './describe-anomaly.ts';
 
 interface AnomaliesProps {
@@ -27,7 +27,7 @@ export function AnomaliesPanel({ id, title, anomalies }: AnomaliesProps) {
 
 function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
   const t = texts.value;
-  const { icon, title, means, link, signOut } = describeAnomaly(anomaly, t, reader.value.locale);
+  const { icon, title, means, link, signOut } = describeAnomaly(anomaly, t, userLocale.value.locale);
   return (
     <ListRow icon={icon} title={title} description={means}>
       <DateTime at={anomaly.at} />

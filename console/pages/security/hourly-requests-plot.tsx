@@ -2,7 +2,7 @@ import type { SecuritySummary } from '../../../contracts/api/security.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 const HEIGHT = 96;
 const TOP = 16;
@@ -16,7 +16,7 @@ const LABEL_SPACING = 90;
 /** Requests per hour: allowed ones as light bars, rejected ones as dark bars in front. */
 export function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
   const t = texts.value.security;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const answers = hours.map(({ answered }) => answered).sort((a, b) => a - b);
   // Cap the scale, so that one flood of rejections does not flatten the other hours.
   const usual = (answers.at(-1) ?? 0) * 1.2;
@@ -56,7 +56,7 @@ export function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
                 )}
                 {index % TICK_INTERVAL_HOURS === 0 && (
                   <text x={x(index)} y={HEIGHT - 4}>
-                    {formatClock(Date.parse(from), read, 'minute')}
+                    {formatClock(Date.parse(from), localeSettings, 'minute')}
                   </text>
                 )}
               </g>
@@ -69,7 +69,7 @@ export function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
                 y={Math.max(TOP - 4, BASE - height(refused) - 4)}
                 text-anchor="middle"
               >
-                {t.rejectedCount(formatNumber(refused, read.locale))}
+                {t.rejectedCount(formatNumber(refused, localeSettings.locale))}
               </text>
             ))}
             <text x={width} y={HEIGHT - 4} text-anchor="end">

@@ -8,7 +8,7 @@ import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { diffFields } from '../rule/definition.ts';
 import { isConfigurationChange, auditSubjectPath, formatAuditSubject, formatAuditValue } from './describe-change.ts';
 
@@ -68,8 +68,8 @@ const hasValue = (value: unknown): boolean => value !== undefined && value !== n
 /** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
 function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditIntegrity }) {
   const t = texts.value.security;
-  const at = formatDateTime(Date.parse(verifiedAt), reader.value, now.value);
-  const count = formatNumber(entries, reader.value.locale);
+  const at = formatDateTime(Date.parse(verifiedAt), userLocale.value, now.value);
+  const count = formatNumber(entries, userLocale.value.locale);
   return (
     <p class={broken === null ? 'chain' : 'chain broken'}>
       <Icon name={broken === null ? 'check' : 'cross'} />

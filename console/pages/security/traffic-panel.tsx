@@ -7,7 +7,7 @@ import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { formatCountry } from './describe-anomaly.ts';
 import { HourlyRequestsPlot } from './hourly-requests-plot.tsx';
 
@@ -34,7 +34,7 @@ export function TrafficPanel({ security: { hours, visitors }, reload }: Props) {
 
 function ClientRow({ visitor, reload }: { readonly visitor: ClientTraffic; readonly reload: () => void }) {
   const t = texts.value;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const { address, refused, requests, block } = visitor;
   return (
     <tr>
@@ -71,7 +71,7 @@ export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly bl
       <Icon name="stop" />
       {expiresAt === null
         ? t.blockedPermanently
-        : t.blockedUntil(formatDateTime(Date.parse(expiresAt), reader.value, now.value))}
+        : t.blockedUntil(formatDateTime(Date.parse(expiresAt), userLocale.value, now.value))}
     </span>
   );
 }

@@ -4,7 +4,7 @@ import { useApi } from '../../api/use-api.ts';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { LoadFailure } from '../../components/async-content.tsx';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 import { signOutEverywhere } from '../security/anomalies-panel.tsx';
 import { formatCountry } from '../security/describe-anomaly.ts';
 
@@ -13,7 +13,7 @@ const REFRESH_INTERVAL_MS = 15_000;
 /** Lists the active sessions of all accounts with their IP addresses. */
 export function SessionsPage() {
   const t = texts.value.security;
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const loaded = useApi(openSessionsSchema, '/v1/security/sessions', REFRESH_INTERVAL_MS);
   const found = loaded.data.value?.items;
   return (
@@ -30,10 +30,10 @@ export function SessionsPage() {
                 </td>
                 <td>
                   <span class="mono small">{address ?? t.unknownPlace}</span>{' '}
-                  {country !== null && formatCountry(country, read.locale)}
+                  {country !== null && formatCountry(country, localeSettings.locale)}
                 </td>
-                <td>{formatDateTime(Date.parse(createdAt), read, now.value)}</td>
-                <td>{formatDateTime(Date.parse(usedAt), read, now.value)}</td>
+                <td>{formatDateTime(Date.parse(createdAt), localeSettings, now.value)}</td>
+                <td>{formatDateTime(Date.parse(usedAt), localeSettings, now.value)}</td>
                 <td class="num">
                   <button class="btn" onClick={() => void signOutEverywhere(handle).then(loaded.reload)}>
                     {t.signOutEverywhere}

@@ -9,7 +9,7 @@ import { formatNumber, formatPercent } from '../../format/measures.ts';
 import { formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { StatisticsTimeline } from './statistics-timeline.tsx';
 import { RejectionCodesPanel, ZoneStatisticsPanel } from './tables.tsx';
 import { severitySchema } from '../../../core/alerts/alert.ts';
@@ -22,7 +22,7 @@ const REFRESH_INTERVAL_MS = 30_000;
 /** Uptime, alerts, notification delay and rejected messages over a selectable period. */
 export function StatisticsPage() {
   const t = texts.value.statistics;
-  const { timeZone } = reader.value;
+  const { timeZone } = userLocale.value;
   const given = currentUrl.value.searchParams.get('length');
   const length = TIME_RANGES.find((each) => each === given) ?? 'month';
   const loaded = useResource(
@@ -87,7 +87,7 @@ export function StatisticsPage() {
 
 function describeUptime({ availability }: Statistics, t: Texts): string {
   if (availability === null) return t.statistics.noDevices;
-  return t.statistics.uptimeSummary(formatPercent(availability, reader.value.locale));
+  return t.statistics.uptimeSummary(formatPercent(availability, userLocale.value.locale));
 }
 
 function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string {
@@ -100,7 +100,7 @@ function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string 
 
 function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, t: Texts): string {
   if (medianS === null) return '';
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   return t.statistics.medianDelaySummary(
     medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(roundDuration(medianS)),
   );
@@ -108,10 +108,10 @@ function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, 
 
 function rangeOf({ from, to, step }: Statistics, t: Texts): string {
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   return step === 'day'
-    ? t.statistics.range(formatLongDay(fromMs, read), formatLongDay(toMs, read))
-    : t.statistics.range(formatDateTime(fromMs, read, toMs), formatDateTime(toMs, read, fromMs));
+    ? t.statistics.range(formatLongDay(fromMs, localeSettings), formatLongDay(toMs, localeSettings))
+    : t.statistics.range(formatDateTime(fromMs, localeSettings, toMs), formatDateTime(toMs, localeSettings, fromMs));
 }
 
 /** Formats `America/Mexico_City` as "Mexico City". */

@@ -4,7 +4,7 @@ import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatClock, formatDay } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
-import { reader, texts, type Texts } from '../../i18n/texts.ts';
+import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { AlertMarks } from './alert-marks.tsx';
 
 const LANE = 84;
@@ -33,10 +33,10 @@ interface Lane {
 
 /** Stacked time series: online devices, readings, alerts, notification delay and rejected messages. */
 export function StatisticsTimeline({ statistics }: { readonly statistics: Statistics }) {
-  const read = reader.value;
+  const localeSettings = userLocale.value;
   const { steps, step } = statistics;
   const startsMs = steps.map(({ from }) => Date.parse(from));
-  const lanes = lanesOf(statistics, texts.value, read.locale);
+  const lanes = lanesOf(statistics, texts.value, localeSettings.locale);
   const bottom = TOP + lanes.length * LANE;
   return (
     <Plot label={texts.value.statistics.lanesLabel} height={bottom + 24}>
@@ -54,7 +54,7 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
                   <g key={ms}>
                     <path class="grid" d={`M${x(index)} ${TOP}V${bottom + 2}`} />
                     <text x={x(index)} y={bottom + 20} text-anchor={index === 0 && isSmall ? 'start' : 'middle'}>
-                      {step === 'day' ? formatDay(ms, read) : formatClock(ms, read, 'minute')}
+                      {step === 'day' ? formatDay(ms, localeSettings) : formatClock(ms, localeSettings, 'minute')}
                     </text>
                   </g>
                 ),

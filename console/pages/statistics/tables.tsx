@@ -1,11 +1,11 @@
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
-import { reader, texts } from '../../i18n/texts.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
 
 export function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: Statistics }) {
   const t = texts.value.statistics;
-  const { locale } = reader.value;
+  const { locale } = userLocale.value;
   const number = (value: number): string => formatNumber(value, locale);
   return (
     <Panel id="zones" title={t.byZone}>
@@ -58,7 +58,7 @@ export function RejectionCodesPanel({ statistics: { refusals } }: { readonly sta
                     <rect width={Math.max(2, (count / maxCount) * BAR)} height={6} fill="var(--trace-quiet)" />
                   </svg>
                 </td>
-                <td class="num">{formatNumber(count, reader.value.locale)}</td>
+                <td class="num">{formatNumber(count, userLocale.value.locale)}</td>
               </tr>
             ))}
           </tbody>

@@ -35,32 +35,32 @@ export function ZonePage({ id }: { readonly id: string }) {
   const devices = useResource('map', async (signal) => {
     return (await callApi(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
   });
-  const known = zone.data.value;
-  if (devices.data.value !== undefined && (isNew || known !== undefined)) {
-    return <ZoneEditor known={known} devices={devices.data.value} />;
+  const current = zone.data.value;
+  if (devices.data.value !== undefined && (isNew || current !== undefined)) {
+    return <ZoneEditor current={current} devices={devices.data.value} />;
   }
   return <LoadingPage error={zone.error.value} reload={zone.reload} />;
 }
 
 interface ZoneEditorProps {
-  readonly known: ApiResponse<ZoneWithArea> | undefined;
+  readonly current: ApiResponse<ZoneWithArea> | undefined;
   readonly devices: readonly MapDevice[];
 }
 
-function ZoneEditor({ known, devices }: ZoneEditorProps) {
+function ZoneEditor({ current, devices }: ZoneEditorProps) {
   const t = texts.value.zones;
-  const before = useMemo(() => cornersOf(known?.data), [known]);
-  const [name, setName] = useState(known?.data.name ?? '');
+  const before = useMemo(() => cornersOf(current?.data), [current]);
+  const [name, setName] = useState(current?.data.name ?? '');
   const [corners, setCorners] = useState<readonly Vertex[]>(before ?? []);
   const layer = useRef<AreaLayer | undefined>(undefined);
   const latest = useRef(corners);
   latest.current = corners;
-  useDocumentTitle(known?.data.name ?? t.draw);
+  useDocumentTitle(current?.data.name ?? t.draw);
   // A multi-part polygon, or one with holes, is left unchanged until the user redraws it.
   const area =
-    corners.length === 0 ? known?.data.area : { type: 'Polygon' as const, coordinates: [toClosedRing(corners)] };
+    corners.length === 0 ? current?.data.area : { type: 'Polygon' as const, coordinates: [toClosedRing(corners)] };
   useEffect(() => layer.current?.show(featuresOf(area)), [area]);
-  const view = useMemo(() => boundingBox(pointsOf(known?.data, devices)), []);
+  const view = useMemo(() => boundingBox(pointsOf(current?.data, devices)), []);
   const scene = useMemo((): MapScene => sceneOf(devices), [devices]);
   const start = (map: MapLibre): void => {
     layer.current = new AreaLayer(map, { outlined: true });
@@ -68,8 +68,8 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
     map.on('click', ({ lngLat }) => setCorners([...latest.current, [lngLat.lng, lngLat.lat]]));
   };
   const save = async (): Promise<void> => {
-    const id = known?.data.id ?? idOf(name);
-    const precondition = known === undefined ? { 'if-none-match': '*' } : { 'if-match': known.etag ?? '*' };
+    const id = current?.data.id ?? idOf(name);
+    const precondition = current === undefined ? { 'if-none-match': '*' } : { 'if-match': current.etag ?? '*' };
     const body = { name: name.trim(), area };
     const saved = await callApiWithEtag(savedZoneSchema, `/v1/zones/${id}`, {
       method: 'PUT',
@@ -80,21 +80,21 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
     showToast([t.saved(saved.data.name), ...saved.data.changes].join(' '));
   };
   const remove = withErrorToast(async () => {
-    await callApi(deletedZoneSchema, `/v1/zones/${known?.data.id ?? ''}`, { method: 'DELETE' });
+    await callApi(deletedZoneSchema, `/v1/zones/${current?.data.id ?? ''}`, { method: 'DELETE' });
     navigate('/settings/zones');
   });
-  const isReady = idOf(name) !== '' && (corners.length >= 3 || (corners.length === 0 && known !== undefined));
+  const isReady = idOf(name) !== '' && (corners.length >= 3 || (corners.length === 0 && current !== undefined));
   return (
     <main id="main" class="zone-editor" tabIndex={-1}>
       <Form class="sidebar" onSubmit={save}>
         <p class="crumb">
           <a href="/settings/zones">{t.title}</a>
         </p>
-        <h1>{known?.data.name ?? t.draw}</h1>
+        <h1>{current?.data.name ?? t.draw}</h1>
         <TextField label={t.name} value={name} maxLength={200} onValueChange={setName} />
         <Field
           label={t.vertices}
-          hint={known !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.verticesHint}
+          hint={current !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.verticesHint}
         >
           <textarea
             class="input mono"
@@ -118,7 +118,7 @@ function ZoneEditor({ known, devices }: ZoneEditorProps) {
           >
             {t.undoVertex}
           </button>
-          {known !== undefined && (
+          {current !== undefined && (
             <button type="button" class="btn" onClick={() => void remove()}>
               {t.delete}
             </button>
