@@ -1,25 +1,25 @@
 import type { Command } from 'commander';
 
-export interface CommandText {
-  /** Name and arguments, such as `show <device>`. */
+export interface CommandSpec {
+  /** Command name and arguments, such as `show <device>`. */
   readonly usage: string;
   readonly description: string;
-  /** What follows `telltale`. */
+  /** Example invocations for the help text, without the leading `telltale`. */
   readonly examples: readonly string[];
-  /** What the group does when none of its commands is named. */
+  /** Whether the group runs this command when no subcommand is given. */
   readonly isDefault?: boolean;
 }
 
-/** A command of its own, with what every one of them has. */
-export function addCommand(parent: Command, { usage, description, examples, isDefault = false }: CommandText): Command {
+/** Registers a command with the shared `--json` option and its help examples. */
+export function addCommand(parent: Command, { usage, description, examples, isDefault = false }: CommandSpec): Command {
   return parent
     .command(usage, { isDefault })
     .description(description)
-    .option('--json', 'print one JSON object', false)
+    .option('--json', 'print the result as JSON', false)
     .addHelpText('after', `\nExamples:\n${examples.map((example) => `  telltale ${example}\n`).join('')}`);
 }
 
-/** Commands that share a noun. */
+/** Registers a group of subcommands, such as `devices`. */
 export function addGroup(parent: Command, name: string, description: string): Command {
   return parent.command(name).description(description);
 }

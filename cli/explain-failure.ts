@@ -1,18 +1,18 @@
 import { DatabaseError } from 'pg';
 
-/** A role or a password that the server does not take: class 28 of SQLSTATE. */
-const LOGIN_REFUSED = /^28/;
+/** SQLSTATE class 28: invalid authorisation (wrong role or password). */
+const AUTHENTICATION_FAILED = /^28/;
 const NO_DATABASE = '3D000';
 const NO_TABLE = '42P01';
 const NO_COLUMN = '42703';
 
-/** One line for whoever typed the command, with what to do where that is known. */
+/** Turns an error into a one-line message for the user, with a suggested fix if one is known. */
 export function explainFailure(error: unknown): string {
   if (error instanceof DatabaseError) return explainDatabase(error);
   if (!(error instanceof Error)) return String(error);
   const code = 'code' in error ? error.code : undefined;
   if (code === 'ECONNREFUSED' || code === 'ENOTFOUND' || code === 'ETIMEDOUT' || code === 'EHOSTUNREACH') {
-    return `the database does not answer (${reasonOf(error)}): check DATABASE_URL and that the server runs; "telltale doctor" looks at all of it`;
+    return `cannot reach the database (${errorMessageOf(error)}): check DATABASE_URL and that the server is running, or run "telltale doctor"`;
   }
   const certificate = explainCertificate(error);
   if (certificate !== undefined)
@@ -20,29 +20,32 @@ export function explainFailure(error: unknown): string {
   return error.message;
 }
 
-/** Of OpenSSL, for certificates that nobody whom this machine trusts has signed. */
-const NOT_TRUSTED =
+/** OpenSSL error codes for certificates that are not signed by a trusted CA. */
+const UNTRUSTED_CERTIFICATE =
   /^(DEPTH_ZERO_SELF_SIGNED_CERT|SELF_SIGNED_CERT_IN_CHAIN|UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT.*))$/;
 
-/** What to do where `psql` connects and we do not: here `sslmode=require` looks at the certificate. Undefined for other failures. */
+/**
+ * Returns the fix for an untrusted database certificate, or undefined for other errors. Unlike `psql`, node-postgres
+ * verifies the certificate with `sslmode=require`.
+ */
 export function explainCertificate(error: unknown): string | undefined {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  if (!NOT_TRUSTED.test(code)) return undefined;
-  return 'name who signed its certificate in DATABASE_URL, sslmode=verify-full&sslrootcert=<file>; or encrypt without a check, as psql does, with uselibpqcompat=true&sslmode=require';
+  if (!UNTRUSTED_CERTIFICATE.test(code)) return undefined;
+  return 'add its CA certificate to DATABASE_URL with sslmode=verify-full&sslrootcert=<file>; or encrypt without verification, as psql does, with uselibpqcompat=true&sslmode=require';
 }
 
 function explainDatabase(error: DatabaseError): string {
   const { code = '' } = error;
-  if (LOGIN_REFUSED.test(code)) return `the database refuses the login (${error.message}): check DATABASE_URL`;
+  if (AUTHENTICATION_FAILED.test(code)) return `database authentication failed (${error.message}): check DATABASE_URL`;
   if (code === NO_DATABASE) return `${error.message}: check DATABASE_URL, or create it`;
   if (code === NO_TABLE || code === NO_COLUMN) {
-    return `the tables of the database are not those of this version (${error.message}): run "telltale migrate"`;
+    return `the database schema does not match this version (${error.message}): run "telltale migrate"`;
   }
-  return `the database refuses: ${error.message}`;
+  return `database error: ${error.message}`;
 }
 
-/** Of several addresses that were tried the error has no message of its own. */
-export function reasonOf(error: Error): string {
+/** Returns the error's message. An AggregateError from trying several addresses has none, so its causes are joined. */
+export function errorMessageOf(error: Error): string {
   if (error.message !== '') return error.message;
   return error instanceof AggregateError
     ? error.errors.map((each) => (each instanceof Error ? each.message : String(each))).join(', ')

@@ -1,12 +1,15 @@
 import { hostname, userInfo } from 'node:os';
 import { createLocalOperator, type Actor } from '../control/actor.ts';
 
-/** Who types the command, by the name at this machine. @param handle in its place, where somebody gives one */
+/**
+ * The actor recorded in the audit log for a command.
+ * @param handle defaults to the operating system username
+ */
 export function localOperator(handle = accountName()): Actor {
   return createLocalOperator(handle, hostname());
 }
 
-/** A container may run as a number that has no name. */
+/** Falls back to the numeric uid, because a container user may have no passwd entry. */
 function accountName(): string {
   try {
     return userInfo().username;

@@ -15,7 +15,7 @@ import { addEnrolmentCommands } from './fleet/enrolment/commands.ts';
 import { addFleetCommands } from './fleet/manifests/commands.ts';
 import { addKeyCommands } from './fleet/keys/commands.ts';
 import { addInvitationCommands } from './identity/invitations/commands.ts';
-import { addMachineTokenCommands } from './identity/machine-tokens/commands.ts';
+import { addApiTokenCommands } from './identity/machine-tokens/commands.ts';
 import { addMigrationCommands } from './system/migrations/commands.ts';
 import { addMoveCommand } from './system/move/commands.ts';
 import { addNotificationCommands } from './notifications/commands.ts';
@@ -31,12 +31,12 @@ import { addPlaceCommands } from './alerting/places/commands.ts';
 import { addZoneCommands } from './fleet/zones/commands.ts';
 
 const AFTER_HELP = `
-Works on the platform that runs in this folder, or on the one that DATABASE_URL and REDIS_URL name. In the second case
+Connects to the platform running in this folder, or to the one at DATABASE_URL and REDIS_URL. In the second case
 "send" also needs TELLTALE_INGEST_URL or --url, and "alerts tail" needs TELLTALE_ALERTS_URL or --url.
-Exit codes: 0 done, 1 refused or failed, 2 wrong command line. docs/commands.md has all commands on one page.
+Exit codes: 0 success, 1 rejected or failed, 2 usage error. See docs/commands.md for the full reference.
 `;
 
-/** All commands. What a command does is loaded when it is run: help and completion need none of it. */
+/** Builds the command tree. Actions import their implementation lazily, so help and completion start quickly. */
 export function createProgram(): Command {
   const program = new Command('telltale')
     .description('Manages a Telltale platform: devices, keys, rules, alerts and people.')
@@ -68,7 +68,7 @@ export function createProgram(): Command {
   addRetentionCommands(program);
   addAccountCommands(program);
   addInvitationCommands(program);
-  addMachineTokenCommands(program);
+  addApiTokenCommands(program);
   addTokenCommands(program);
   addBrokerLoginCommands(program);
   addSecretCommands(program);

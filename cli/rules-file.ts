@@ -2,26 +2,29 @@ import { formatRuleErrors, parseNewRules, parseRules } from '../control/alerting
 import type { Outcome } from '../control/outcome.ts';
 import type { Rule } from '../core/detection/rules/rule.ts';
 import { readJsonFile } from '../platform/files/read-json-file.ts';
-import { tellAside } from './output/tell.ts';
-import { takeListed } from './take-outcome.ts';
+import { printNotice } from './output/print.ts';
+import { unwrapFileOutcome } from './unwrap-outcome.ts';
 
-/** The rules of a file: one, a list of them, or what `rules list --json` prints. */
+/** Reads a file with one rule, a list of rules, or the output of `rules list --json`. */
 export function readRules(file: string): readonly Rule[] {
-  return take(file, parseRules(readJsonFile(file)));
+  return unwrapRules(file, parseRules(readJsonFile(file)));
 }
 
-/** The same for rules that are to be applied. */
+/** Reads a rules file with the stricter validation for rules that are about to be applied. */
 export function readNewRules(file: string): readonly Rule[] {
-  return take(file, parseNewRules(readJsonFile(file)));
+  return unwrapRules(file, parseNewRules(readJsonFile(file)));
 }
 
-/** The same for rules that are tried, also stored ones: a rule that cannot work would look like one that finds nothing. */
-export function readTriedRules(file: string): readonly Rule[] {
+/**
+ * Reads a rules file for a backtest and prints its validation warnings, since a broken rule would look like one that
+ * never fires.
+ */
+export function readBacktestRules(file: string): readonly Rule[] {
   const rules = readRules(file);
-  for (const mistake of rules.flatMap(formatRuleErrors)) tellAside(`warning: ${mistake}`);
+  for (const warning of rules.flatMap(formatRuleErrors)) printNotice(`warning: ${warning}`);
   return rules;
 }
 
-function take(file: string, rules: Outcome<readonly Rule[]>): readonly Rule[] {
-  return takeListed(rules, `${file}: nothing is taken from it`, ({ detail }) => detail);
+function unwrapRules(file: string, rules: Outcome<readonly Rule[]>): readonly Rule[] {
+  return unwrapFileOutcome(rules, `${file}: invalid rules`, ({ detail }) => detail);
 }

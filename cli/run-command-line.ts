@@ -1,30 +1,30 @@
 import { CommanderError, type Command } from 'commander';
 import { UsageFailure } from '../platform/lifecycle/command-failure.ts';
 import { createProgram } from './program.ts';
-import { runAt, terminal, type Terminal } from './terminal.ts';
+import { runWithTerminal, terminal, type Terminal } from './terminal.ts';
 
-const FAILED = 1;
-const WRONG_USAGE = 2;
+const EXIT_FAILURE = 1;
+const EXIT_USAGE = 2;
 
-/** Answers the exit code: 0 done, 1 refused or failed, 2 the command line is wrong. */
+/** Runs a command and returns its exit code: 0 success, 1 rejected or failed, 2 usage error. */
 export function runCommandLine(
   args: readonly string[],
-  at: Terminal = process,
+  io: Terminal = process,
   program = createProgram(),
 ): Promise<number> {
-  return runAt(at, () => runHere(program, args));
+  return runWithTerminal(io, () => execute(program, args));
 }
 
-async function runHere(program: Command, args: readonly string[]): Promise<number> {
+async function execute(program: Command, args: readonly string[]): Promise<number> {
   try {
     await program.parseAsync([...args], { from: 'user' });
     return Number(terminal().exitCode ?? 0);
   } catch (error) {
-    // Has told by itself.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : WRONG_USAGE;
+    // Commander has already printed its own message.
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
     const { explainFailure } = await import('./explain-failure.ts');
     const { printableLines } = await import('../core/text/printable.ts');
     terminal().stderr.write(`telltale: ${printableLines(explainFailure(error))}\n`);
-    return error instanceof UsageFailure ? WRONG_USAGE : FAILED;
+    return error instanceof UsageFailure ? EXIT_USAGE : EXIT_FAILURE;
   }
 }

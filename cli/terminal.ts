@@ -6,7 +6,7 @@ interface Output {
   write(text: string): unknown;
 }
 
-/** Where a command line is given: its variables, where its words go, and what it ends with. A process is one. */
+/** The environment, output streams and exit code of one command invocation. `process` satisfies this interface. */
 export interface Terminal {
   readonly env: Readonly<NodeJS.ProcessEnv>;
   readonly stdout: Output;
@@ -16,12 +16,12 @@ export interface Terminal {
 
 const terminals = new AsyncLocalStorage<Terminal>();
 
-/** Several command lines may run beside each other in one process, each with its own. */
-export function runAt<T>(terminal: Terminal, run: () => Promise<T>): Promise<T> {
+/** Runs a command with its own terminal, so that several can run concurrently in one process. */
+export function runWithTerminal<T>(terminal: Terminal, run: () => Promise<T>): Promise<T> {
   return terminals.run(terminal, run);
 }
 
-/** The one of the command line that runs now. */
+/** Returns the terminal of the current command, or `process` by default. */
 export function terminal(): Terminal {
   return terminals.getStore() ?? process;
 }

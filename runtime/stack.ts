@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICE_NAMES, type ServiceName } from '../contracts/services.ts';
-import { tellBroker } from '../cli/fleet/broker-logins/tell-broker.ts';
+import { signalBrokerReload } from '../cli/fleet/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { openSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
@@ -21,7 +21,7 @@ import {
 } from './settings/environment.ts';
 import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
-import { LoginsFollower } from '../cli/fleet/broker-logins/logins-follower.ts';
+import { BrokerLoginSync } from '../cli/fleet/broker-logins/broker-login-sync.ts';
 import { loadKeyRing, loadSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';
 import { showImportantLines } from './terminal/show-important-lines.ts';
@@ -200,8 +200,8 @@ export class PlatformStack {
     const broker = await startBroker({ host, port, devDir, databaseUrl, logPath, useSavedLogins }, this.#openGuard());
     this.#supervise(broker.process);
     const { process: running, logins: target } = broker;
-    const reload = () => !running.hasExited && tellBroker(running.pid);
-    this.onClose(new LoginsFollower({ target, reload, redisUrl, tell: this.#print }));
+    const reload = () => !running.hasExited && signalBrokerReload(running.pid);
+    this.onClose(new BrokerLoginSync({ target, reload, redisUrl, logError: this.#print }));
     this.#mqttUrl = broker.url;
     return broker.ingest;
   }

@@ -1,1 +1,1 @@
-import '../cli/fleet/broker-logins/keep-logins.ts';
+import '../cli/fleet/broker-logins/sidecar.ts';

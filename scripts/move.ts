@@ -1,4 +1,4 @@
-import { tellResult, type OutputOptions } from '../cli/output/tell.ts';
+import { printResult, type OutputOptions } from '../cli/output/print.ts';
 import { createProgram } from '../cli/program.ts';
 import { runCommandLine } from '../cli/run-command-line.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
@@ -16,7 +16,7 @@ async function move(options: OutputOptions): Promise<void> {
   const target = { databaseUrl, redisUrl };
   const moved = await moveInstallation(settings, target);
   const result = { folder, rows: moved.rows, redis_keys: moved.redis?.keys ?? null };
-  tellResult(options, result, describeMove(moved, folder, target));
+  printResult(options, result, describeMove(moved, folder, target));
 }
 
 const program = createProgram();

@@ -1,7 +1,10 @@
 import type { CommandNode } from './command-tree.ts';
 
-/** For bash 4 and later, and for zsh through `formatZsh`: the names in it are ours, so that nothing in them needs quoting. */
-export function formatBash(nodes: readonly CommandNode[]): string {
+/**
+ * Generates the completion script for bash 4+. Command and option names are fixed identifiers, so they need no
+ * escaping.
+ */
+export function formatBashCompletion(nodes: readonly CommandNode[]): string {
   return `# telltale completion bash
 _telltale() {
   local current="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD - 1]}" path='' word i
@@ -14,7 +17,7 @@ ${pathsOf(nodes)}        path="$path $word" ;;
   case "$path:$previous" in
 ${fileOptions(nodes)}  esac
   case "$path" in
-${offers(nodes)}  esac
+${completionCases(nodes)}  esac
 }
 complete -F _telltale telltale
 `;
@@ -42,13 +45,13 @@ function fileOptions(nodes: readonly CommandNode[]): string {
   return lines.join('');
 }
 
-function offers(nodes: readonly CommandNode[]): string {
+function completionCases(nodes: readonly CommandNode[]): string {
   return nodes
     .map(({ path, subcommands, options, choices, takesFile }) => {
       const words = [...subcommands.map(({ name }) => name), ...choices, ...options.map(({ name }) => name)];
       const files = takesFile ? '; compgen -f -- "$current"' : '';
-      const made = `compgen -W '${words.join(' ')}' -- "$current"${files}`;
-      return `    '${path === '' ? '' : ` ${path}`}')\n      mapfile -t COMPREPLY < <(${made}) ;;\n`;
+      const compgen = `compgen -W '${words.join(' ')}' -- "$current"${files}`;
+      return `    '${path === '' ? '' : ` ${path}`}')\n      mapfile -t COMPREPLY < <(${compgen}) ;;\n`;
     })
     .join('');
 }

@@ -1,31 +1,31 @@
 import type { Command } from 'commander';
 
-/** What can follow a command. */
+/** The completions available after one command. */
 export interface CommandNode {
-  /** Below `telltale`, with blanks between; empty for itself. */
+  /** Space-separated subcommand path after `telltale`; empty for the root command. */
   readonly path: string;
-  readonly subcommands: readonly Offer[];
-  readonly options: readonly OptionOffer[];
-  /** What its arguments are: words to choose from, files, or nothing that a shell knows. */
+  readonly subcommands: readonly Completion[];
+  readonly options: readonly OptionCompletion[];
+  /** Allowed values of the command's positional arguments, if they are an enumeration. */
   readonly choices: readonly string[];
   readonly takesFile: boolean;
 }
 
-export interface Offer {
+export interface Completion {
   readonly name: string;
   readonly description: string;
 }
 
-export interface OptionOffer extends Offer {
+export interface OptionCompletion extends Completion {
   readonly value: 'none' | 'file' | 'other';
 }
 
-/** Arguments and values of options that name a file. */
+/** Matches the placeholders of arguments and option values that take a file path. */
 const FILE = /[<[](?:file|folder|manifest)(?:\.\.\.)?[>\]]/;
 
-/** The command itself and all below it. */
+/** Flattens a command and all its descendants into completion nodes. */
 export function walkCommands(command: Command, path = ''): readonly CommandNode[] {
-  const help: OptionOffer = { name: '--help', description: 'how it is used', value: 'none' };
+  const help: OptionCompletion = { name: '--help', description: 'show help', value: 'none' };
   const node: CommandNode = {
     path,
     subcommands: command.commands.map((each) => ({ name: each.name(), description: each.description() })),
@@ -40,6 +40,6 @@ export function walkCommands(command: Command, path = ''): readonly CommandNode[
     choices: command.registeredArguments.flatMap(({ argChoices }) => argChoices ?? []),
     takesFile: command.registeredArguments.some((argument) => FILE.test(`<${argument.name()}>`)),
   };
-  const below = command.commands.flatMap((each) => walkCommands(each, `${path} ${each.name()}`.trim()));
-  return [node, ...below];
+  const descendants = command.commands.flatMap((each) => walkCommands(each, `${path} ${each.name()}`.trim()));
+  return [node, ...descendants];
 }

@@ -1,17 +1,17 @@
 import type { CommandNode } from './command-tree.ts';
 
-export function formatFish(nodes: readonly CommandNode[]): string {
+export function formatFishCompletion(nodes: readonly CommandNode[]): string {
   const paths = nodes.flatMap(({ path }) => (path === '' ? [] : [`'${path}'`]));
   const lines = nodes.flatMap(({ path, subcommands, options, choices, takesFile }) => {
-    const here = `complete -c telltale -n 'test (__telltale_path) = "${path}"'`;
+    const prefix = `complete -c telltale -n 'test (__telltale_path) = "${path}"'`;
     return [
-      ...subcommands.map(({ name, description }) => `${here} -f -a ${name} -d '${quote(description)}'`),
-      ...choices.map((name) => `${here} -f -a ${name}`),
+      ...subcommands.map(({ name, description }) => `${prefix} -f -a ${name} -d '${quote(description)}'`),
+      ...choices.map((name) => `${prefix} -f -a ${name}`),
       ...options.map(({ name, description, value }) => {
-        const wants = value === 'none' ? '' : value === 'file' ? ' -r -F' : ' -x';
-        return `${here} -l ${name.replace(/^--/, '')} -d '${quote(description)}'${wants}`;
+        const valueFlags = value === 'none' ? '' : value === 'file' ? ' -r -F' : ' -x';
+        return `${prefix} -l ${name.replace(/^--/, '')} -d '${quote(description)}'${valueFlags}`;
       }),
-      ...(takesFile ? [`${here} -F`] : []),
+      ...(takesFile ? [`${prefix} -F`] : []),
     ];
   });
   return `# telltale completion fish

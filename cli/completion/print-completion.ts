@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
-import { tellResult, type OutputOptions } from '../output/tell.ts';
-import { formatBash } from './bash-completion.ts';
+import { printResult, type OutputOptions } from '../output/print.ts';
+import { formatBashCompletion } from './bash-completion.ts';
 import { walkCommands, type CommandNode } from './command-tree.ts';
-import { formatFish } from './fish-completion.ts';
+import { formatFishCompletion } from './fish-completion.ts';
 import type { Shell } from './shells.ts';
-import { formatZsh } from './zsh-completion.ts';
+import { formatZshCompletion } from './zsh-completion.ts';
 
 const FORMATS: Readonly<Record<Shell, (nodes: readonly CommandNode[]) => string>> = {
-  bash: formatBash,
-  zsh: formatZsh,
-  fish: formatFish,
+  bash: formatBashCompletion,
+  zsh: formatZshCompletion,
+  fish: formatFishCompletion,
 };
 
-/** Made from the commands themselves, so that it never says less or more than they do. */
+/** Prints a completion script generated from the command definitions, so the two cannot drift apart. */
 export function printCompletion(program: Command, shell: Shell, options: OutputOptions): void {
   const script = FORMATS[shell](walkCommands(program));
-  tellResult(options, { shell, script }, script.trimEnd().split('\n'));
+  printResult(options, { shell, script }, script.trimEnd().split('\n'));
 }

@@ -1,6 +1,6 @@
 import type { CommandNode } from './command-tree.ts';
 
-export function formatZsh(nodes: readonly CommandNode[]): string {
+export function formatZshCompletion(nodes: readonly CommandNode[]): string {
   return `#compdef telltale
 _telltale() {
   local at='' word previous="\${words[CURRENT - 1]}"
@@ -13,7 +13,7 @@ ${pathsOf(nodes)}        at="$at $word" ;;
   case "$at:$previous" in
 ${valueOptions(nodes)}  esac
   case "$at" in
-${offers(nodes)}  esac
+${completionCases(nodes)}  esac
 }
 if [ "$funcstack[1]" = _telltale ]; then
   _telltale "$@"
@@ -38,7 +38,7 @@ function valueOptions(nodes: readonly CommandNode[]): string {
   return `    ${patternsOf('file')})\n      _files\n      return ;;\n    ${patternsOf('other')})\n      return ;;\n`;
 }
 
-function offers(nodes: readonly CommandNode[]): string {
+function completionCases(nodes: readonly CommandNode[]): string {
   return nodes
     .map(({ path, subcommands, options, choices, takesFile }) => {
       const described = [...subcommands, ...choices.map((name) => ({ name, description: '' })), ...options].map(
@@ -50,7 +50,7 @@ function offers(nodes: readonly CommandNode[]): string {
     .join('');
 }
 
-/** Between single quotes, in what \`_describe\` splits at colons. */
+/** Escapes text for a single-quoted `_describe` entry, in which colons are separators. */
 function quote(description: string): string {
   return description.replaceAll("'", "'\\''").replaceAll(':', '\\:');
 }

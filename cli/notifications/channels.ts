@@ -7,20 +7,20 @@ import { findDelivery } from '../../control/notifications/deliveries/list-delive
 import { parseInput } from '../../control/outcome.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
-import { withAccounts as withSealed } from '../identity/accounts/account-stores.ts';
+import { withAccountStores as withSealed } from '../identity/accounts/account-stores.ts';
 import { localOperator } from '../operator.ts';
 import { parseDuration } from '../options/duration.ts';
 import { formatTable } from '../output/table.ts';
-import { tellAside, tellDone, tellResult, type OutputOptions } from '../output/tell.ts';
-import { takeListed, takeOutcome } from '../take-outcome.ts';
+import { printNotice, printConfirmation, printResult, type OutputOptions } from '../output/print.ts';
+import { unwrapFileOutcome, unwrapOutcome } from '../unwrap-outcome.ts';
 
 const ALL = { limit: 2000 };
-const TEST_WITHIN_MS = 30_000;
-const LOOK_EVERY_MS = 200;
+const TEST_TIMEOUT_MS = 30_000;
+const POLL_INTERVAL_MS = 200;
 
 export async function listChannels(options: OutputOptions): Promise<void> {
   await withSealed(async (stores) => {
-    const { items } = takeOutcome(await list(stores, localOperator(), ALL));
+    const { items } = unwrapOutcome(await list(stores, localOperator(), ALL));
     const rows = items.map(({ id, name, kind, where, state, failure }) => [
       id,
       name,
@@ -29,32 +29,40 @@ export async function listChannels(options: OutputOptions): Promise<void> {
       state,
       failure ?? '',
     ]);
-    const heads = ['channel', 'name', 'kind', 'where', 'state', 'why'];
-    tellResult(options, { channels: items }, items.length === 0 ? ['no channels'] : formatTable(heads, rows));
+    const headers = ['channel', 'name', 'kind', 'destination', 'state', 'last error'];
+    printResult(options, { channels: items }, items.length === 0 ? ['no channels'] : formatTable(headers, rows));
   });
 }
 
-/** The secret alone is on standard output. */
+/** Adds a channel. Only its signing secret, if it has one, is printed on stdout. */
 export async function addChannel(file: string, options: OutputOptions): Promise<void> {
-  const channel = takeListed(parseInput(newChannelSchema, readJsonFile(file)), `${file} is no channel`, describe);
+  const channel = unwrapFileOutcome(
+    parseInput(newChannelSchema, readJsonFile(file)),
+    `${file} is not a valid channel`,
+    describe,
+  );
   await withSealed(async (stores) => {
-    tellSecret(options, takeOutcome(await changes.addChannel(stores, localOperator(), channel)));
+    printSecret(options, unwrapOutcome(await changes.addChannel(stores, localOperator(), channel)));
   });
 }
 
 export async function setChannel(id: string, file: string, options: OutputOptions): Promise<void> {
-  const change = takeListed(parseInput(channelChangeSchema, readJsonFile(file)), `${file} changes nothing`, describe);
-  await apply(id, change, options, `${id} is changed`);
+  const change = unwrapFileOutcome(
+    parseInput(channelChangeSchema, readJsonFile(file)),
+    `${file} is not a valid channel update`,
+    describe,
+  );
+  await apply(id, change, options, `${id} is updated`);
 }
 
-export async function switchChannel(id: string, disabled: boolean, options: OutputOptions): Promise<void> {
+export async function setChannelDisabled(id: string, disabled: boolean, options: OutputOptions): Promise<void> {
   await apply(id, { disabled }, options, `${id} is ${disabled ? 'disabled' : 'enabled'}`);
 }
 
 export async function removeChannel(id: string, options: OutputOptions): Promise<void> {
   await withSealed(async (stores) => {
-    takeOutcome(await changes.removeChannel(stores, localOperator(), id));
-    tellDone(options, { channel: id }, `${id} is removed`);
+    unwrapOutcome(await changes.removeChannel(stores, localOperator(), id));
+    printConfirmation(options, { channel: id }, `${id} is removed`);
   });
 }
 
@@ -64,7 +72,7 @@ export async function rotateSecret(
 ): Promise<void> {
   const overlapS = parseDuration(overlap) / 1000;
   await withSealed(async (stores) => {
-    tellSecret(options, takeOutcome(await changes.rotateWebhookSecret(stores, localOperator(), id, overlapS)));
+    printSecret(options, unwrapOutcome(await changes.rotateWebhookSecret(stores, localOperator(), id, overlapS)));
   });
 }
 
@@ -73,38 +81,39 @@ export async function testChannel(
   { to, ...options }: OutputOptions & { readonly to?: string },
 ): Promise<void> {
   await withSealed(async (stores) => {
-    const { unconfirmed } = takeOutcome(await findChannel(stores, localOperator(), id));
+    const { unconfirmed } = unwrapOutcome(await findChannel(stores, localOperator(), id));
     const queued = await sendTestNotification(stores, localOperator(), id, to);
     // The channel exists, so what was not found is the default recipient: the operating system user.
     if (!queued.ok && queued.error.code === 'not-found' && to === undefined) {
       throw new CommandFailure(`${id} has no recipients of its own: add --to <username>`, { code: 'not-found' });
     }
-    const { delivery: deliveryId } = takeOutcome(queued);
+    const { delivery: deliveryId } = unwrapOutcome(queued);
     const success = unconfirmed
       ? `${id} accepted the test, but it also accepts messages that it cannot deliver: check that the test arrived`
-      : `a test has arrived by ${id}`;
-    const deadlineMs = performance.now() + TEST_WITHIN_MS;
+      : `test delivered via ${id}`;
+    const deadlineMs = performance.now() + TEST_TIMEOUT_MS;
     for (;;) {
-      const delivery = takeOutcome(await findDelivery(stores, localOperator(), deliveryId));
-      if (delivery.state === 'delivered') return tellDone(options, { delivery }, success);
-      if (delivery.reason !== null) throw new CommandFailure(`the test message did not arrive: ${delivery.reason}`);
+      const delivery = unwrapOutcome(await findDelivery(stores, localOperator(), deliveryId));
+      if (delivery.state === 'delivered') return printConfirmation(options, { delivery }, success);
+      if (delivery.reason !== null) throw new CommandFailure(`the test notification failed: ${delivery.reason}`);
       if (performance.now() > deadlineMs)
-        throw new CommandFailure('the test message is still waiting: is the notifier running?');
-      await delay(LOOK_EVERY_MS);
+        throw new CommandFailure('the test notification is still queued: is the notifier running?');
+      await delay(POLL_INTERVAL_MS);
     }
   });
 }
 
 async function apply(id: string, change: ChannelChange, options: OutputOptions, line: string): Promise<void> {
   await withSealed(async (stores) => {
-    takeOutcome(await changes.changeChannel(stores, localOperator(), id, change));
-    tellDone(options, { channel: id }, line);
+    unwrapOutcome(await changes.changeChannel(stores, localOperator(), id, change));
+    printConfirmation(options, { channel: id }, line);
   });
 }
 
-function tellSecret(options: OutputOptions, { id, secret }: changes.SavedChannel): void {
-  tellResult(options, { channel: id, secret }, secret === null ? [] : [secret]);
-  if (options.json !== true) tellAside(secret === null ? `${id} is added` : `${id} signs with this secret from now on`);
+function printSecret(options: OutputOptions, { id, secret }: changes.SavedChannel): void {
+  printResult(options, { channel: id, secret }, secret === null ? [] : [secret]);
+  if (options.json !== true)
+    printNotice(secret === null ? `${id} is added` : `${id} signs with this secret from now on`);
 }
 
 const describe = ({ pointer, detail }: { readonly pointer: string; readonly detail: string }): string =>

@@ -1,66 +1,66 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../command.ts';
-import type { OutputOptions } from '../output/tell.ts';
+import type { OutputOptions } from '../output/print.ts';
 import type { listDeliveries } from './deliveries.ts';
 import type { rotateSecret, testChannel } from './channels.ts';
 
-const SWITCHES = [
+const TOGGLE_COMMANDS = [
   ['disable', true],
   ['enable', false],
 ] as const;
 
 export function addNotificationCommands(program: Command): void {
   addChannelCommands(
-    addGroup(program, 'channels', 'ways to reach people: email, webhooks, web push, chat, paging, SMS'),
+    addGroup(program, 'channels', 'manage notification channels: email, webhooks, web push, chat, paging, SMS'),
   );
-  addRouteCommands(addGroup(program, 'routes', 'who is told about which alerts'));
-  addDeliveryCommands(addGroup(program, 'deliveries', 'messages to people, and whether they arrived'));
+  addRouteCommands(addGroup(program, 'routes', 'manage notification routes: who is notified of which alerts'));
+  addDeliveryCommands(addGroup(program, 'deliveries', 'inspect and resend notifications'));
 }
 
 function addChannelCommands(channels: Command): void {
   const load = async () => await import('./channels.ts');
   addCommand(channels, {
     usage: 'list',
-    description: 'list channels and whether they work',
+    description: 'list channels and their health',
     examples: ['channels list'],
   }).action(async (options: OutputOptions) => (await load()).listChannels(options));
   addCommand(channels, {
     usage: 'add <file>',
-    description: 'add a channel from a JSON file; the secret of a webhook is printed only now',
+    description: 'add a channel from a JSON file; a webhook signing secret is shown only once',
     examples: ['channels add mail.json'],
   }).action(async (file: string, options: OutputOptions) => (await load()).addChannel(file, options));
   addCommand(channels, {
     usage: 'set <channel> <file>',
-    description: 'change a channel; members that the JSON file leaves out stay as they are',
+    description: 'update a channel from a JSON file; omitted fields are unchanged',
     examples: ['channels set mail new-password.json'],
   }).action(async (channel: string, file: string, options: OutputOptions) =>
     (await load()).setChannel(channel, file, options),
   );
   addCommand(channels, {
     usage: 'test <channel>',
-    description: 'send a test message and report whether it arrived',
+    description: 'send a test notification and report the result',
     examples: ['channels test siren', 'channels test mail --to maria'],
   })
-    .option('--to <account>', 'account that gets it, if the channel has no recipients of its own')
+    .option('--to <account>', 'recipient account, if the channel has no recipients of its own')
     .action(async (channel: string, options: Parameters<typeof testChannel>[1]) =>
       (await load()).testChannel(channel, options),
     );
   addCommand(channels, {
     usage: 'rotate <channel>',
-    description: 'print a new secret for a webhook; the old one also signs until the overlap ends',
+    description: 'rotate a webhook signing secret; requests are signed with both until the overlap ends',
     examples: ['channels rotate siren --overlap 1h'],
   })
-    .option('--overlap <duration>', 'how long both secrets sign', '1d')
+    .option('--overlap <duration>', 'how long both secrets are used', '1d')
     .action(async (channel: string, options: Parameters<typeof rotateSecret>[1]) =>
       (await load()).rotateSecret(channel, options),
     );
-  for (const [name, disabled] of SWITCHES) {
+  for (const [name, disabled] of TOGGLE_COMMANDS) {
     addCommand(channels, {
       usage: `${name} <channel>`,
-      description: disabled ? 'stop using a channel' : 'use a channel again',
+      description: disabled ? 'disable a channel' : 'enable a channel',
       examples: [`channels ${name} mail`],
     }).action(async (channel: string, options: OutputOptions) =>
-      (await load()).switchChannel(channel, disabled, options),
+      (await load()).setChannelDisabled(channel, disabled, options),
     );
   }
   addCommand(channels, {
@@ -89,16 +89,18 @@ function addRouteCommands(routes: Command): void {
   }).action(async (route: string, file: string, options: OutputOptions) =>
     (await load()).setRoute(route, file, options),
   );
-  for (const [name, disabled] of SWITCHES) {
+  for (const [name, disabled] of TOGGLE_COMMANDS) {
     addCommand(routes, {
       usage: `${name} <route>`,
-      description: disabled ? 'stop using a route' : 'use a route again',
+      description: disabled ? 'disable a route' : 'enable a route',
       examples: [`routes ${name} quakes`],
-    }).action(async (route: string, options: OutputOptions) => (await load()).switchRoute(route, disabled, options));
+    }).action(async (route: string, options: OutputOptions) =>
+      (await load()).setRouteDisabled(route, disabled, options),
+    );
   }
   addCommand(routes, {
     usage: 'remove <route>',
-    description: 'remove a route; its waiting messages are not sent',
+    description: 'remove a route; its pending notifications are not sent',
     examples: ['routes remove quakes'],
   }).action(async (route: string, options: OutputOptions) => (await load()).removeRoute(route, options));
 }
@@ -107,17 +109,17 @@ function addDeliveryCommands(deliveries: Command): void {
   const load = async () => await import('./deliveries.ts');
   addCommand(deliveries, {
     usage: 'list',
-    description: 'list messages to people, newest first',
+    description: 'list deliveries, newest first',
     examples: ['deliveries list --state failed', 'deliveries list --channel mail --limit 10'],
   })
     .option('--state <state>', 'waiting, delivered, failed or skipped')
     .option('--channel <id>', 'only this channel')
     .option('--alert <id>', 'only this alert')
-    .option('--limit <count>', 'at most this many', '50')
+    .option('--limit <count>', 'maximum number of results', '50')
     .action(async (options: Parameters<typeof listDeliveries>[0]) => (await load()).listDeliveries(options));
   addCommand(deliveries, {
     usage: 'repeat <delivery>',
-    description: 'send a message again, with the same id',
+    description: 'resend a notification with the same id',
     examples: ['deliveries repeat 5f0c6a1e-7c0e-5d9b-a1d4-0c2b8a7e9f31'],
   }).action(async (delivery: string, options: OutputOptions) => (await load()).repeatDelivery(delivery, options));
 }

@@ -4,9 +4,9 @@ import { resendDelivery as repeat } from '../../control/notifications/deliveries
 import { parseInput } from '../../control/outcome.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';
-import { tellDone, tellResult, type OutputOptions } from '../output/tell.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../output/print.ts';
 import { withStores } from '../stores/with-stores.ts';
-import { takeOutcome } from '../take-outcome.ts';
+import { unwrapOutcome } from '../unwrap-outcome.ts';
 
 export interface DeliveryOptions extends OutputOptions {
   readonly state?: string;
@@ -15,10 +15,10 @@ export interface DeliveryOptions extends OutputOptions {
   readonly limit: string;
 }
 
-export async function listDeliveries({ json = false, ...choice }: DeliveryOptions): Promise<void> {
-  const query = takeOutcome(parseInput(deliveriesQuerySchema, choice));
+export async function listDeliveries({ json = false, ...filters }: DeliveryOptions): Promise<void> {
+  const query = unwrapOutcome(parseInput(deliveriesQuerySchema, filters));
   await withStores(async (stores) => {
-    const { items } = takeOutcome(await list(stores, localOperator(), query));
+    const { items } = unwrapOutcome(await list(stores, localOperator(), query));
     const rows = items.map((delivery) => {
       const { id, alert, recipient, channel, state, reason } = delivery;
       return [
@@ -26,8 +26,8 @@ export async function listDeliveries({ json = false, ...choice }: DeliveryOption
         ...[recipient?.handle ?? '', alert?.headline ?? '', reason ?? ''],
       ];
     });
-    const heads = ['delivery', 'type', 'channel', 'state', 'time', 'recipient', 'alert', 'reason'];
-    tellResult({ json }, { deliveries: items }, items.length === 0 ? ['no messages'] : formatTable(heads, rows));
+    const headers = ['delivery', 'type', 'channel', 'state', 'time', 'recipient', 'alert', 'reason'];
+    printResult({ json }, { deliveries: items }, items.length === 0 ? ['no deliveries'] : formatTable(headers, rows));
   });
 }
 
@@ -39,7 +39,7 @@ function typeOf({ purpose, alert }: Delivery): string {
   return purpose === 'summary' ? `${label} (summary)` : label;
 }
 
-/** When it reached its final state, or when its next attempt is due. */
+/** Returns when the next attempt is due, or else when the delivery reached its final state. */
 function timeOf({ due_at: dueAt, done_at: doneAt }: Delivery): string {
   const time = (dueAt ?? doneAt ?? '').replace(/\.\d+Z$/, 'Z');
   return dueAt === null ? time : `due ${time}`;
@@ -47,7 +47,7 @@ function timeOf({ due_at: dueAt, done_at: doneAt }: Delivery): string {
 
 export async function repeatDelivery(id: string, options: OutputOptions): Promise<void> {
   await withStores(async (stores) => {
-    takeOutcome(await repeat(stores, localOperator(), id));
-    tellDone(options, { delivery: id }, 'it is sent once more');
+    unwrapOutcome(await repeat(stores, localOperator(), id));
+    printConfirmation(options, { delivery: id }, 'the delivery is queued again');
   });
 }

@@ -2,19 +2,18 @@ import { createInterface } from 'node:readline/promises';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 
 /**
- * Returns when whoever sits at the terminal types "yes". Rejects with `unchanged` for every other answer, and without a terminal.
- *
- * @param question what is about to be done, with its question mark
- * @param unchanged what has become of it then: "nothing is dropped"
+ * Prompts on the terminal and resolves only if the user types "yes". Throws if stdin is not a TTY.
+ * @param question the prompt, including its question mark
+ * @param declinedMessage error message for any other answer, such as "nothing was deleted"
  */
-export async function confirm(question: string, unchanged: string): Promise<void> {
-  if (!process.stdin.isTTY) throw new UsageFailure(`${question} Add --yes: there is nobody to ask`);
+export async function confirm(question: string, declinedMessage: string): Promise<void> {
+  if (!process.stdin.isTTY) throw new UsageFailure(`${question} Add --yes to confirm without a terminal`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });
-  // The end of the input is an answer too: it is not "yes".
+  // Treat end of input as "no".
   const ended = new Promise<string>((resolve) => lines.once('close', () => resolve('')));
   try {
     const answer = await Promise.race([lines.question(`${question} Type "yes": `), ended]);
-    if (answer.trim() !== 'yes') throw new CommandFailure(unchanged);
+    if (answer.trim() !== 'yes') throw new CommandFailure(declinedMessage);
   } finally {
     lines.close();
   }

@@ -7,7 +7,7 @@ const UNIT_MS = new Map([
   ['d', 86_400_000],
 ]);
 
-/** Milliseconds of `90s`, `30m`, `1h`, `7d`; `0s` is none. */
+/** Parses a duration such as `90s`, `30m`, `1h` or `7d` into milliseconds. `0s` is allowed. */
 export function parseDuration(text: string): number {
   const [, count, unit = ''] = /^([0-9]{1,6})([smhd])$/.exec(text) ?? [];
   const unitMs = UNIT_MS.get(unit);

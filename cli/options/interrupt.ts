@@ -1,5 +1,5 @@
-/** Aborted by Ctrl-C or SIGTERM; a second one ends the process as if nobody had listened. */
-export function createInterrupt(): AbortSignal {
+/** Returns a signal that aborts on SIGINT or SIGTERM. Repeating the same signal terminates the process. */
+export function createInterruptSignal(): AbortSignal {
   const controller = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort(signal));
   return controller.signal;

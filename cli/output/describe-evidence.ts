@@ -6,7 +6,10 @@ type PrintedEvidence = Pick<Evidence, 'limit' | 'measure' | 'unit'> & {
   readonly readings: Readonly<Evidence['readings']>;
 };
 
-/** What a rule compared with its limit, as phrases. Absence and quorum rules do not compare the value of a reading. */
+/**
+ * Describes the value that a rule compared with its threshold. Absence and quorum rules compare a duration or a device
+ * count.
+ */
 export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): readonly string[] {
   const { limit, measure, readings } = evidence;
   if (ruleKind === 'absence') {

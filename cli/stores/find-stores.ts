@@ -14,19 +14,22 @@ const settings = {
   TELLTALE_DEV_DIR: z.string().min(1).default('.telltale'),
 };
 
-/** Where a platform keeps what it knows; undefined for what is not known. */
+/** Connection URLs of a platform's database, Redis and MQTT broker; undefined if not configured. */
 export interface StoreUrls {
   readonly databaseUrl: string | undefined;
   readonly redisUrl: string | undefined;
   readonly mqttUrl: string | undefined;
-  /** Of the platform that runs in this folder, when it is that one. */
+  /** Run file of the platform running in this folder, if the URLs belong to it. */
   readonly running: RunFile | undefined;
 }
 
-/** The configured stores, completed from the platform that runs in this folder unless they belong to another one. */
-export async function lookForStores(): Promise<StoreUrls> {
+/**
+ * Resolves the store URLs from the environment. Missing ones come from the local platform, unless the configured ones
+ * point elsewhere.
+ */
+export async function resolveStoreUrls(): Promise<StoreUrls> {
   const { DATABASE_URL: databaseUrl, REDIS_URL: redis, MQTT_URL: mqttUrl } = readSettings();
-  const running = await loadRunning();
+  const running = await loadLocalPlatform();
   if (databaseUrl !== undefined || redis !== undefined) {
     const isSame =
       running !== undefined &&
@@ -43,17 +46,17 @@ export async function lookForStores(): Promise<StoreUrls> {
   };
 }
 
-/** Of the environment alone. */
+/** Reads DATABASE_URL without falling back to the local platform. */
 export function readDatabaseUrl(): string | undefined {
   return readSettings().DATABASE_URL;
 }
 
-/** The platform that runs in this folder. */
-export async function loadRunning(): Promise<RunFile | undefined> {
+/** Loads the run file of the platform running in this folder, if there is one. */
+export async function loadLocalPlatform(): Promise<RunFile | undefined> {
   return await loadRunFile(resolve(readSettings().TELLTALE_DEV_DIR));
 }
 
-/** What other names say is for the services to judge. */
+/** Other TELLTALE_ settings are ignored here; the services validate them. */
 function readSettings(): z.infer<z.ZodObject<typeof settings>> {
   try {
     return loadConfig({ shape: settings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
@@ -62,24 +65,24 @@ function readSettings(): z.infer<z.ZodObject<typeof settings>> {
   }
 }
 
-/** Rejects when it is not known where the database is. */
-export async function findStores(): Promise<{ databaseUrl: string; redisUrl: string | undefined }> {
-  const { databaseUrl, redisUrl: redis } = await lookForStores();
+/** Resolves the store URLs. Throws if no database is configured. */
+export async function requireStoreUrls(): Promise<{ databaseUrl: string; redisUrl: string | undefined }> {
+  const { databaseUrl, redisUrl: redis } = await resolveStoreUrls();
   if (databaseUrl !== undefined) return { databaseUrl, redisUrl: redis };
   throw new CommandFailure(
     redis === undefined
-      ? 'no platform runs here: start one with "npm start", or set DATABASE_URL (and REDIS_URL)'
-      : 'this needs the database: set DATABASE_URL beside REDIS_URL',
+      ? 'no platform is running here: start one with "npm start", or set DATABASE_URL (and REDIS_URL)'
+      : 'this command needs the database: set DATABASE_URL as well as REDIS_URL',
   );
 }
 
-/** Rejects when it is not known where Redis is. */
-export async function findRedis(): Promise<string> {
-  const { databaseUrl, redisUrl: redis } = await lookForStores();
+/** Resolves the Redis URL. Throws if none is configured. */
+export async function requireRedisUrl(): Promise<string> {
+  const { databaseUrl, redisUrl: redis } = await resolveStoreUrls();
   if (redis !== undefined) return redis;
   throw new CommandFailure(
     databaseUrl === undefined
-      ? 'no platform runs here: start one with "npm start", or set REDIS_URL (and DATABASE_URL)'
-      : 'this needs Redis: set REDIS_URL beside DATABASE_URL',
+      ? 'no platform is running here: start one with "npm start", or set REDIS_URL (and DATABASE_URL)'
+      : 'this command needs Redis: set REDIS_URL as well as DATABASE_URL',
   );
 }

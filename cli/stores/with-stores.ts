@@ -7,39 +7,39 @@ import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
-import { takeOutcome } from '../take-outcome.ts';
-import { findStores } from './find-stores.ts';
+import { unwrapOutcome } from '../unwrap-outcome.ts';
+import { requireStoreUrls } from './find-stores.ts';
 
 const PROJECTION_TIMEOUT_MS = 15_000;
 
-/** The change is made, and the services do not know it. */
-export class WrittenFailure extends CommandFailure {}
+/** The change is committed to the database but has not been projected to Redis, so the services do not see it yet. */
+export class ProjectionFailure extends CommandFailure {}
 
-/** Where the platform is whose registry is written. */
-export interface Stores {
+/** The database connection and Redis URL that a command works on. */
+export interface CommandStores {
   readonly database: Pool;
-  /** Undefined when it is not known where the services' Redis is. */
+  /** Undefined if Redis is not configured. */
   readonly redisUrl: string | undefined;
 }
 
 /**
- * Changes something, and returns when the services know it, if it is known where their Redis is. What is only shown once is shown by
- * `onWritten`: it is good from then on, whether the services come to know it in time or not.
+ * Commits a registry change and waits for its projection to Redis, if Redis is configured. `onWritten` runs right after
+ * the commit, so that one-time secrets are printed even if the projection times out.
  */
 export async function applyChange<T>(
   write: (stores: DatabaseStore) => Promise<Outcome<RegistryWrite<T>>>,
   onWritten: (result: T) => void = () => undefined,
 ): Promise<T> {
   return await withStores(async ({ database, redisUrl }) => {
-    const { result, registryVersion } = takeOutcome(await write({ database }));
+    const { result, registryVersion } = unwrapOutcome(await write({ database }));
     onWritten(result);
-    await untilProjected(redisUrl, registryVersion);
+    await waitForProjection(redisUrl, registryVersion);
     return result;
   });
 }
 
-export async function withStores<T>(use: (stores: Stores) => Promise<T>): Promise<T> {
-  const { databaseUrl, redisUrl } = await findStores();
+export async function withStores<T>(use: (stores: CommandStores) => Promise<T>): Promise<T> {
+  const { databaseUrl, redisUrl } = await requireStoreUrls();
   const log = createLogger('telltale', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'telltale', maxConnections: 1 }, log);
   try {
@@ -49,8 +49,8 @@ export async function withStores<T>(use: (stores: Stores) => Promise<T>): Promis
   }
 }
 
-/** Both stores, Redis only where it is known. */
-export async function withKnownStores<T>(
+/** Runs `use` with the database, and with Redis if it is configured. */
+export async function withConfiguredStores<T>(
   use: (
     stores: { readonly database: Pool; readonly redis: Redis | undefined },
     redisUrl: string | undefined,
@@ -72,17 +72,24 @@ export async function withRedis<T>(url: string, use: (redis: Redis) => Promise<T
   }
 }
 
-/** Returns at once when it is not known where Redis is. A failure says that the change is written. */
-export async function untilProjected(url: string | undefined, version: string): Promise<void> {
+/**
+ * Waits until Redis has this registry version, or throws a ProjectionFailure. Returns at once if Redis is not
+ * configured.
+ */
+export async function waitForProjection(url: string | undefined, version: string): Promise<void> {
   if (url === undefined) return;
   try {
     if (await withRedis(url, (redis) => projected(redis, version, PROJECTION_TIMEOUT_MS))) return;
   } catch (error) {
-    throw unknownToServices(error instanceof Error ? error.message : String(error));
+    throw projectionFailure(error instanceof Error ? error.message : String(error));
   }
-  throw unknownToServices('no worker projects it. Is one running, and does it reach its database?');
+  throw projectionFailure(
+    'no worker has projected it to Redis. Check that a worker is running and can reach the database.',
+  );
 }
 
-function unknownToServices(why: string): WrittenFailure {
-  return new WrittenFailure(`It is written; do not do it again. But the services do not know it yet: ${why}`);
+function projectionFailure(reason: string): ProjectionFailure {
+  return new ProjectionFailure(
+    `The change is saved, so do not repeat it, but the services have not received it yet: ${reason}`,
+  );
 }

@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
-import { LoginsMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
+import { BrokerLoginMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 
 interface Section {
@@ -25,7 +25,7 @@ const SERVICE_SECTIONS: readonly Section[] = await Promise.all(
 
 const SECTIONS: readonly Section[] = [
   ...SERVICE_SECTIONS,
-  { title: 'Broker logins', register: (registry) => new LoginsMetrics(registry) },
+  { title: 'Broker logins', register: (registry) => new BrokerLoginMetrics(registry) },
   { title: 'Every service', register: (registry) => new RedisMetrics(registry) },
   { title: 'Node.js', register: (registry) => collectDefaultMetrics({ register: registry }) },
 ];

@@ -2,7 +2,7 @@ import { addPlace } from '../../control/alerting/places/change-places.ts';
 import { importZones } from '../../control/fleet/zones/import-zones.ts';
 import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
 import { readRules } from '../../cli/rules-file.ts';
-import { untilProjected } from '../../cli/stores/with-stores.ts';
+import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { ParsedZone } from '../../core/geo/zone-collection.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
@@ -83,7 +83,7 @@ export async function registerNetwork(
     ]);
     for (const { id, name } of offline) await registry.describeDevice(id, { name });
     for (const [id, name] of Object.entries(NAMES)) if (isRecorded(id)) await registry.describeDevice(id, { name });
-    await untilProjected(redisUrl, await registry.applyRules(readRules(RULES)));
+    await waitForProjection(redisUrl, await registry.applyRules(readRules(RULES)));
   } finally {
     await endPostgres(database);
   }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { untilProjected } from '../../cli/stores/with-stores.ts';
+import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
@@ -181,7 +181,7 @@ async function register(stack: ChaosStack, fleet: readonly FleetDevice[]): Promi
   try {
     const registry = new Registry(database);
     await registry.applyRules([PROBE_RULE, ...HEAVY_RULES]);
-    await untilProjected(stack.redis.url, await registry.registerDevices(fleet.map(registrationOf)));
+    await waitForProjection(stack.redis.url, await registry.registerDevices(fleet.map(registrationOf)));
   } finally {
     await database.end();
   }

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { reasonOf } from '../../cli/explain-failure.ts';
+import { errorMessageOf } from '../../cli/explain-failure.ts';
 
 const CONNECT_TIMEOUT_MS = 3000;
 /** Network errors and SQLSTATE 57P0x: the server is shutting down, starting or recovering. */
@@ -18,7 +18,7 @@ export async function findDatabaseOutage(databaseUrl: string): Promise<string | 
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const isOutage = ('code' in error && OUTAGE_CODE.test(String(error.code))) || OUTAGE_MESSAGE.test(error.message);
-    return isOutage ? reasonOf(error) : undefined;
+    return isOutage ? errorMessageOf(error) : undefined;
   } finally {
     await client?.end();
   }

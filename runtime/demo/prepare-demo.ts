@@ -3,8 +3,8 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
 import { readNewRules } from '../../cli/rules-file.ts';
-import { untilProjected, withRedis } from '../../cli/stores/with-stores.ts';
-import { takeOutcome } from '../../cli/take-outcome.ts';
+import { waitForProjection, withRedis } from '../../cli/stores/with-stores.ts';
+import { unwrapOutcome } from '../../cli/unwrap-outcome.ts';
 import { createLocalOperator, type Actor } from '../../control/actor.ts';
 import { loadDemoRecord } from '../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
@@ -38,8 +38,8 @@ export async function prepareDemo(
   const database = openPostgres({ url: stores.databaseUrl, name: 'start', maxConnections: 1 }, log);
   try {
     await withRedis(stores.redisUrl, (redis) => removeLegacyDemoRule({ database, redis }, ACTOR));
-    const adopted = takeOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
-    await untilProjected(stores.redisUrl, adopted.registryVersion);
+    const adopted = unwrapOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
+    await waitForProjection(stores.redisUrl, adopted.registryVersion);
     const skippedBecause = await findReasonToSkipDemo({ database }, choice);
     if (skippedBecause !== undefined) return { skippedBecause };
 
@@ -49,7 +49,7 @@ export async function prepareDemo(
     const installed = await installDemo({ database }, ACTOR, readManifest(manifestPath));
     // A problem with the demo must not keep real devices from being served.
     if (!installed.ok) return { skippedBecause: `it cannot be installed: ${installed.error.detail}` };
-    await untilProjected(stores.redisUrl, installed.value.registryVersion);
+    await waitForProjection(stores.redisUrl, installed.value.registryVersion);
     return { fleetFolder };
   } finally {
     await endPostgres(database);

@@ -2,7 +2,7 @@ import { pipeline } from 'node:stream/promises';
 import type { PGlite } from '@electric-sql/pglite';
 import type { Client } from 'pg';
 import { from } from 'pg-copy-streams';
-import { openProgress } from '../../cli/output/progress.ts';
+import { openProgressBar } from '../../cli/output/progress.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { countRows, listTables, selectRows, type Table } from './catalog.ts';
 import { createSchema } from './create-schema.ts';
@@ -17,7 +17,7 @@ export async function copyDatabase(source: PGlite, target: Client): Promise<Read
   const restoreConstraints = await suspendConstraints(target);
   const tables = all.filter(({ isPartitioned }) => !isPartitioned);
   const batches = tables.flatMap(listBatches).length;
-  using progress = openProgress('batches', batches);
+  using progress = openProgressBar('batches', batches);
   const counts: Record<string, number> = {};
   for (const table of tables) {
     // Removes rows that migrations have seeded.

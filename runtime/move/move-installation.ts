@@ -1,6 +1,6 @@
 import { DatabaseError, type Client } from 'pg';
 import { explainFailure } from '../../cli/explain-failure.ts';
-import { tellAside } from '../../cli/output/tell.ts';
+import { printNotice } from '../../cli/output/print.ts';
 import { withRedis } from '../../cli/stores/with-stores.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
@@ -52,11 +52,11 @@ export async function moveInstallation(
 }
 
 async function copyStores(settings: StackSettings, database: Client, redis: Redis): Promise<MoveResult> {
-  tellAside('Copying the database...');
+  printNotice('Copying the database...');
   const embedded = await openSourceDatabase(settings.TELLTALE_DEV_DIR);
   const rows = await copyDatabase(embedded, database).finally(() => embedded.close());
   if (!hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) return { rows, redis: null };
-  tellAside('Copying Redis...');
+  printNotice('Copying Redis...');
   await using guard = openProcessGuard();
   await using source = await openSourceRedis(settings, guard);
   return { rows, redis: { keys: await copyRedis(source, redis), shardCount: await source.get(redisKeys.shardCount) } };

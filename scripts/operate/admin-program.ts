@@ -6,7 +6,7 @@ import { writeBrokerLogins } from '../../cli/fleet/broker-logins/write-broker-lo
 import { addDevice } from '../../cli/fleet/devices/add-device.ts';
 import { describeDevice } from '../../cli/fleet/devices/describe-device.ts';
 import { printClocks } from '../../cli/fleet/devices/print-clocks.ts';
-import { disableDevices, enableDevices, type SwitchOptions } from '../../cli/fleet/devices/switch-device.ts';
+import { disableDevices, enableDevices, type DeviceStateOptions } from '../../cli/fleet/devices/set-device-state.ts';
 import { printEnrolmentToken } from '../../cli/fleet/enrolment/create-enrolment-token.ts';
 import { registerFleet } from '../../cli/fleet/manifests/register-fleet.ts';
 import { revokeKey } from '../../cli/fleet/keys/change-keys.ts';
@@ -44,12 +44,12 @@ export function createAdminProgram(): Command {
     .command('disable')
     .argument('<device>')
     .description('reject all messages from a device')
-    .action((id: string, options: SwitchOptions) => disableDevices([id], options));
+    .action((id: string, options: DeviceStateOptions) => disableDevices([id], options));
   device
     .command('enable')
     .argument('<device>')
     .description('re-enable a disabled device')
-    .action((id: string, options: SwitchOptions) => enableDevices([id], options));
+    .action((id: string, options: DeviceStateOptions) => enableDevices([id], options));
 
   program
     .command('describe')

@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { printableLines } from '../../core/text/printable.ts';
-import { runAt, terminal, type Terminal } from '../../cli/terminal.ts';
+import { runWithTerminal, terminal, type Terminal } from '../../cli/terminal.ts';
 
 /** Creates a legacy command-line program, whose commands now also exist in `telltale`. */
 export function createLegacyProgram(name: string, description: string): Command {
@@ -15,7 +15,7 @@ export function createLegacyProgram(name: string, description: string): Command 
 
 /** Returns the exit code: 0 on success, 1 on a rejection, failure or usage error. */
 export function runLegacyProgram(program: Command, args: readonly string[], at: Terminal = process): Promise<number> {
-  return runAt(at, async () => {
+  return runWithTerminal(at, async () => {
     try {
       await program.parseAsync([...args], { from: 'user' });
       return Number(terminal().exitCode ?? 0);

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
 import { connectAsync } from 'mqtt';
 import { z } from 'zod';
-import { untilProjected } from '../../cli/stores/with-stores.ts';
+import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { newTokenSchema } from '../../contracts/operations/tokens.ts';
 import { createLocalOperator } from '../../control/actor.ts';
 import { addAccount } from '../../control/identity/accounts/add-account.ts';
@@ -88,7 +88,7 @@ async function createToken(handle: string, role: 'operator' | 'admin'): Promise<
 test('a client made from the API’s own document adds a device, hears of its alert and works on it', async () => {
   const scope = { metrics: ['pga'] };
   const felt = thresholdRule({ id: 'felt', scope, headline: 'Felt', limit: 0.1, clear_limit: 0.05, status: 'Actual' });
-  await untilProjected(stores.server.url, await new Registry(stores.database).applyRules([felt]));
+  await waitForProjection(stores.server.url, await new Registry(stores.database).applyRules([felt]));
   const url = `http://127.0.0.1:${portOf('TELLTALE_API_PORT')}`;
   const program = await compileApiProgram('api-client.ts', url, join(folder, 'program'));
   const device = new SignedDevice('dev-1');

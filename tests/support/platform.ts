@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readRules } from '../../cli/rules-file.ts';
-import { untilProjected } from '../../cli/stores/with-stores.ts';
+import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { DATA_PLANE, mapServices, SERVICE_NAMES, SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -150,7 +150,7 @@ export class TestPlatform {
     const { databaseUrl: url, redisUrl } = this.stores;
     const database = openPostgres({ url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
     try {
-      await untilProjected(redisUrl, await write(new Registry(database)));
+      await waitForProjection(redisUrl, await write(new Registry(database)));
     } finally {
       await endPostgres(database);
     }

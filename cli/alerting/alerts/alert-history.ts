@@ -2,8 +2,8 @@ import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
-import { withBothStores } from './operate-alerts.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
+import { withDatabaseAndRedis } from './operate-alerts.ts';
 
 const MAX_LIMIT = 1000;
 
@@ -17,8 +17,8 @@ export async function printHistory(options: HistoryOptions): Promise<void> {
   const limit = Number(options.limit);
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT)
     throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
-  const choice = { device: options.device, rule: options.rule, limit };
-  const { items } = await withBothStores((stores) => listAlerts(stores, localOperator(), choice));
+  const query = { device: options.device, rule: options.rule, limit };
+  const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
   const rows = items.map((alert) => [
     alert.began_at,
     alert.ended_at ?? '',
@@ -28,6 +28,6 @@ export async function printHistory(options: HistoryOptions): Promise<void> {
     alert.device?.id ?? '',
     alert.id,
   ]);
-  const heads = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id'];
-  tellResult(options, { alerts: items }, rows.length === 0 ? ['no alerts'] : formatTable(heads, rows));
+  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id'];
+  printResult(options, { alerts: items }, rows.length === 0 ? ['no alerts'] : formatTable(headers, rows));
 }

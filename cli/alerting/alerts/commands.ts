@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
 import type { printHistory } from './alert-history.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { acknowledgeAlert } from './operate-alerts.ts';
 import type { tailAlerts } from './tail-alerts.ts';
 
 export function addAlertCommands(program: Command): void {
-  const alerts = addGroup(program, 'alerts', 'alerts that rules have raised');
+  const alerts = addGroup(program, 'alerts', 'list and manage alerts');
   addCommand(alerts, {
     usage: 'list',
     description: 'list active alerts',
@@ -19,60 +19,60 @@ export function addAlertCommands(program: Command): void {
   })
     .option('--device <device>', 'only alerts about this device')
     .option('--rule <rule>', 'only alerts of this rule')
-    .option('--limit <number>', 'at most this many', '50')
+    .option('--limit <number>', 'maximum number of results', '50')
     .action(async (options: Parameters<typeof printHistory>[0]) =>
       (await import('./alert-history.ts')).printHistory(options),
     );
   addCommand(alerts, {
     usage: 'tail',
-    description: 'print every change of an alert as it happens, until Ctrl-C; with --json one object a line',
+    description: 'stream alert transitions until Ctrl-C; with --json, one object per line',
     examples: ['alerts tail', 'alerts tail --zone harbour --min-severity Severe --json', 'alerts tail --count 1'],
   })
     .option(
       '--url <url>',
-      'alert stream (default: TELLTALE_ALERTS_URL, else the platform that runs here, else ws://127.0.0.1:8081/ws/alerts)',
+      'alert stream (default: TELLTALE_ALERTS_URL, then the local platform, then ws://127.0.0.1:8081/ws/alerts)',
     )
     .option('--token-file <file>', 'file with a token, if alerts are not public')
     .option('--zone <zone...>', 'only alerts in these zones, and earthquakes that will shake them')
     .option('--min-severity <severity>', 'lowest severity to print: Extreme, Severe, Moderate, Minor or Unknown')
     .option('--min-intensity <mmi>', 'only earthquakes expected to reach this intensity, 3 to 10; other alerts pass')
-    .option('--status <status...>', 'Actual, Exercise, Test (default: all of them)')
-    .option('--count <number>', 'stop after this many')
+    .option('--status <status...>', 'Actual, Exercise, Test (default: all)')
+    .option('--count <number>', 'exit after this many transitions')
     .action(async (options: Parameters<typeof tailAlerts>[0]) =>
       (await import('./tail-alerts.ts')).tailAlerts(options),
     );
   addCommand(alerts, {
     usage: 'ack <alert-id>',
-    description: 'acknowledge an alert: subscribers see who is looking after it',
+    description: 'acknowledge an alert; subscribers see who acknowledged it',
     examples: ['alerts ack 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 --by ana --note "On my way."'],
   })
-    .requiredOption('--by <name>', 'who is looking after it')
-    .option('--note <text>', 'a note that everybody can read')
+    .requiredOption('--by <name>', 'your name')
+    .option('--note <text>', 'note, visible to all subscribers')
     .action(async (id: string, options: Parameters<typeof acknowledgeAlert>[1]) =>
       (await import('./operate-alerts.ts')).acknowledgeAlert(id, options),
     );
   addCommand(alerts, {
     usage: 'cancel <alert-id>',
-    description: 'cancel a false alert; it can be raised again only after its cause has ended and come back',
+    description: 'cancel a false alert; it can be raised again only after its condition clears and recurs',
     examples: ['alerts cancel 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 --by ana --note "A door was slammed."'],
   })
-    .requiredOption('--by <name>', 'who cancels it')
-    .option('--note <text>', 'the reason, which everybody can read')
+    .requiredOption('--by <name>', 'your name')
+    .option('--note <text>', 'reason, visible to all subscribers')
     .action(async (id: string, options: Parameters<typeof acknowledgeAlert>[1]) =>
       (await import('./operate-alerts.ts')).cancelAlert(id, options),
     );
   addCommand(alerts, {
     usage: 'release <alert-id>',
-    description: 'give up an acknowledged alert, so that somebody else can take it',
+    description: 'unacknowledge an alert',
     examples: ['alerts release 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 --by ana'],
   })
-    .requiredOption('--by <name>', 'who gives it up')
+    .requiredOption('--by <name>', 'your name')
     .action(async (id: string, options: Parameters<typeof acknowledgeAlert>[1]) =>
       (await import('./operate-alerts.ts')).releaseAlert(id, options),
     );
   addCommand(alerts, {
     usage: 'comment <alert-id> <text>',
-    description: 'add a comment for colleagues; subscribers do not see it',
+    description: 'add an internal comment, which subscribers do not see',
     examples: ['alerts comment 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 "The road is closed." --by ana'],
   })
     .requiredOption('--by <name>', 'your name')

@@ -1,4 +1,4 @@
-interface Located {
+interface LocatedAlert {
   readonly rule: string;
   readonly rule_kind: string;
   readonly subject: string;
@@ -7,7 +7,7 @@ interface Located {
 }
 
 /** The rule and where it fired. A quorum's subject is an internal key, so its position is printed instead. */
-export function describeSubject({ rule, rule_kind: kind, subject, position, evidence }: Located): string {
+export function describeSubject({ rule, rule_kind: kind, subject, position, evidence }: LocatedAlert): string {
   if (kind !== 'quorum') return `${rule} at ${subject}`;
   if (position === null) return rule;
   const { lat, lon } = position;

@@ -8,12 +8,12 @@ import { explainZoneName } from '../../../core/detection/rules/rule-validation.t
 import { closestWord } from '../../../core/text/closest-word.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { createInterrupt } from '../../options/interrupt.ts';
+import { createInterruptSignal } from '../../options/interrupt.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { describeEvidence } from '../../output/describe-evidence.ts';
-import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { DEFAULT_ALERTS_URL, findAlertsUrl } from '../../stores/find-service-urls.ts';
-import { loadRunning, lookForStores } from '../../stores/find-stores.ts';
+import { loadLocalPlatform, resolveStoreUrls } from '../../stores/find-stores.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { createLocalTokenSource } from '../../identity/tokens/sign-token.ts';
 import { describeSubject } from './describe-subject.ts';
@@ -30,14 +30,17 @@ interface TailOptions extends OutputOptions {
   readonly count?: string;
 }
 
-/** A subscriber like any other: it comes back after a lost connection, and goes on where it was. Ctrl-C ends it, and that is no failure. */
+/**
+ * Streams alerts as an ordinary subscriber, reconnecting and resuming after a lost connection. Ctrl-C exits with code
+ * 0.
+ */
 export async function tailAlerts(options: TailOptions): Promise<void> {
   const filter = parseFilter(options);
-  await warnOfUnknown(options.zone ?? []);
-  const most = options.count === undefined ? Infinity : parseCount(options.count);
+  await warnAboutUnknownZones(options.zone ?? []);
+  const maxCount = options.count === undefined ? Infinity : parseCount(options.count);
   const url = await findAlertsUrl(options.url);
   const token = options.tokenFile === undefined ? await findLocalToken(url) : readTextFile(options.tokenFile).trim();
-  const interrupt = createInterrupt();
+  const interrupt = createInterruptSignal();
   const finished = new AbortController();
   let failure: CommandFailure | undefined;
   const end = (reason?: CommandFailure): void => {
@@ -46,58 +49,62 @@ export async function tailAlerts(options: TailOptions): Promise<void> {
   };
   interrupt.addEventListener('abort', () => end());
   const client = openClient(url, filter, token);
-  let told = 0;
+  let printed = 0;
   client.on('alert', (alert) => {
-    if (told >= most) return;
-    told += 1;
-    tellResult(options, alert, [formatAlert(alert)]);
-    if (told >= most) end();
+    if (printed >= maxCount) return;
+    printed += 1;
+    printResult(options, alert, [formatAlert(alert)]);
+    if (printed >= maxCount) end();
   });
   client.on('state', (state) => {
-    if (state === 'live') tellAside(`listening to ${url}; Ctrl-C ends it`);
+    if (state === 'live') printNotice(`listening to ${url}; press Ctrl-C to stop`);
   });
   client.on('gap', ({ reason }) => {
-    tellAside(`alerts may have been missed (${reason}): "telltale alerts list" has those that are active`);
+    printNotice(`alerts may have been missed (${reason}): "telltale alerts list" shows the active ones`);
   });
-  client.on('hearing', (isHearing) => {
-    tellAside(
-      isHearing ? 'the server is receiving alerts again' : 'the server has lost its alert feed: alerts may be delayed',
+  client.on('hearing', (isReceiving) => {
+    printNotice(
+      isReceiving
+        ? 'the server is receiving alerts again'
+        : 'the server has lost its alert feed: alerts may be delayed',
     );
   });
   client.on('problem', ({ code, detail }) => {
     if (code === 'unauthorized' || code === 'token-expired' || code === 'no-token') {
       end(
         new CommandFailure(
-          `${url} asks for a token (${detail}): make one with "telltale token", and give --token-file`,
+          `${url} requires a token (${detail}): create one with "telltale token" and pass it with --token-file`,
         ),
       );
-    } else tellAside(`${url}: ${detail}; trying again`);
+    } else printNotice(`${url}: ${detail}; retrying`);
   });
   if (!finished.signal.aborted) await once(finished.signal, 'abort');
   client.close();
   if (failure !== undefined) throw failure;
 }
 
-/** A zone that does not exist yet is waited for. Whoever has no database here is told nothing. */
-async function warnOfUnknown(zones: readonly string[]): Promise<void> {
+/** Warns about zones that do not exist yet; the subscription still includes them. Skipped without database access. */
+async function warnAboutUnknownZones(zones: readonly string[]): Promise<void> {
   for (const zone of zones) {
-    const mistake = explainZoneName(zone);
-    if (mistake !== undefined) throw new UsageFailure(`--zone ${mistake}; several stand with a space between them`);
+    const invalid = explainZoneName(zone);
+    if (invalid !== undefined) throw new UsageFailure(`--zone ${invalid}; separate multiple values with spaces`);
   }
-  const { databaseUrl } = await lookForStores();
+  const { databaseUrl } = await resolveStoreUrls();
   if (zones.length === 0 || databaseUrl === undefined) return;
   const known = await withStores((stores) => listZones(stores, localOperator())).catch(() => undefined);
   if (known === undefined) return;
   const ids = known.map(({ zone }) => zone);
   for (const zone of zones.filter((each) => !ids.includes(each))) {
-    const meant = closestWord(zone, ids);
-    tellAside(`warning: there is no zone ${zone} yet${meant === undefined ? '' : `; is ${meant} meant?`}`);
+    const suggestion = closestWord(zone, ids);
+    printNotice(
+      `warning: there is no zone ${zone} yet${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
+    );
   }
 }
 
-/** Only for the platform that runs in this folder: its tokens are never sent elsewhere. */
+/** Returns a token source only if `url` is the local platform, so its tokens are never sent to another server. */
 async function findLocalToken(url: string): Promise<Token | undefined> {
-  const running = await loadRunning();
+  const running = await loadLocalPlatform();
   return running?.alerts_url === url && running.alert_tokens
     ? createLocalTokenSource(running.alert_tokens, 'cli')
     : undefined;
@@ -107,16 +114,16 @@ function openClient(url: string, filter: AlertFilter, token: Token | undefined):
   try {
     return new AlertClient({ url, WebSocket, filters: [filter], ...(token !== undefined && { token }) });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new UsageFailure(`--url ${url} is no address such as ${DEFAULT_ALERTS_URL}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new UsageFailure(`--url ${url} is not a URL such as ${DEFAULT_ALERTS_URL}: ${reason}`);
   }
 }
 
 function parseFilter({ zone, minSeverity, minIntensity, status }: TailOptions): AlertFilter {
   const severity = severitySchema.optional().safeParse(minSeverity);
-  if (!severity.success) throw new UsageFailure(`--min-severity is one of ${severitySchema.options.join(', ')}`);
+  if (!severity.success) throw new UsageFailure(`--min-severity must be one of ${severitySchema.options.join(', ')}`);
   const statuses = capStatusSchema.array().safeParse(status ?? capStatusSchema.options);
-  if (!statuses.success) throw new UsageFailure(`--status is one of ${capStatusSchema.options.join(', ')}`);
+  if (!statuses.success) throw new UsageFailure(`--status must be one of ${capStatusSchema.options.join(', ')}`);
   const intensity = minIntensitySchema
     .optional()
     .safeParse(minIntensity === undefined ? undefined : Number(minIntensity));
@@ -130,17 +137,17 @@ function parseFilter({ zone, minSeverity, minIntensity, status }: TailOptions): 
 }
 
 function parseCount(text: string): number {
-  if (!/^[1-9][0-9]{0,8}$/.test(text)) throw new UsageFailure('--count is a number above 0');
+  if (!/^[1-9][0-9]{0,8}$/.test(text)) throw new UsageFailure('--count must be a positive integer');
   return Number(text);
 }
 
 function formatAlert(alert: AlertMessage): string {
   const { decided_us, kind, severity, status, headline, rule_kind, evidence, note, actor } = alert;
   const at = new Date(Math.floor(decided_us / 1000)).toISOString();
-  const why = [
+  const reason = [
     ...describeEvidence(evidence, rule_kind),
     ...(actor === 'detection' ? [] : [actor]),
     ...(note === undefined ? [] : [note]),
   ].join(', ');
-  return `${at}  ${kind}  ${severity} (${status})  ${headline}: ${describeSubject(alert)}${why === '' ? '' : `  ${why}`}`;
+  return `${at}  ${kind}  ${severity} (${status})  ${headline}: ${describeSubject(alert)}${reason === '' ? '' : `  ${reason}`}`;
 }

@@ -2,9 +2,9 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
 export interface BacktestOptions {
-  /** File with one rule or a list of them. */
+  /** Path of a JSON file with one rule or a list of rules. */
   readonly rule: string;
-  /** Of the arrival of readings, Unix microseconds. */
+  /** Start of the period, by the readings' receive time, in Unix microseconds. */
   readonly from: number;
   readonly to: number;
   readonly json: boolean;
@@ -26,9 +26,11 @@ export function addBacktestOptions(command: Command): Command {
     .addOption(
       new Option('--from <time>', 'readings received at this time or later').argParser(parseTime).makeOptionMandatory(),
     )
-    .addOption(new Option('--to <time>', 'measured before this time').argParser(parseTime).makeOptionMandatory());
+    .addOption(
+      new Option('--to <time>', 'readings measured before this time').argParser(parseTime).makeOptionMandatory(),
+    );
 }
 
-export function checkPeriod({ from, to }: Pick<BacktestOptions, 'from' | 'to'>): void {
+export function validatePeriod({ from, to }: Pick<BacktestOptions, 'from' | 'to'>): void {
   if (from >= to) throw new UsageFailure('--to must be later than --from');
 }

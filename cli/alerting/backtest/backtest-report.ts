@@ -4,10 +4,10 @@ import type { Evidence } from '../../../core/alerts/alert.ts';
 import { describeEvidence } from '../../output/describe-evidence.ts';
 import { formatTable } from '../../output/table.ts';
 
-const HEADS = ['time', 'after', 'what', 'severity', 'rule', 'subject', 'why'] as const;
+const HEADERS = ['time', 'delay', 'transition', 'severity', 'rule', 'subject', 'evidence'] as const;
 
-/** A table for people, and a sentence. */
-export function formatDryRun({ transitions, readings, devices, raised }: DryRunResult): readonly string[] {
+/** Formats a backtest as a table of transitions followed by a summary line. */
+export function formatBacktest({ transitions, readings, devices, raised }: DryRunResult): readonly string[] {
   const table = transitions.length === 0 ? [] : formatTransitions(transitions);
   const found = `${number(readings, 'reading')} of ${number(devices, 'device')}`;
   return [...table, `${found}: ${number(raised, 'alert')} would have been raised`];
@@ -29,7 +29,7 @@ function formatTransitions(transitions: readonly BacktestTransition[]): readonly
       explain(evidence, ruleKind),
     ],
   );
-  return formatTable(HEADS, rows);
+  return formatTable(HEADERS, rows);
 }
 
 function explain(evidence: Evidence, ruleKind: string): string {

@@ -6,8 +6,7 @@ export function addBacktestCommands(program: Command): void {
   addBacktestOptions(
     addCommand(program, {
       usage: 'backtest',
-      description:
-        'run rules over stored readings and print what they would have raised, when and why; nobody is alerted',
+      description: 'run rules over stored readings and print the alerts they would have raised; sends no notifications',
       examples: ['backtest --rule rules.json --from 2026-11-21T00:00:00Z --to 2026-11-22T00:00:00Z'],
     }),
   ).action(async (options: BacktestOptions) => (await import('./backtest.ts')).backtest(options));

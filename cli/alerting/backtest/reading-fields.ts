@@ -1,86 +1,86 @@
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { TableNumberParser } from '../../../core/text/decimal-comma.ts';
-import { parseMoment } from './parse-moment.ts';
+import { parseTimestamp } from './parse-timestamp.ts';
 
-export const MEMBERS = ['device', 'metric', 'time', 'value', 'unit', 'lat', 'lon'] as const;
-type Member = (typeof MEMBERS)[number];
+export const READING_FIELDS = ['device', 'metric', 'time', 'value', 'unit', 'lat', 'lon'] as const;
+type FieldName = (typeof READING_FIELDS)[number];
 
-/** As programs write that there is no value. */
-const NOTHING = /^(|null|nan|na|n\/a|none)$/i;
+/** Common spellings of a missing value in exported data. */
+const MISSING_VALUE = /^(|null|nan|na|n\/a|none)$/i;
 
-/** The members of one reading; each is read, or refused with its name, its value and the reason. */
+/** Typed accessors for the fields of one reading. An invalid field throws with its name, value and the reason. */
 export class ReadingFields {
-  readonly #members: ReadonlyMap<string, unknown>;
-  readonly #refusal: string;
+  readonly #values: ReadonlyMap<string, unknown>;
+  readonly #errorPrefix: string;
   readonly #comma: TableNumberParser;
 
-  constructor(members: ReadonlyMap<string, unknown>, refusal: string, comma: TableNumberParser) {
-    this.#members = members;
-    this.#refusal = refusal;
+  constructor(values: ReadonlyMap<string, unknown>, errorPrefix: string, comma: TableNumberParser) {
+    this.#values = values;
+    this.#errorPrefix = errorPrefix;
     this.#comma = comma;
-    const unknown = [...members.keys()].find((name) => !isMember(name));
+    const unknown = [...values.keys()].find((name) => !isReadingField(name));
     if (unknown !== undefined) {
-      this.#fail(`"${unknown}" is no member of a reading: they are ${MEMBERS.join(', ')}`);
+      this.#fail(`"${unknown}" is not a field of a reading: expected ${READING_FIELDS.join(', ')}`);
     }
   }
 
-  /** Absent, or there without anything in it. */
-  isEmpty(name: Member): boolean {
-    const value = this.#members.get(name);
-    return value === undefined || value === null || (typeof value === 'string' && NOTHING.test(value.trim()));
+  /** Whether the field is absent or has no value. */
+  isEmpty(name: FieldName): boolean {
+    const value = this.#values.get(name);
+    return value === undefined || value === null || (typeof value === 'string' && MISSING_VALUE.test(value.trim()));
   }
 
-  /** There, without anything in it. */
-  isGap(name: Member): boolean {
-    return this.#members.has(name) && this.isEmpty(name);
+  /** Whether the field is present but has no value. */
+  isGap(name: FieldName): boolean {
+    return this.#values.has(name) && this.isEmpty(name);
   }
 
-  text(name: Member): string {
-    const value = this.#members.get(name);
+  text(name: FieldName): string {
+    const value = this.#values.get(name);
     if (typeof value === 'string' && value.trim() !== '') return value.trim();
-    return this.refuse(name, 'is no text');
+    return this.reject(name, 'is not a string');
   }
 
   timeUs(): number {
-    const value = this.#members.get('time');
-    const time = typeof value === 'string' || typeof value === 'number' ? parseMoment(value) : undefined;
+    const value = this.#values.get('time');
+    const time = typeof value === 'string' || typeof value === 'number' ? parseTimestamp(value) : undefined;
     if (time?.ok === true) return time.value;
-    return this.refuse('time', time?.error ?? 'is no time');
+    return this.reject('time', time?.error ?? 'is not a timestamp');
   }
 
-  /** True and false are 1 and 0, as for rules. */
-  number(name: Member): number {
-    const value = this.#members.get(name);
+  /** Booleans are read as 1 and 0, as in rule evaluation. */
+  number(name: FieldName): number {
+    const value = this.#values.get(name);
     if (typeof value === 'number' || typeof value === 'boolean') return Number(value);
-    const text = textOf(value);
+    const text = trimmedText(value);
     if (/^(true|false)$/i.test(text)) return Number(text.toLowerCase() === 'true');
     const number = this.#comma.parse(text);
     if (number?.ok === true) return number.value;
-    return this.refuse(name, number?.error ?? 'is no number, and rules compare numbers');
+    return this.reject(name, number?.error ?? 'is not a number; rules compare only numbers');
   }
 
   degrees(name: 'lat' | 'lon'): number {
     const degrees = this.number(name);
     return Math.abs(degrees) <= (name === 'lat' ? 90 : 180)
       ? degrees
-      : this.refuse(name, 'is no such angle in degrees');
+      : this.reject(name, 'is out of range for a coordinate in degrees');
   }
 
-  refuse(name: Member, why: string): never {
-    const value = this.#members.get(name);
-    return this.#fail(value === undefined ? `"${name}" is missing` : `"${name}" ${JSON.stringify(value)} ${why}`);
+  reject(name: FieldName, reason: string): never {
+    const value = this.#values.get(name);
+    return this.#fail(value === undefined ? `"${name}" is missing` : `"${name}" ${JSON.stringify(value)} ${reason}`);
   }
 
   #fail(problem: string): never {
-    throw new CommandFailure(`${this.#refusal}\n  ${problem}`);
+    throw new CommandFailure(`${this.#errorPrefix}\n  ${problem}`);
   }
 }
 
-export function isMember(name: string): name is Member {
-  return MEMBERS.some((known) => known === name);
+export function isReadingField(name: string): name is FieldName {
+  return READING_FIELDS.some((known) => known === name);
 }
 
-/** Of what is written as a text, without spaces around it. */
-export function textOf(value: unknown): string {
+/** Returns the trimmed string, or '' for any other type. */
+export function trimmedText(value: unknown): string {
   return typeof value === 'string' ? value.trim() : '';
 }

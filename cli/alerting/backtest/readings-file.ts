@@ -8,13 +8,13 @@ import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { TableNumberParser } from '../../../core/text/decimal-comma.ts';
 import { parseTable } from '../../../core/text/parse-table.ts';
-import { MEMBERS, ReadingFields, textOf } from './reading-fields.ts';
+import { READING_FIELDS, ReadingFields, trimmedText } from './reading-fields.ts';
 
-/** What somebody has written down as one reading. */
+/** One unvalidated reading from the file. */
 interface Written {
-  /** What is said before the reason when it is none: where it is, and what it should look like. */
+  /** First line of any error about this reading: its location in the file and an example of the format. */
   readonly refusal: string;
-  /** By the names of their members or columns. */
+  /** Values by JSON field name or CSV column name. */
   readonly members: ReadonlyMap<string, unknown>;
 }
 
@@ -22,22 +22,24 @@ const JSON_EXAMPLE = '{"device": "dev-1", "metric": "temperature", "time": "2026
 const TABLE_EXAMPLE = 'dev-1,temperature,2026-11-22T10:00:00Z,21.5 below device,metric,time,value';
 
 /**
- * Readings that somebody has written down: JSON objects, one a line or in a list, or a table with a line of names (CSV). Each is taken as if it
- * had come at its own time. A line without a value is a gap, and is left out.
+ * Parses readings from JSON Lines, a JSON array or CSV with a header row. Each reading is treated as received at its
+ * own timestamp. Rows without a value are gaps and are skipped.
  */
 export function parseReadingsFile(text: string, file: string): readonly RunPack[] {
-  const written = /^\s*[{[]/.test(text) ? parseObjects(text, file) : parseRows(text, file);
+  const rawReadings = /^\s*[{[]/.test(text) ? parseObjects(text, file) : parseRows(text, file);
   const comma = new TableNumberParser(
-    written.flatMap(({ members }) => ['value', 'lat', 'lon'].map((name) => textOf(members.get(name)))),
+    rawReadings.flatMap(({ members: values }) => ['value', 'lat', 'lon'].map((name) => trimmedText(values.get(name)))),
   );
-  return written
-    .flatMap(({ refusal, members }) => readingOf(new ReadingFields(members, refusal, comma)) ?? [])
+  return rawReadings
+    .flatMap(
+      ({ refusal: errorPrefix, members: values }) => readingOf(new ReadingFields(values, errorPrefix, comma)) ?? [],
+    )
     .sort((a, b) => a.timeUs - b.timeUs)
     .map((reading) => ({ device: reading.device, arrivedUs: reading.timeUs, readings: [reading] }));
 }
 
-/** Devices of which nothing is known but what they sent. */
-export function strangersOf(packs: readonly RunPack[]): readonly RunDevice[] {
+/** Builds default records (no position, tags or zones) for the devices that appear in the packs. */
+export function placeholderDevices(packs: readonly RunPack[]): readonly RunDevice[] {
   return [...new Set(packs.map(({ device }) => device))].map((device) => ({
     device,
     site: null,
@@ -51,73 +53,75 @@ export function strangersOf(packs: readonly RunPack[]): readonly RunDevice[] {
 
 function parseObjects(text: string, file: string): readonly Written[] {
   if (text.trimStart().startsWith('[')) {
-    const list = parseObject(text, refusalOf(file, JSON_EXAMPLE));
+    const list = parseObject(text, errorPrefixOf(file, JSON_EXAMPLE));
     if (Array.isArray(list)) {
-      return list.map((each, index) => writtenOf(each, refusalOf(`${file}, reading ${index + 1}`, JSON_EXAMPLE)));
+      return list.map((each, index) =>
+        toRawReading(each, errorPrefixOf(`${file}, reading ${index + 1}`, JSON_EXAMPLE)),
+      );
     }
   }
   return text.split(/\r\n|\n|\r/).flatMap((line, index) => {
     if (line.trim() === '') return [];
-    const refusal = refusalOf(`${file}, line ${index + 1}`, JSON_EXAMPLE);
-    return [writtenOf(parseObject(line, refusal), refusal)];
+    const errorPrefix = errorPrefixOf(`${file}, line ${index + 1}`, JSON_EXAMPLE);
+    return [toRawReading(parseObject(line, errorPrefix), errorPrefix)];
   });
 }
 
-function refusalOf(where: string, example: string): string {
-  return `${where}: no reading. It should look like ${example}`;
+function errorPrefixOf(where: string, example: string): string {
+  return `${where}: invalid reading. It should look like ${example}`;
 }
 
-function parseObject(text: string, refusal: string): unknown {
+function parseObject(text: string, errorPrefix: string): unknown {
   const json = parseJsonText(text.trim());
-  if (!json.ok) throw new CommandFailure(`${refusal}\n  ${json.error}`);
+  if (!json.ok) throw new CommandFailure(`${errorPrefix}\n  ${json.error}`);
   const repeated = findDuplicateJsonKey(text);
-  if (repeated !== undefined) throw new CommandFailure(`${refusal}\n  "${repeated}" is there twice`);
+  if (repeated !== undefined) throw new CommandFailure(`${errorPrefix}\n  "${repeated}" appears twice`);
   return json.value;
 }
 
-function writtenOf(input: unknown, refusal: string): Written {
-  if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new CommandFailure(refusal);
-  return { refusal, members: new Map(Object.entries(input)) };
+function toRawReading(input: unknown, errorPrefix: string): Written {
+  if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new CommandFailure(errorPrefix);
+  return { refusal: errorPrefix, members: new Map(Object.entries(input)) };
 }
 
 function parseRows(text: string, file: string): readonly Written[] {
-  const [head, ...rows] = parseTable(text);
-  const names = head?.cells.map((name) => name.toLowerCase()) ?? [];
-  if (head === undefined || !names.includes('device') || !names.includes('time')) {
+  const [header, ...rows] = parseTable(text);
+  const names = header?.cells.map((name) => name.toLowerCase()) ?? [];
+  if (header === undefined || !names.includes('device') || !names.includes('time')) {
     throw new CommandFailure(
-      `${refusalOf(`${file}, line ${head?.line ?? 1}`, JSON_EXAMPLE)}\n  or be a table that begins with the line device,metric,time,value`,
+      `${errorPrefixOf(`${file}, line ${header?.line ?? 1}`, JSON_EXAMPLE)}\n  or be a table that begins with the line device,metric,time,value`,
     );
   }
   return rows.flatMap(({ line, cells }) => {
-    const members = new Map(
-      cells.map((cell, index) => [names[index] ?? '', cell] as const).filter(([name]) => isOurs(name)),
+    const values = new Map(
+      cells.map((cell, index) => [names[index] ?? '', cell] as const).filter(([name]) => isReadingColumn(name)),
     );
-    return [...members.values()].every((cell) => cell === '')
+    return [...values.values()].every((cell) => cell === '')
       ? []
-      : [{ refusal: refusalOf(`${file}, line ${line}`, TABLE_EXAMPLE), members }];
+      : [{ refusal: errorPrefixOf(`${file}, line ${line}`, TABLE_EXAMPLE), members: values }];
   });
 }
 
-/** Tables have columns for others too; one that is nearly ours, such as "units", is a mistake. */
-function isOurs(column: string): boolean {
-  return MEMBERS.some((member) => column.startsWith(member));
+/** Unrelated columns are ignored. Near misses such as "units" are kept, so that they are reported as errors. */
+function isReadingColumn(column: string): boolean {
+  return READING_FIELDS.some((field) => column.startsWith(field));
 }
 
-/** Undefined for a gap. */
+/** Returns undefined if the row has no value (a gap). */
 function readingOf(fields: ReadingFields): NumericReading | undefined {
   const [device, timeUs] = [fields.text('device'), fields.timeUs()];
-  if (parseDeviceId(device) === undefined) fields.refuse('device', 'is no id that a device can have');
+  if (parseDeviceId(device) === undefined) fields.reject('device', 'is not a valid device id');
   if (!fields.isEmpty('lat') || !fields.isEmpty('lon')) {
-    if (!fields.isEmpty('value')) fields.refuse('value', 'is in one reading with lat and lon: give each its own');
+    if (!fields.isEmpty('value')) fields.reject('value', 'cannot be combined with lat and lon: use separate readings');
     const position = { lat: fields.degrees('lat'), lon: fields.degrees('lon') };
     return { device, timeUs, metric: POSITION_METRIC, value: 0, position };
   }
   const metric = fields.text('metric');
-  if (parseMetricName(metric) === undefined) fields.refuse('metric', 'is no name that a metric can have');
+  if (parseMetricName(metric) === undefined) fields.reject('metric', 'is not a valid metric name');
   if (fields.isGap('value')) return undefined;
   const value = fields.number('value');
   if (fields.isEmpty('unit')) return { device, timeUs, metric, value };
   const unit = primaryUnitOf(fields.text('unit'));
-  if (unit === undefined) return fields.refuse('unit', 'is no unit of SenML, such as Cel, %RH, hPa or km/h');
+  if (unit === undefined) return fields.reject('unit', 'is not a SenML unit such as Cel, %RH, hPa or km/h');
   return { device, timeUs, metric, value: unit.toPrimary(value), unit: unit.unit };
 }

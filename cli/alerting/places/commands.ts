@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { PlaceOptions } from './places.ts';
 
 export function addPlaceCommands(program: Command): void {
   const places = addGroup(program, 'places', 'named places, which earthquake warnings mention first');
   addCommand(places, {
     usage: 'add <name>',
-    description: 'name a place',
+    description: 'add a named place',
     examples: ['places add Norcia --lat 42.792 --lon 13.093'],
   })
     .requiredOption('--lat <degrees>', 'latitude')

@@ -6,9 +6,9 @@ import { describeNamedPlace, listNamedPlaces, placeNotFound } from '../../../con
 import { parsePosition, type PositionOptions } from '../../fleet/devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { applyChange, withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 export interface PlaceOptions extends PositionOptions, OutputOptions {
   readonly name?: string;
@@ -16,9 +16,9 @@ export interface PlaceOptions extends PositionOptions, OutputOptions {
 
 export async function add(name: string, options: PlaceOptions): Promise<void> {
   const { lat, lon } = parsePosition(options);
-  const input = takeOutcome(parseInput(placeInputSchema, { name, lat, lon }), { name: 'the name' });
+  const input = unwrapOutcome(parseInput(placeInputSchema, { name, lat, lon }), { name: 'the name' });
   const place = await applyChange((stores) => addPlace(stores, localOperator(), input));
-  tellDone(options, toJson(place), `added the place ${place.id}`);
+  printConfirmation(options, toJson(place), `added the place ${place.id}`);
 }
 
 export async function change(id: string, options: PlaceOptions): Promise<void> {
@@ -30,12 +30,12 @@ export async function change(id: string, options: PlaceOptions): Promise<void> {
     const input = parseInput(placeInputSchema, { name: options.name ?? stored.name, lat, lon });
     return input.ok ? await changePlace(stores, localOperator(), id, input.value) : input;
   });
-  tellDone(options, toJson(place), `changed the place ${place.id}`);
+  printConfirmation(options, toJson(place), `changed the place ${place.id}`);
 }
 
 export async function remove(id: string, options: OutputOptions): Promise<void> {
   await applyChange((stores) => deletePlace(stores, localOperator(), id));
-  tellDone(options, { place: id, deleted: true }, `deleted the place ${id}`);
+  printConfirmation(options, { place: id, deleted: true }, `deleted the place ${id}`);
 }
 
 export async function list(options: OutputOptions): Promise<void> {
@@ -43,7 +43,7 @@ export async function list(options: OutputOptions): Promise<void> {
   const places = named.map(describeNamedPlace).map(toJson);
   const rows = places.map(({ place, name, lat, lon }) => [place, name, String(lat), String(lon)]);
   const lines = places.length === 0 ? ['no named places'] : formatTable(['place', 'name', 'lat', 'lon'], rows);
-  tellResult(options, { places }, lines);
+  printResult(options, { places }, lines);
 }
 
 function toJson({ id, name, position: { coordinates } }: Place) {

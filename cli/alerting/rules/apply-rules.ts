@@ -1,26 +1,26 @@
 import { applyRules as apply } from '../../../control/alerting/rules/apply-rules.ts';
-import { counted } from '../../output/counted.ts';
+import { countWithVerb } from '../../output/counted.ts';
 import { localOperator } from '../../operator.ts';
-import { tellAside, tellDone, type OutputOptions } from '../../output/tell.ts';
-import { untilProjected, withKnownStores } from '../../stores/with-stores.ts';
-import { takeListed } from '../../take-outcome.ts';
+import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { waitForProjection, withConfiguredStores } from '../../stores/with-stores.ts';
+import { unwrapFileOutcome } from '../../unwrap-outcome.ts';
 import { readNewRules } from '../../rules-file.ts';
 
 export async function applyRules(file: string, options: OutputOptions): Promise<void> {
   const rules = readNewRules(file);
-  const { applied, warnings } = await withKnownStores(async (stores, redisUrl) => {
+  const { applied, warnings } = await withConfiguredStores(async (stores, redisUrl) => {
     const outcome = await apply(stores, localOperator(), rules);
-    const head = `${file}: nothing is applied`;
-    const { result, registryVersion } = takeListed(
+    const head = `${file}: nothing was applied`;
+    const { result, registryVersion } = unwrapFileOutcome(
       outcome,
       head,
       ({ pointer, detail }) => `rule ${pointer.slice(1)}: ${detail}`,
     );
-    await untilProjected(redisUrl, registryVersion);
+    await waitForProjection(redisUrl, registryVersion);
     return result;
   });
-  tellDone(options, { applied }, `${counted(rules.length, 'rule')} applied`);
-  // Health warnings name their rule themselves.
+  printConfirmation(options, { applied }, `${countWithVerb(rules.length, 'rule')} applied`);
+  // Health warnings already start with the rule id.
   for (const { rule, warning } of warnings)
-    tellAside(`warning: ${warning.startsWith('rule ') ? '' : `rule ${rule}: `}${warning}`);
+    printNotice(`warning: ${warning.startsWith('rule ') ? '' : `rule ${rule}: `}${warning}`);
 }

@@ -3,10 +3,10 @@ import { listRules as list, type ListedRule } from '../../../control/alerting/ru
 import { muteSchema } from '../../../core/detection/rules/active-hours.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 
-/** The newest version of each. */
+/** Prints the latest version of each rule. */
 export async function listRules(options: OutputOptions): Promise<void> {
   const rules = await withStores((stores) => list(stores, localOperator()));
   const rows = rules.map((rule) => [
@@ -18,8 +18,8 @@ export async function listRules(options: OutputOptions): Promise<void> {
     textOf(rule.definition['headline']),
     rule.applied_at,
   ]);
-  const heads = ['rule', 'version', 'kind', 'is', 'severity', 'headline', 'applied'];
-  tellResult(options, { rules }, rules.length === 0 ? ['no rules'] : formatTable(heads, rows));
+  const headers = ['rule', 'version', 'kind', 'state', 'severity', 'headline', 'applied'];
+  printResult(options, { rules }, rules.length === 0 ? ['no rules'] : formatTable(headers, rows));
 }
 
 function stateOf({ enabled, definition }: ListedRule): string {

@@ -1,10 +1,10 @@
 import * as control from '../../../control/fleet/credentials/change-api-keys.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
-import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { applyChange } from '../../stores/with-stores.ts';
 
-/** The new API key alone is on standard output: it is shown only here. */
+/** Prints only the new API key on stdout. The key cannot be retrieved again. */
 export async function rotateApiKey(
   deviceId: string,
   options: OutputOptions & { readonly overlap: string },
@@ -12,11 +12,11 @@ export async function rotateApiKey(
   const overlapS = parseDuration(options.overlap) / 1000;
   await applyChange(
     (stores) => control.rotateApiKey(stores, localOperator(), deviceId, { overlap_s: overlapS }),
-    (made) => tellResult(options, made, [made.api_key]),
+    (created) => printResult(options, created, [created.api_key]),
   );
 }
 
 export async function revokeApiKey(id: string, options: OutputOptions): Promise<void> {
   await applyChange((stores) => control.revokeApiKey(stores, localOperator(), id));
-  tellDone(options, { api_key_id: id, revoked: true }, `the API key ${id} is revoked`);
+  printConfirmation(options, { api_key_id: id, revoked: true }, `the API key ${id} is revoked`);
 }

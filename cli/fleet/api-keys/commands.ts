@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { rotateApiKey } from './change-api-keys.ts';
 
 export function addApiKeyCommands(program: Command): void {
@@ -16,8 +16,8 @@ export function addApiKeyCommands(program: Command): void {
     );
   addCommand(apiKeys, {
     usage: 'revoke <id>',
-    description: 'revoke an API key for good; its id is the part between the underscores',
-    examples: ['api-keys revoke 4fzK0dXy'],
+    description: 'permanently revoke an API key; its id is the part between the underscores',
+    examples: ['api-keys revoke 4fzK0dXyAb12'],
   }).action(async (id: string, options: OutputOptions) =>
     (await import('./change-api-keys.ts')).revokeApiKey(id, options),
   );

@@ -5,11 +5,11 @@ import type { writeBrokerLogins } from './write-broker-logins.ts';
 export function addBrokerLoginCommands(program: Command): void {
   addCommand(program, {
     usage: 'broker-logins <folder>',
-    description: 'write the password file and topic ACL of Mosquitto from the registry',
+    description: 'generate the Mosquitto password file and topic ACL from the registry',
     examples: ['broker-logins /etc/mosquitto/telltale --ingest-password-file /etc/telltale/mqtt-password'],
   })
-    .requiredOption('--ingest-password-file <file>', 'file with the password of ingest, which logs in as _ingest')
-    .option('--pid-file <file>', 'PID file of Mosquitto, which is then told to reload')
+    .requiredOption('--ingest-password-file <file>', 'file with the MQTT password of the ingest service (user _ingest)')
+    .option('--pid-file <file>', 'Mosquitto PID file; the broker is sent SIGHUP to reload')
     .action(async (folder: string, options: Parameters<typeof writeBrokerLogins>[1]) =>
       (await import('./write-broker-logins.ts')).writeBrokerLogins(folder, options),
     );

@@ -1,19 +1,19 @@
 import type { Counter, Registry } from 'prom-client';
 import { MetricSet } from '../../../platform/metrics/metric-set.ts';
 
-/** They are compared every ten seconds. */
+/** Logins are refreshed at least every 10 s, so this allows several failed attempts before readiness fails. */
 const STALE_AFTER_S = 60;
 
-/** How the logins of a broker fare. */
-export class LoginsMetrics {
+/** Prometheus metrics and readiness state of the broker login sync. */
+export class BrokerLoginMetrics {
   readonly failures: Counter;
   #devices = 0;
   #isWritten = false;
-  #currentAtMs = performance.now();
+  #syncedAtMs = performance.now();
 
   constructor(registry: Registry) {
     const metrics = new MetricSet(registry);
-    this.failures = metrics.counter('broker_logins_failures_total', 'Failures to compare or write the logins.');
+    this.failures = metrics.counter('broker_logins_failures_total', 'Failed attempts to sync the broker logins.');
     metrics.reading(
       'broker_logins_stale_seconds',
       'Time since the logins last matched the registry; compared at least every ten seconds.',
@@ -22,23 +22,23 @@ export class LoginsMetrics {
     metrics.reading('broker_logins_devices', 'Devices that can log in to the broker.', () => this.#devices);
   }
 
-  /** The logins are what the registry says. */
+  /** Records that the login files match the registry. */
   refreshed(devices: number): void {
     this.#devices = devices;
     this.#isWritten = true;
-    this.#currentAtMs = performance.now();
+    this.#syncedAtMs = performance.now();
   }
 
-  /** What is missing, for `/readyz`. */
+  /** Returns the reasons why `/readyz` should fail; empty when ready. */
   readonly unready = (): readonly string[] => {
-    if (!this.#isWritten) return ['the logins of the broker have not been compared with the registry yet'];
+    if (!this.#isWritten) return ['the broker logins have not been synced with the registry yet'];
     const seconds = this.#staleSeconds();
     return seconds < STALE_AFTER_S
       ? []
-      : [`the logins of the broker have not followed the registry for ${Math.round(seconds)} s`];
+      : [`the broker logins have not been synced with the registry for ${Math.round(seconds)} s`];
   };
 
   #staleSeconds(): number {
-    return (performance.now() - this.#currentAtMs) / 1000;
+    return (performance.now() - this.#syncedAtMs) / 1000;
   }
 }

@@ -5,19 +5,19 @@ import { writeLogins } from './write-logins.ts';
 
 export interface LoginsTarget {
   readonly databaseUrl: string;
-  /** Where Mosquitto reads the two files. */
+  /** Directory from which Mosquitto reads the password and ACL files. */
   readonly folder: string;
-  /** Of ingest's password, as Mosquitto keeps it. */
+  /** Hash of the ingest service's MQTT password, in Mosquitto's format. */
   readonly ingestHash: string;
 }
 
 export interface RefreshedLogins {
   readonly devices: number;
-  /** Whether Mosquitto has something new to read. */
+  /** Whether either file changed, so that Mosquitto must reload. */
   readonly changed: boolean;
 }
 
-/** Brings the broker's files to what the registry says. */
+/** Regenerates the broker's password and ACL files from the registry. */
 export async function refreshLogins({ databaseUrl, folder, ingestHash }: LoginsTarget): Promise<RefreshedLogins> {
   const log = createLogger('broker-logins', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);

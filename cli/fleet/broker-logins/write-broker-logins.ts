@@ -1,10 +1,10 @@
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { tellDone, type OutputOptions } from '../../output/tell.ts';
-import { findStores } from '../../stores/find-stores.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { requireStoreUrls } from '../../stores/find-stores.ts';
 import { refreshLogins } from './refresh-logins.ts';
-import { readPidFile, tellBroker } from './tell-broker.ts';
+import { readPidFile, signalBrokerReload } from './signal-broker.ts';
 
 const MIN_PASSWORD_LENGTH = 16;
 
@@ -17,22 +17,23 @@ export async function writeBrokerLogins(folder: string, options: BrokerLoginsOpt
   const { ingestPasswordFile, pidFile } = options;
   const password = readTextFile(ingestPasswordFile).trim();
   if (password.length < MIN_PASSWORD_LENGTH) {
-    throw new CommandFailure(`${ingestPasswordFile}: a password has at least ${MIN_PASSWORD_LENGTH} characters`);
+    throw new CommandFailure(
+      `${ingestPasswordFile}: the password must have at least ${MIN_PASSWORD_LENGTH} characters`,
+    );
   }
-  // Before anything is written: a file that holds something else is a mistake of the command line.
+  // Validate the PID file first, so that a wrong path fails before anything is written.
   if (pidFile !== undefined) readPidFile(pidFile);
-  const { databaseUrl } = await findStores();
+  const { databaseUrl } = await requireStoreUrls();
   const { devices } = await refreshLogins({ databaseUrl, folder, ingestHash: hashForMosquitto(password) });
-  if (pidFile !== undefined) tellBrokerOf(pidFile);
-  const next =
-    pidFile === undefined ? 'make Mosquitto read the files again: kill -HUP <pid>' : 'Mosquitto reads them now';
-  tellDone(options, { devices, told: pidFile !== undefined }, `${devices} devices can log in; ${next}`);
+  if (pidFile !== undefined) reloadBroker(pidFile);
+  const next = pidFile === undefined ? 'reload Mosquitto: kill -HUP <pid>' : 'Mosquitto is reloading';
+  printConfirmation(options, { devices, told: pidFile !== undefined }, `${devices} devices can log in; ${next}`);
 }
 
-function tellBrokerOf(pidFile: string): void {
+function reloadBroker(pidFile: string): void {
   const pid = readPidFile(pidFile);
-  if (pid !== undefined && tellBroker(pid)) return;
+  if (pid !== undefined && signalBrokerReload(pid)) return;
   throw new CommandFailure(
-    `the logins are written. No Mosquitto runs with the process id in ${pidFile}; it will read them when it starts`,
+    `the logins were written, but Mosquitto is not running with the process id in ${pidFile}; it will read them when it starts`,
   );
 }

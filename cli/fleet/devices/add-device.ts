@@ -3,9 +3,9 @@ import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { addDevice as addNew, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { localOperator } from '../../operator.ts';
-import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
-import { applyChange, WrittenFailure } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { applyChange, ProjectionFailure } from '../../stores/with-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { readKeyOption, type KeyFileOptions } from './key-file.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
 
@@ -19,12 +19,12 @@ interface AddDeviceOptions extends PositionOptions, KeyFileOptions, OutputOption
   readonly tag?: readonly string[];
 }
 
-export const DEVICE_OPTIONS = { device: '', tags: '--tag' };
+export const DEVICE_OPTION_NAMES = { device: '', tags: '--tag' };
 
-/** The API key alone is on standard output: it is shown only here. */
+/** Registers a device and prints only its API key on stdout. The key cannot be retrieved again. */
 export async function addDevice(deviceId: string, options: AddDeviceOptions): Promise<void> {
   const { mobile, name, site, owner, status, tag: tags, keyId, newKey } = options;
-  const described = {
+  const attributes = {
     class: mobile ? 'mobile' : undefined,
     name,
     site,
@@ -33,7 +33,7 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
     tags,
     ...parsePosition(options),
   };
-  const device = takeOutcome(parseInput(newDeviceSchema, { device: deviceId, ...described }), DEVICE_OPTIONS);
+  const device = unwrapOutcome(parseInput(newDeviceSchema, { device: deviceId, ...attributes }), DEVICE_OPTION_NAMES);
   const publicKey = Buffer.from(readKeyOption(options)).toString('base64url');
   const withKey = { ...device, keys: [{ key_id: keyId, public_key: publicKey }] };
   try {
@@ -44,19 +44,19 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
         return isKnown ? await reregisterDevice(stores, localOperator(), withKey) : added;
       },
       ({ api_key: apiKey, changed }) => {
-        const made = { device: deviceId, key_id: keyId, api_key: apiKey, key_file: newKey ?? null };
-        tellResult(options, changed === null ? made : { ...made, changed }, [apiKey]);
-        if (changed !== null && options.json !== true) tellAside(describeChanges(deviceId, changed));
+        const created = { device: deviceId, key_id: keyId, api_key: apiKey, key_file: newKey ?? null };
+        printResult(options, changed === null ? created : { ...created, changed }, [apiKey]);
+        if (changed !== null && options.json !== true) printNotice(describeChanges(deviceId, changed));
       },
     );
   } catch (error) {
-    // A key that nobody knows would be in the way of the next attempt.
-    if (newKey !== undefined && !(error instanceof WrittenFailure)) rmSync(newKey, { force: true });
+    // Remove the unregistered key file, or it would block a retry.
+    if (newKey !== undefined && !(error instanceof ProjectionFailure)) rmSync(newKey, { force: true });
     throw error;
   }
 }
 
 function describeChanges(deviceId: string, changed: readonly string[]): string {
-  const what = changed.length === 0 ? 'it is described as before' : `changed: ${changed.join(', ')}`;
-  return `${deviceId} was known: ${what}; it has one more API key`;
+  const what = changed.length === 0 ? 'attributes unchanged' : `changed: ${changed.join(', ')}`;
+  return `${deviceId} already exists: ${what}; added an API key`;
 }

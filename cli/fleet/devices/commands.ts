@@ -4,11 +4,11 @@ import type { addDevice } from './add-device.ts';
 import type { describeDevice } from './describe-device.ts';
 import type { listDevices } from './list-devices.ts';
 import type { printClocks } from './print-clocks.ts';
-import type { SwitchOptions } from './switch-device.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { DeviceStateOptions } from './set-device-state.ts';
+import type { OutputOptions } from '../../output/print.ts';
 
 export function addDeviceCommands(program: Command): void {
-  const devices = addGroup(program, 'devices', 'devices that sign and send readings');
+  const devices = addGroup(program, 'devices', 'manage devices');
   addCommand(devices, {
     usage: 'add <device>',
     description: 'register a device and print its API key, which is not shown again',
@@ -17,16 +17,16 @@ export function addDeviceCommands(program: Command): void {
       'devices add dev-102 --public-key public.pem --site tower --tag roof',
     ],
   })
-    .option('--new-key <file>', 'make a key pair and write the private key to this PEM file (0600)')
+    .option('--new-key <file>', 'generate a key pair and write the private key to this PEM file (0600)')
     .option('--public-key <file>', 'PEM file with the P-256 public key of the device')
     .option('--key-id <id>', 'key id', '1')
     .option('--lat <degrees>', 'latitude')
     .option('--lon <degrees>', 'longitude')
     .option('--mobile', 'the device moves, and reports its position', false)
-    .option('--name <name>', 'display name, in any script')
+    .option('--name <name>', 'display name')
     .option('--site <site>', 'site of the device')
     .option('--owner <owner>', 'owner of the device')
-    .option('--status <status>', 'highest status of alerts about it: Actual, Exercise or Test')
+    .option('--status <status>', 'highest status of alerts for this device: Actual, Exercise or Test')
     .option('--tag <tag...>', 'tags that rules can select')
     .action(async (device: string, options: Parameters<typeof addDevice>[1]) =>
       (await import('./add-device.ts')).addDevice(device, options),
@@ -40,55 +40,55 @@ export function addDeviceCommands(program: Command): void {
     .option('--tag <tag>', 'only devices with this tag')
     .option('--disabled', 'only disabled devices')
     .option('--retired', 'only retired devices')
-    .option('--limit <number>', 'at most this many', '100')
+    .option('--limit <number>', 'maximum number of results', '100')
     .option('--after <device>', 'only devices after this one; pass the last one of the previous list')
     .action(async (options: Parameters<typeof listDevices>[0]) =>
       (await import('./list-devices.ts')).listDevices(options),
     );
   addCommand(devices, {
     usage: 'import <file>',
-    description: 'register all devices of a CSV file, or none, and print their enrolment tokens',
+    description: 'register the devices in a CSV file (all or nothing) and print their enrolment tokens',
     examples: ['devices import devices.csv > tokens.csv'],
   }).action(async (file: string, options: OutputOptions) =>
     (await import('./device-files.ts')).importDeviceFile(file, options),
   );
   addCommand(devices, {
     usage: 'export',
-    description: 'print all devices as CSV that can be imported again; with --json one object a line',
+    description: 'print all devices as CSV that can be imported again; with --json, one object per line',
     examples: ['devices export > devices.csv'],
   }).action(async (options: OutputOptions) => (await import('./device-files.ts')).exportDeviceFile(options));
   addCommand(devices, {
     usage: 'show <device>',
-    description: 'show a device: position, keys, last readings, clock, sensor health, skipped readings and refusals',
+    description:
+      'show a device: position, keys, last readings, clock, sensor health, skipped readings and rejected messages',
     examples: ['devices show dev-101'],
   }).action(async (device: string, options: OutputOptions) =>
     (await import('./show-device.ts')).showDevice(device, options),
   );
   addBulkCommand(devices, {
     usage: 'disable [device...]',
-    description: 'refuse everything that these devices send',
+    description: 'disable devices, so that their messages are rejected',
     examples: ['devices disable dev-101', 'devices disable --tag roof'],
-  }).action(async (ids: string[], options: SwitchOptions) =>
-    (await import('./switch-device.ts')).disableDevices(ids, options),
+  }).action(async (ids: string[], options: DeviceStateOptions) =>
+    (await import('./set-device-state.ts')).disableDevices(ids, options),
   );
   addBulkCommand(devices, {
     usage: 'enable [device...]',
-    description: 'accept devices again',
+    description: 'enable disabled devices',
     examples: ['devices enable dev-101'],
   })
-    .option('--retired', 'even if they are retired')
-    .action(async (ids: string[], options: SwitchOptions) =>
-      (await import('./switch-device.ts')).enableDevices(ids, options),
+    .option('--retired', 'also restore retired devices')
+    .action(async (ids: string[], options: DeviceStateOptions) =>
+      (await import('./set-device-state.ts')).enableDevices(ids, options),
     );
   addBulkCommand(devices, {
     usage: 'retire [device...]',
-    description:
-      'take devices out of service for good; their history stays, and their ids and keys cannot be used again',
+    description: 'take devices out of service; their history is kept, and their ids and keys cannot be reused',
     examples: ['devices retire dev-101 dev-102', 'devices retire --prefix openeew-'],
   })
     .option('--yes', 'do not ask before retiring by --tag or --prefix')
-    .action(async (ids: string[], options: SwitchOptions) =>
-      (await import('./switch-device.ts')).retireDevices(ids, options),
+    .action(async (ids: string[], options: DeviceStateOptions) =>
+      (await import('./set-device-state.ts')).retireDevices(ids, options),
     );
   addCommand(devices, {
     usage: 'describe <device>',
@@ -98,8 +98,8 @@ export function addDeviceCommands(program: Command): void {
       'devices describe dev-101 --name "Tűztorony, 3. emelet"',
     ],
   })
-    .option('--name <name>', 'display name, in any script; "" removes it')
-    .option('--status <status>', 'highest status of alerts about it: Actual, Exercise or Test')
+    .option('--name <name>', 'display name; "" removes it')
+    .option('--status <status>', 'highest status of alerts for this device: Actual, Exercise or Test')
     .option('--tag <tag...>', 'tags that rules can select; replaces all tags')
     .option('--no-tags', 'remove all tags')
     .option('--report-interval <duration>', 'how often it reports, such as 30s, 15m or 1d; "auto" learns it')
@@ -108,18 +108,17 @@ export function addDeviceCommands(program: Command): void {
     );
   addCommand(devices, {
     usage: 'correct-unit <device> <metric> <unit>',
-    description:
-      'correct the unit of a metric whose first reading came in a wrong unit or without one; "none" for no unit',
+    description: 'correct the unit of a metric whose first reading had a wrong or missing unit; "none" for no unit',
     examples: ['devices correct-unit dev-101 temperature Cel'],
   }).action(async (device: string, metric: string, unit: string, options: OutputOptions) =>
     (await import('./correct-unit.ts')).correctUnit(device, metric, unit, options),
   );
   addCommand(devices, {
     usage: 'clocks',
-    description: 'list the devices whose clocks are furthest off, in milliseconds behind the platform',
+    description: 'list the devices with the largest clock offsets, in milliseconds behind the platform',
     examples: ['devices clocks --count 5'],
   })
-    .option('--count <number>', 'how many', '20')
+    .option('--count <number>', 'maximum number of results', '20')
     .action(async (options: Parameters<typeof printClocks>[0]) =>
       (await import('./print-clocks.ts')).printClocks(options),
     );

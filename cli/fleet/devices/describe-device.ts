@@ -4,36 +4,36 @@ import { parseInput, rejectWith } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
-import { tellDone, type OutputOptions } from '../../output/tell.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyChange } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
-import { DEVICE_OPTIONS } from './add-device.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { DEVICE_OPTION_NAMES } from './add-device.ts';
 
 interface DescribeOptions extends OutputOptions {
   readonly name?: string;
   readonly status?: string;
   readonly tag?: readonly string[];
-  /** False: none. */
+  /** False if `--no-tags` was given. */
   readonly tags?: boolean;
   readonly reportInterval?: string;
 }
 
-/** Changes what rules and alerts make of a device. */
+/** Implements `devices describe`: updates a device's name, status, tags or reporting interval. */
 export async function describeDevice(deviceId: string, options: DescribeOptions): Promise<void> {
   if (options.tags === false && options.tag !== undefined) {
-    throw new UsageFailure('--tag gives tags and --no-tags takes all away: keep one');
+    throw new UsageFailure('--tag and --no-tags cannot be used together');
   }
-  const said = {
+  const input = {
     name: options.name,
     status: options.status,
     tags: options.tags === false ? [] : options.tag,
     report_interval_s: parseInterval(options.reportInterval),
   };
-  const described = takeOutcome(parseInput(deviceChangeSchema, said), {
-    ...DEVICE_OPTIONS,
+  const change = unwrapOutcome(parseInput(deviceChangeSchema, input), {
+    ...DEVICE_OPTION_NAMES,
     report_interval_s: '--report-interval',
   });
-  if (Object.values(described).every((value) => value === undefined)) {
+  if (Object.values(change).every((value) => value === undefined)) {
     throw new UsageFailure('nothing to change: give --name, --status, --tag, --no-tags or --report-interval');
   }
   const {
@@ -42,11 +42,11 @@ export async function describeDevice(deviceId: string, options: DescribeOptions)
     tags,
     report_interval_s: intervalS,
   } = await applyChange(async (stores) => {
-    const outcome = await updateDevice(stores, localOperator(), deviceId, described);
+    const outcome = await updateDevice(stores, localOperator(), deviceId, change);
     if (outcome.ok || outcome.error.code !== 'not-found') return outcome;
     return rejectWith('not-found', `no device has the id ${deviceId}`);
   });
-  tellDone(
+  printConfirmation(
     options,
     {
       device: deviceId,
@@ -55,7 +55,7 @@ export async function describeDevice(deviceId: string, options: DescribeOptions)
       tags,
       ...(intervalS !== null && { report_interval_s: intervalS }),
     },
-    `${deviceId} is changed`,
+    `${deviceId} is updated`,
   );
 }
 

@@ -5,18 +5,19 @@ import { readFileBytes } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
 export interface KeyFileOptions {
-  /** PEM file that is there. */
+  /** Path of an existing PEM file with the public key. */
   readonly publicKey?: string;
-  /** PEM file that is made. */
+  /** Path at which to write a newly generated private key, as PEM. */
   readonly newKey?: string;
 }
 
-/** The public key that was given, or that of a key pair that is made now: SEC 1 point or SubjectPublicKeyInfo, DER. */
+/**
+ * Returns the public key from `--public-key`, or generates a pair for `--new-key`. The result is a SEC 1 point or DER
+ * SubjectPublicKeyInfo.
+ */
 export function readKeyOption({ publicKey, newKey }: KeyFileOptions): Uint8Array {
   if ((publicKey === undefined) === (newKey === undefined)) {
-    throw new UsageFailure(
-      '--public-key <file> is missing, or --new-key <file> for a key pair that is made now; not both',
-    );
+    throw new UsageFailure('specify exactly one of --public-key <file> and --new-key <file>');
   }
   return newKey === undefined ? readKeyFile(publicKey ?? '') : createKeyFile(newKey);
 }
@@ -27,7 +28,7 @@ function readKeyFile(file: string): Uint8Array {
   return key.value;
 }
 
-/** For its owner alone. A key that is there already may be a device's that sends with it. */
+/** Writes a new private key with mode 0600. Never overwrites a file, which may hold a key that is in use. */
 function createKeyFile(file: string): Uint8Array {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   try {

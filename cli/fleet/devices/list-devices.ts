@@ -5,11 +5,11 @@ import { loadClockSkewSummary } from '../../../control/fleet/devices/clock-skew.
 
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { describeClocksOff, FURTHEST, SET_CLOCKS } from './describe-clocks.ts';
+import { describeClockOffsets, MAX_NAMED_CLOCKS, CLOCK_OFFSET_FIX } from './describe-clocks.ts';
 
-const MOST_LISTED = 100_000;
+const MAX_LIMIT = 100_000;
 
 interface ListOptions extends OutputOptions {
   readonly zone?: string;
@@ -23,27 +23,27 @@ interface ListOptions extends OutputOptions {
 export async function listDevices(options: ListOptions): Promise<void> {
   const { zone, tag, disabled, retired, after } = options;
   const limit = Number(options.limit);
-  if (!Number.isInteger(limit) || limit < 1 || limit > MOST_LISTED) {
-    throw new UsageFailure(`--limit is from 1 to ${MOST_LISTED}`);
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
+    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
   }
-  refuseName('--zone', zone, explainZoneName);
-  refuseName('--tag', tag, explainTagName);
+  validateName('--zone', zone, explainZoneName);
+  validateName('--tag', tag, explainTagName);
   const { devices, total, clocks } = await withStores(async ({ database }) => ({
     ...(await list({ database }, localOperator(), { zone, tag, disabled, retired, after, limit })),
-    clocks: await loadClockSkewSummary(database, FURTHEST),
+    clocks: await loadClockSkewSummary(database, MAX_NAMED_CLOCKS),
   }));
-  tellResult(options, { total, devices }, devices.length === 0 ? ['no such device'] : format(devices));
+  printResult(options, { total, devices }, devices.length === 0 ? ['no matching devices'] : format(devices));
   if (options.json !== true && devices.length === limit) {
-    tellAside(`limit reached; for more devices, raise --limit or add --after ${devices.at(-1)?.device ?? ''}`);
+    printNotice(`limit reached; for more devices, raise --limit or add --after ${devices.at(-1)?.device ?? ''}`);
   }
-  const off = describeClocksOff(clocks);
-  if (options.json !== true && off !== undefined) tellAside(`warning: ${off}; ${SET_CLOCKS}`);
+  const clockWarning = describeClockOffsets(clocks);
+  if (options.json !== true && clockWarning !== undefined) printNotice(`warning: ${clockWarning}; ${CLOCK_OFFSET_FIX}`);
 }
 
-/** Nothing has such a name, which is not to look like nothing that is there. */
-function refuseName(option: string, name: string | undefined, explain: (name: string) => string | undefined): void {
-  const mistake = name === undefined ? undefined : explain(name);
-  if (mistake !== undefined) throw new UsageFailure(`${option} ${mistake}`);
+/** Rejects a malformed zone or tag name, which would otherwise look like a filter with no matches. */
+function validateName(option: string, name: string | undefined, explain: (name: string) => string | undefined): void {
+  const invalid = name === undefined ? undefined : explain(name);
+  if (invalid !== undefined) throw new UsageFailure(`${option} ${invalid}`);
 }
 
 function format(devices: readonly DeviceListEntry[]): readonly string[] {
@@ -51,18 +51,18 @@ function format(devices: readonly DeviceListEntry[]): readonly string[] {
   const rows = devices.map((each) => [
     each.device,
     ...(hasNames ? [each.name ?? ''] : []),
-    standingOf(each),
+    statusOf(each),
     each.lat === null || each.lon === null ? '' : `${each.lat.toFixed(4)},${each.lon.toFixed(4)}`,
     each.heard_at?.replace(/\.\d+Z$/, 'Z') ?? 'never',
     each.site ?? '',
     each.zones.join(' '),
     each.tags.join(' '),
   ]);
-  const heads = ['device', ...(hasNames ? ['name'] : []), 'status', 'position', 'heard', 'site', 'zones', 'tags'];
-  return formatTable(heads, rows);
+  const headers = ['device', ...(hasNames ? ['name'] : []), 'status', 'position', 'last seen', 'site', 'zones', 'tags'];
+  return formatTable(headers, rows);
 }
 
-function standingOf({ disabled, retired_at: retiredAt, status }: DeviceListEntry): string {
+function statusOf({ disabled, retired_at: retiredAt, status }: DeviceListEntry): string {
   if (retiredAt !== null) return 'retired';
   return disabled ? 'disabled' : status;
 }

@@ -6,12 +6,12 @@ export interface PositionOptions {
   readonly lon?: string;
 }
 
-/** Neither when neither is given. */
+/** Parses `--lat` and `--lon`, which must be given together. Returns an empty object if both are omitted. */
 export function parsePosition({ lat, lon }: PositionOptions): { readonly lat?: number; readonly lon?: number } {
   if (lat === undefined && lon === undefined) return {};
-  // An empty text, as of a variable that is not set, is none.
+  // Treat an empty string (such as an unset shell variable) as missing rather than as 0.
   if (lat === undefined || lon === undefined || lat.trim() === '' || lon.trim() === '') {
-    throw new UsageFailure('--lat and --lon go together: degrees, -90 to 90 and -180 to 180');
+    throw new UsageFailure('--lat and --lon are both required: degrees, -90 to 90 and -180 to 180');
   }
   return { lat: degrees('--lat', lat), lon: degrees('--lon', lon) };
 }
@@ -19,5 +19,5 @@ export function parsePosition({ lat, lon }: PositionOptions): { readonly lat?: n
 function degrees(option: string, text: string): number {
   const value = Number(text);
   if (!Number.isNaN(value)) return value;
-  throw new UsageFailure(`${option} ${text} is no number of degrees: ${explainCoordinate(text)}`);
+  throw new UsageFailure(`${option} ${text} is not a number of degrees: ${explainCoordinate(text)}`);
 }

@@ -19,7 +19,7 @@ export function validateSelection(ids: readonly string[], selector: DeviceSelect
   if (selector.prefix === '') throw new UsageFailure('--prefix must not be empty');
 }
 
-/** The devices with these ids, or those that match the selector, including retired ones. Rejects if one is missing. */
+/** Returns the devices with these ids or matching the selector, including retired ones. Throws if an id is unknown. */
 export async function selectDevices(
   stores: DatabaseStore,
   ids: readonly string[],

@@ -6,28 +6,28 @@ import { SensorMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
-import { withRedis, withStores, type Stores } from '../../stores/with-stores.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
+import { withRedis, withStores, type CommandStores } from '../../stores/with-stores.ts';
 import { formatHealth } from './format-health.ts';
 
 export async function showDevice(deviceId: string, options: OutputOptions): Promise<void> {
   await withStores(async (stores) => {
     const device = await findDeviceRecord(stores, localOperator(), deviceId);
     if (!device.ok)
-      throw new CommandFailure(`${device.error.detail}: "telltale devices list" has them`, { code: device.error.code });
+      throw new CommandFailure(`${device.error.detail}: see "telltale devices list"`, { code: device.error.code });
     const { refusals, sensor } = (await loadFromRedis(stores, deviceId)) ?? {};
     const [health, problems] = [sensor && describeSensorHealth(sensor), describeSensorProblems(sensor?.problems ?? [])];
     const learnedUs = sensor && new SensorMonitor(sensor).intervalUs;
-    tellResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
+    printResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
       ...format(device.value, learnedUs),
       ...formatHealth(health, problems),
-      ...formatRefusals(refusals),
+      ...formatRejections(refusals),
     ]);
   });
 }
 
-/** Undefined where Redis is not known, or does not answer. */
-async function loadFromRedis({ database, redisUrl }: Stores, id: string) {
+/** Loads rejections and sensor state. Returns undefined if Redis is not configured or is unreachable. */
+async function loadFromRedis({ database, redisUrl }: CommandStores, id: string) {
   if (redisUrl === undefined) return undefined;
   try {
     return await withRedis(redisUrl, async (redis) => {
@@ -39,16 +39,16 @@ async function loadFromRedis({ database, redisUrl }: Stores, id: string) {
   }
 }
 
-function formatRefusals(refusals: readonly DeviceRejectionSummary[] | undefined): readonly string[] {
+function formatRejections(refusals: readonly DeviceRejectionSummary[] | undefined): readonly string[] {
   if (refusals === undefined)
-    return ['', 'why it was refused is in Redis, which does not answer or is not named by REDIS_URL'];
+    return ['', 'rejected messages are not shown: Redis is unreachable, or REDIS_URL is not set'];
   if (refusals.length === 0) return [];
   const rows = refusals.map(({ code, detail, last, count }) => [code, String(count), last, detail]);
-  return ['', ...formatTable(['refused', 'times', 'last', 'why'], rows)];
+  return ['', ...formatTable(['rejected', 'count', 'last', 'reason'], rows)];
 }
 
-function formatInterval(setS: number | null, learnedUs: number | undefined): string {
-  if (setS !== null) return `${setS} s`;
+function formatInterval(configuredS: number | null, learnedUs: number | undefined): string {
+  if (configuredS !== null) return `${configuredS} s`;
   return learnedUs === undefined ? '-' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
 }
 
@@ -71,13 +71,13 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
     ['owner', device.owner ?? '-'],
     ['zones', device.zones.join(' ') || '-'],
     ['tags', device.tags.join(' ') || '-'],
-    ['heard', device.heard_at ?? 'never'],
+    ['last seen', device.heard_at ?? 'never'],
     ['interval', formatInterval(device.report_interval_s, learnedUs)],
-    ['clock', offsetMs === null ? '-' : `${offsetMs} ms behind ours`],
+    ['clock', offsetMs === null ? '-' : `${offsetMs} ms behind the server`],
   ];
   const keys = [
-    ...device.keys.map((key) => ['device key', key.id, standing(key), key.not_after ?? '', key.created_at]),
-    ...device.api_keys.map((key) => ['API key', key.id, standing(key), key.not_after ?? '', key.created_at]),
+    ...device.keys.map((key) => ['device key', key.id, keyStatus(key), key.not_after ?? '', key.created_at]),
+    ...device.api_keys.map((key) => ['API key', key.id, keyStatus(key), key.not_after ?? '', key.created_at]),
   ];
   const metrics = device.metrics.map(({ metric, unit, time, value }) => [
     metric,
@@ -88,12 +88,12 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
   return [
     ...facts.map(([name = '', value = '']) => `${name.padEnd(10)}${value}`),
     '',
-    ...formatTable(['key', 'id', 'is', 'until', 'since'], keys),
-    ...(metrics.length === 0 ? [] : ['', ...formatTable(['metric', 'newest', 'unit', 'time'], metrics)]),
+    ...formatTable(['key', 'id', 'status', 'expires', 'created'], keys),
+    ...(metrics.length === 0 ? [] : ['', ...formatTable(['metric', 'latest', 'unit', 'time'], metrics)]),
   ];
 }
 
-function standing(key: DeviceRecord['api_keys'][number]): string {
+function keyStatus(key: DeviceRecord['api_keys'][number]): string {
   const now = new Date().toISOString();
   if (key.revoked_at !== null && key.revoked_at <= now) return 'revoked';
   if (key.not_after !== null && key.not_after < now) return 'expired';

@@ -5,7 +5,7 @@ import type { printEnrolmentToken } from './create-enrolment-token.ts';
 export function addEnrolmentCommands(program: Command): void {
   addCommand(program, {
     usage: 'enrol-token',
-    description: 'print a token with which one device can enrol itself; it is not shown again',
+    description: 'create a single-use enrolment token for a device; it is not shown again',
     examples: ['enrol-token --ttl 1d', 'enrol-token --device dev-101 --lat 19.43 --lon -99.13'],
   })
     .option('--device <id>', 'accept only a device with this id')

@@ -4,9 +4,9 @@ import { parseInput } from '../../../control/outcome.ts';
 import { parsePosition, type PositionOptions } from '../devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
 import { applyChange } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface EnrolmentTokenOptions extends PositionOptions, OutputOptions {
   readonly device?: string;
@@ -18,10 +18,17 @@ interface EnrolmentTokenOptions extends PositionOptions, OutputOptions {
 
 export async function printEnrolmentToken(options: EnrolmentTokenOptions): Promise<void> {
   const { device, site, owner, class: deviceClass, ttl } = options;
-  const said = { device, site, owner, class: deviceClass, ttl_s: parseDuration(ttl) / 1000, ...parsePosition(options) };
-  const asked = takeOutcome(parseInput(newEnrolmentTokenSchema, said), { device: '', ttl_s: '--ttl' });
+  const input = {
+    device,
+    site,
+    owner,
+    class: deviceClass,
+    ttl_s: parseDuration(ttl) / 1000,
+    ...parsePosition(options),
+  };
+  const request = unwrapOutcome(parseInput(newEnrolmentTokenSchema, input), { device: '', ttl_s: '--ttl' });
   await applyChange(
-    (stores) => issueEnrolmentToken(stores, localOperator(), asked),
-    (made) => tellResult(options, made, [made.token]),
+    (stores) => issueEnrolmentToken(stores, localOperator(), request),
+    (created) => printResult(options, created, [created.token]),
   );
 }

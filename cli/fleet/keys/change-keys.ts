@@ -6,8 +6,8 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { readKeyOption, type KeyFileOptions } from '../devices/key-file.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
-import { tellDone, type OutputOptions } from '../../output/tell.ts';
-import { applyChange, WrittenFailure } from '../../stores/with-stores.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { applyChange, ProjectionFailure } from '../../stores/with-stores.ts';
 
 interface NewKeyOptions extends KeyFileOptions, OutputOptions {
   readonly keyId: string;
@@ -15,11 +15,7 @@ interface NewKeyOptions extends KeyFileOptions, OutputOptions {
 
 export async function addKey(deviceId: string, options: NewKeyOptions): Promise<void> {
   await withNewKey(options, (stores, key) => control.addKey(stores, localOperator(), deviceId, key));
-  tellDone(
-    options,
-    { device: deviceId, key_id: options.keyId },
-    `${deviceId}/${options.keyId} is a key of ${deviceId}`,
-  );
+  printConfirmation(options, { device: deviceId, key_id: options.keyId }, `added the key ${deviceId}/${options.keyId}`);
 }
 
 export async function rotateKey(
@@ -30,19 +26,23 @@ export async function rotateKey(
   await withNewKey(options, (stores, key) =>
     control.rotateKey(stores, localOperator(), deviceId, { ...key, overlap_s: overlapS }),
   );
-  tellDone(
+  printConfirmation(
     options,
     { device: deviceId, key_id: options.keyId, others_end_in_s: overlapS },
-    `${deviceId}/${options.keyId} is the key of ${deviceId}; its others end in ${options.overlap}`,
+    `added the key ${deviceId}/${options.keyId}; the other keys expire in ${options.overlap}`,
   );
 }
 
 export async function revokeKey(deviceId: string, keyId: string, options: OutputOptions): Promise<void> {
   await applyChange((stores) => control.revokeKey(stores, localOperator(), deviceId, keyId));
-  tellDone(options, { device: deviceId, key_id: keyId, revoked: true }, `the key ${deviceId}/${keyId} is revoked`);
+  printConfirmation(
+    options,
+    { device: deviceId, key_id: keyId, revoked: true },
+    `the key ${deviceId}/${keyId} is revoked`,
+  );
 }
 
-/** A key pair that was made for nothing is taken away again. */
+/** Registers the key from the options. If registration fails, deletes a key file that was generated for it. */
 async function withNewKey<T>(
   options: NewKeyOptions,
   write: (
@@ -54,7 +54,7 @@ async function withNewKey<T>(
   try {
     await applyChange((stores) => write(stores, key));
   } catch (error) {
-    if (options.newKey !== undefined && !(error instanceof WrittenFailure)) rmSync(options.newKey, { force: true });
+    if (options.newKey !== undefined && !(error instanceof ProjectionFailure)) rmSync(options.newKey, { force: true });
     throw error;
   }
 }

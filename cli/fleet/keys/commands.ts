@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { addKey, rotateKey } from './change-keys.ts';
 
 export function addKeyCommands(program: Command): void {
-  const keys = addGroup(program, 'keys', 'P-256 keys that devices sign with');
+  const keys = addGroup(program, 'keys', 'manage device signing keys (P-256)');
   const withNewKey = (command: Command): Command =>
     command
       .requiredOption('--key-id <id>', 'id of the new key')
-      .option('--new-key <file>', 'make a key pair and write the private key to this PEM file (0600)')
+      .option('--new-key <file>', 'generate a key pair and write the private key to this PEM file (0600)')
       .option('--public-key <file>', 'PEM file with the P-256 public key');
   withNewKey(
     addCommand(keys, {
@@ -32,7 +32,7 @@ export function addKeyCommands(program: Command): void {
     );
   addCommand(keys, {
     usage: 'revoke <device> <key-id>',
-    description: 'revoke a key of a device for good',
+    description: 'permanently revoke a device key',
     examples: ['keys revoke dev-101 1'],
   }).action(async (device: string, keyId: string, options: OutputOptions) =>
     (await import('./change-keys.ts')).revokeKey(device, keyId, options),

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 
 export function addFleetCommands(program: Command): void {
-  const fleet = addGroup(program, 'fleet', 'many devices at once');
+  const fleet = addGroup(program, 'fleet', 'register devices in bulk');
   addCommand(fleet, {
     usage: 'import <manifest>',
-    description: 'register all devices of a JSON manifest, or none; "firmware-sim manifest" writes one',
+    description: 'register the devices in a JSON manifest (all or nothing); "firmware-sim manifest" writes one',
     examples: ['fleet import fleet.json'],
   }).action(async (manifest: string, options: OutputOptions) =>
     (await import('./register-fleet.ts')).registerFleet(manifest, options),

@@ -2,11 +2,11 @@ import { createRegistration, parseManifestDevices } from '../../../control/fleet
 import type { DeviceRegistration } from '../../../control/fleet/devices/register-devices.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
-/** Throws when it is none. */
+/** Parses a fleet manifest. Throws a CommandFailure if it is invalid. */
 export function parseManifest(json: string): readonly DeviceRegistration[] {
   const input = parseJsonText(json);
-  if (!input.ok) throw new CommandFailure(`the manifest is no JSON: ${input.error}`);
-  return takeOutcome(parseManifestDevices(input.value)).map((device) => takeOutcome(createRegistration(device)));
+  if (!input.ok) throw new CommandFailure(`the manifest is not valid JSON: ${input.error}`);
+  return unwrapOutcome(parseManifestDevices(input.value)).map((device) => unwrapOutcome(createRegistration(device)));
 }

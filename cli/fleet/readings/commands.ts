@@ -17,7 +17,7 @@ export function addReadingCommands(program: Command): void {
       'measured at this time or later: a time with its offset, or how long ago, such as 90s, 1h or 7d',
     )
     .option('--to <time>', 'measured before this time')
-    .option('--limit <number>', 'at most this many', '100')
+    .option('--limit <number>', 'maximum number of results', '100')
     .option('--csv', 'print CSV that is safe to open in a spreadsheet')
     .action(async (device: string, options: Parameters<typeof printReadings>[1]) =>
       (await import('./print-readings.ts')).printReadings(device, options),

@@ -4,12 +4,12 @@ import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
-const MOST_PRINTED = 100_000;
-const HEADS = ['time', 'metric', 'value', 'unit', 'received_at', 'late'];
+const MAX_LIMIT = 100_000;
+const HEADERS = ['time', 'metric', 'value', 'unit', 'received_at', 'late'];
 const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:\d{2})$/;
 
 interface ReadingOptions extends OutputOptions {
@@ -22,28 +22,27 @@ interface ReadingOptions extends OutputOptions {
 
 export async function printReadings(device: string, options: ReadingOptions): Promise<void> {
   const limit = Number(options.limit);
-  if (!Number.isInteger(limit) || limit < 1 || limit > MOST_PRINTED) {
-    throw new UsageFailure(`--limit is from 1 to ${MOST_PRINTED}`);
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
+    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
   }
-  if (options.csv === true && options.json === true)
-    throw new UsageFailure('--csv and --json are both given; keep one');
+  if (options.csv === true && options.json === true) throw new UsageFailure('--csv and --json cannot be used together');
   const nowMs = Date.now();
-  const [fromUs, toUs] = [parseWhen('--from', options.from, nowMs), parseWhen('--to', options.to, nowMs)];
+  const [fromUs, toUs] = [parseTimeOption('--from', options.from, nowMs), parseTimeOption('--to', options.to, nowMs)];
   if (fromUs !== undefined && toUs !== undefined && fromUs >= toUs)
     throw new UsageFailure('--to must be later than --from');
-  const choice = { device, metrics: options.metric, fromUs, toUs, limit };
-  const listed = await withStores((stores) => listReadings(stores, localOperator(), choice));
+  const query = { device, metrics: options.metric, fromUs, toUs, limit };
+  const listed = await withStores((stores) => listReadings(stores, localOperator(), query));
   if (!listed.ok && listed.error.code === 'not-found') {
-    throw new CommandFailure(`${listed.error.detail}: "telltale devices list" has them`, { code: 'not-found' });
+    throw new CommandFailure(`${listed.error.detail}: see "telltale devices list"`, { code: 'not-found' });
   }
-  const readings = takeOutcome(listed);
-  tellResult(
+  const readings = unwrapOutcome(listed);
+  printResult(
     options,
     { device, readings },
-    options.csv === true ? formatCsv(HEADS, readings.map(cells)) : table(readings),
+    options.csv === true ? formatCsv(HEADERS, readings.map(cells)) : table(readings),
   );
   if (readings.length === limit)
-    tellAside(`showing the newest ${limit}; for older readings, raise --limit or set --to`);
+    printNotice(`showing the newest ${limit}; for older readings, raise --limit or set --to`);
 }
 
 function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }: StoredReading) {
@@ -51,7 +50,7 @@ function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }
 }
 
 function table(readings: readonly StoredReading[]): readonly string[] {
-  if (readings.length === 0) return ['no such reading'];
+  if (readings.length === 0) return ['no matching readings'];
   const rows = readings.map((reading) => [
     reading.time.replace(/0{1,6}Z$/, 'Z').replace('.Z', 'Z'),
     reading.metric,
@@ -62,13 +61,13 @@ function table(readings: readonly StoredReading[]): readonly string[] {
   return formatTable(['time', 'metric', 'value', 'unit', ''], rows);
 }
 
-/** Unix microseconds. */
-function parseWhen(option: string, text: string | undefined, nowMs: number): number | undefined {
+/** Parses a timestamp, or a duration before now such as `1h`, into Unix microseconds. */
+function parseTimeOption(option: string, text: string | undefined, nowMs: number): number | undefined {
   if (text === undefined) return undefined;
   const ms = TIME.test(text) ? Date.parse(text) : NaN;
   if (!Number.isNaN(ms)) return ms * 1000;
   if (/^\d+[smhd]$/.test(text)) return (nowMs - parseDuration(text)) * 1000;
   throw new UsageFailure(
-    `${option} ${text} is no time: write it with its offset, such as 2026-11-22T10:00:00Z, or how long ago it is, such as 1h`,
+    `${option} ${text} is not a valid time: use a timestamp with an offset, such as 2026-11-22T10:00:00Z, or a duration, such as 1h`,
   );
 }

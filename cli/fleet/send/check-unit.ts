@@ -8,29 +8,29 @@ import {
 } from '../../../core/telemetry/senml/errors/unit-errors.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../../options/confirm.ts';
-import { lookForStores } from '../../stores/find-stores.ts';
+import { resolveStoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
-import type { TypedReading } from './typed-record.ts';
+import type { ReadingArguments } from './parse-value.ts';
 
-const NOTHING_SENT = 'nothing is sent';
+const NOTHING_SENT = 'nothing was sent';
 
-/** Asks back where the unit of a first reading, which stays that of the metric, is probably not the one that is meant. */
-export async function checkUnit(reading: TypedReading, value: unknown): Promise<void> {
+/** Asks for confirmation if the unit looks unintended, because a metric's first reading fixes its unit. */
+export async function confirmUnit(reading: ReadingArguments, value: unknown): Promise<void> {
   const { metric, unit } = reading;
   if (typeof value !== 'number') return;
-  const letter = unit === undefined ? undefined : explainCoulombOrFarad(unit, value);
-  // Ingest takes it from nobody who has not always sent it so.
-  const isRefused = letter !== undefined && explainTemperatureUnit(metric, unit ?? '', value) !== undefined;
-  if (isRefused && (await isFirst(reading))) throw new UsageFailure(letter);
-  if (letter !== undefined) await confirm(`${letter}. Is ${unit ?? ''} meant?`, NOTHING_SENT);
-  if (unit !== undefined || !nameImpliesUnit(metric) || !(await isFirst(reading))) return;
-  const question = `${metric} has no unit here, and keeps that: later readings in Cel or another unit would be refused. Go on?`;
+  const ambiguity = unit === undefined ? undefined : explainCoulombOrFarad(unit, value);
+  // Ingest rejects this unit unless the metric has always used it.
+  const isRejected = ambiguity !== undefined && explainTemperatureUnit(metric, unit ?? '', value) !== undefined;
+  if (isRejected && (await isFirstReading(reading))) throw new UsageFailure(ambiguity);
+  if (ambiguity !== undefined) await confirm(`${ambiguity}. Did you mean ${unit ?? ''}?`, NOTHING_SENT);
+  if (unit !== undefined || !nameImpliesUnit(metric) || !(await isFirstReading(reading))) return;
+  const question = `${metric} has no unit, so later readings in Cel or any other unit would be rejected. Continue?`;
   await confirm(question, NOTHING_SENT);
 }
 
-/** As far as the platform is known from here. */
-async function isFirst({ device, metric }: TypedReading): Promise<boolean> {
-  const { redisUrl } = await lookForStores();
+/** Whether this is the metric's first reading. Returns false if Redis is not configured or the device is unknown. */
+async function isFirstReading({ device, metric }: ReadingArguments): Promise<boolean> {
+  const { redisUrl } = await resolveStoreUrls();
   if (redisUrl === undefined) return false;
   return await withRedis(redisUrl, async (redis) => {
     const record = await redis.hget(redisKeys.devices, device);

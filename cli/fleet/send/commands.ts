@@ -10,13 +10,13 @@ export function addSendCommands(program: Command): void {
   })
     .requiredOption('--key <file>', 'PEM file with the private key of the device')
     .option('--key-id <id>', 'key id', '1')
-    .option('--api-key-file <file>', 'file with the API key, which keeps it out of the list of processes')
+    .option('--api-key-file <file>', 'file with the API key, which keeps it out of the process list')
     .option('--api-key <key>', 'API key (default: the environment variable API_KEY)')
     .option('--text', 'send the value as text, even if it looks like a number', false)
     .option('--yes', 'accept the unit as it is: C is coulomb, F is farad', false)
     .option(
       '--url <url>',
-      'ingest (default: TELLTALE_INGEST_URL, else the platform that runs here, else http://127.0.0.1:8080)',
+      'ingest URL (default: TELLTALE_INGEST_URL, then the local platform, then http://127.0.0.1:8080)',
     )
     .action(
       async (

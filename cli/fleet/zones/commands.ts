@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { importZones } from './import-zones.ts';
 
 export function addZoneCommands(program: Command): void {
   const zones = addGroup(program, 'zones', 'named areas for rules, subscribers and devices');
   addCommand(zones, {
     usage: 'import <file>',
-    description: 'add or replace all zones of a GeoJSON file, or none',
+    description: 'add or replace the zones in a GeoJSON file (all or nothing)',
     examples: ['zones import harbour.geojson', 'zones import wards.geojson --id-property WARD_CODE'],
   })
     .option('--id-property <name>', 'property to take ids from, instead of the id or name of each feature')

@@ -1,7 +1,7 @@
 import { listZones as list } from '../../../control/fleet/zones/list-zones.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 
 export async function listZones(options: OutputOptions): Promise<void> {
@@ -14,6 +14,6 @@ export async function listZones(options: OutputOptions): Promise<void> {
     String(devices),
     bbox.map((degrees) => degrees.toFixed(3)).join(','),
   ]);
-  const heads = ['zone', 'name', 'area', 'positions', 'devices', 'west,south,east,north'];
-  tellResult(options, { zones }, zones.length === 0 ? ['no zones'] : formatTable(heads, rows));
+  const headers = ['zone', 'name', 'area', 'positions', 'devices', 'west,south,east,north'];
+  printResult(options, { zones }, zones.length === 0 ? ['no zones'] : formatTable(headers, rows));
 }

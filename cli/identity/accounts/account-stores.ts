@@ -13,8 +13,8 @@ const settings = {
   TELLTALE_DEV_DIR: z.string().min(1).default('.telltale'),
 };
 
-/** The database together with the keys that contact data is sealed with: those of the API. */
-export async function withAccounts<T>(
+/** Opens the database together with the API's key ring, which encrypts contact data. */
+export async function withAccountStores<T>(
   use: (stores: AccountStores, redisUrl: string | undefined) => Promise<T>,
 ): Promise<T> {
   return await withStores(async ({ database, redisUrl }) => await use({ database, keyRing: readKeyRing() }, redisUrl));
@@ -29,7 +29,7 @@ function readKeyRing(): KeyRing {
   try {
     return KeyRing.parse(text ?? readTextFile(path));
   } catch (error) {
-    const why = error instanceof KeyRingError ? error.message : `${path} cannot be read`;
-    throw new CommandFailure(`${why}: set TELLTALE_API_KEY_RING (or _FILE) to that of the API`);
+    const reason = error instanceof KeyRingError ? error.message : `${path} cannot be read`;
+    throw new CommandFailure(`${reason}: set TELLTALE_API_KEY_RING (or _FILE) to the same value as the API service`);
   }
 }

@@ -6,10 +6,10 @@ import { endAccountSessions } from '../../../control/security/traffic/end-sessio
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
-import { takeOutcome } from '../../take-outcome.ts';
-import { withAccounts } from './account-stores.ts';
-import { findConsole, formatLink } from './sign-in-link.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { withAccountStores } from './account-stores.ts';
+import { findConsoleUrl, formatSignInLink } from './sign-in-link.ts';
 
 export interface AccountOptions extends OutputOptions {
   readonly name?: string;
@@ -18,13 +18,13 @@ export interface AccountOptions extends OutputOptions {
   readonly role?: string;
   readonly zone?: readonly string[];
   readonly everywhere?: boolean;
-  /** False for whoever has lost it. */
+  /** False if `--no-second-factor` was given. */
   readonly secondFactor?: boolean;
 }
 
-const NAMES = { handle: '', zones: '--zone' };
+const OPTION_NAMES = { handle: '', zones: '--zone' };
 
-function readMembers({
+function readAccountFields({
   name,
   email,
   role,
@@ -33,46 +33,49 @@ function readMembers({
   secondFactor = true,
   sso = true,
 }: AccountOptions): object {
-  if (everywhere && zone !== undefined) throw new UsageFailure('give --everywhere or --zone, not both');
-  const members = {
+  if (everywhere && zone !== undefined) throw new UsageFailure('--everywhere and --zone cannot be used together');
+  const fields = {
     ...{ name, email: email === false ? null : email, role, zones: everywhere ? null : zone },
     ...(!sso && { sso: false }),
     ...(!secondFactor && { second_factor: false }),
   };
-  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined));
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/** The link alone is on standard output. */
+/** Creates an account and prints only its sign-in link on stdout. */
 export async function addAccount(handle: string, options: AccountOptions): Promise<void> {
-  const account = takeOutcome(parseInput(newAccountSchema, { handle, ...readMembers(options) }), NAMES);
-  const console = await findConsole();
-  await withAccounts(async (stores) => {
-    const added = takeOutcome(await add(stores, localOperator(), account), NAMES);
-    const link = takeOutcome(await createSignInLink(stores, localOperator(), handle));
-    tellResult(options, { account: added, link: formatLink(console, link) }, [formatLink(console, link)]);
+  const account = unwrapOutcome(parseInput(newAccountSchema, { handle, ...readAccountFields(options) }), OPTION_NAMES);
+  const consoleUrl = await findConsoleUrl();
+  await withAccountStores(async (stores) => {
+    const added = unwrapOutcome(await add(stores, localOperator(), account), OPTION_NAMES);
+    const link = unwrapOutcome(await createSignInLink(stores, localOperator(), handle));
+    printResult(options, { account: added, link: formatSignInLink(consoleUrl, link) }, [
+      formatSignInLink(consoleUrl, link),
+    ]);
   });
 }
 
 export async function setAccount(handle: string, options: AccountOptions): Promise<void> {
-  const change = takeOutcome(parseInput(accountChangeSchema, readMembers(options)), NAMES);
-  if (Object.keys(change).length === 0) throw new UsageFailure('say what to change, such as --role operator');
-  await apply(handle, change, options, `${handle} is changed`);
+  const change = unwrapOutcome(parseInput(accountChangeSchema, readAccountFields(options)), OPTION_NAMES);
+  if (Object.keys(change).length === 0)
+    throw new UsageFailure('nothing to change: pass an option such as --role operator');
+  await apply(handle, change, options, `${handle} is updated`);
 }
 
-export async function switchAccount(handle: string, disabled: boolean, options: OutputOptions): Promise<void> {
+export async function setAccountDisabled(handle: string, disabled: boolean, options: OutputOptions): Promise<void> {
   await apply(handle, { disabled }, options, `${handle} is ${disabled ? 'disabled' : 'enabled'}`);
 }
 
 export async function signOut(handle: string, options: OutputOptions): Promise<void> {
-  await withAccounts(async (stores) => {
-    const { length: ended } = takeOutcome(await endAccountSessions(stores, localOperator(), handle));
-    tellDone(options, { ended }, `${handle} is signed out: sessions ended: ${ended}`);
+  await withAccountStores(async (stores) => {
+    const { length: ended } = unwrapOutcome(await endAccountSessions(stores, localOperator(), handle));
+    printConfirmation(options, { ended }, `${handle} is signed out; sessions revoked: ${ended}`);
   });
 }
 
 async function apply(handle: string, change: AccountChange, options: OutputOptions, line: string): Promise<void> {
-  await withAccounts(async (stores) => {
-    const account = takeOutcome(await changeAccount(stores, localOperator(), handle, change), NAMES);
-    tellDone(options, { account }, line);
+  await withAccountStores(async (stores) => {
+    const account = unwrapOutcome(await changeAccount(stores, localOperator(), handle, change), OPTION_NAMES);
+    printConfirmation(options, { account }, line);
   });
 }

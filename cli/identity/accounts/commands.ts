@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { AccountOptions } from './change-accounts.ts';
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
@@ -8,14 +8,14 @@ const collect = (value: string, before: readonly string[] = []): readonly string
 function addAccountOptions(command: Command): Command {
   return command
     .option('--name <text>', 'display name')
-    .option('--email <address>', 'e-mail address, for messages and to sign in')
+    .option('--email <address>', 'email address, for notifications and sign-in')
     .option('--role <role>', 'viewer, operator or admin')
-    .option('--zone <id>', 'a zone that they may see; repeat for more', collect)
-    .option('--everywhere', 'let them see all zones');
+    .option('--zone <id>', 'grant access to a zone; repeatable', collect)
+    .option('--everywhere', 'grant access to all zones');
 }
 
 export function addAccountCommands(program: Command): void {
-  const accounts = addGroup(program, 'accounts', 'people who sign in to the console and the API');
+  const accounts = addGroup(program, 'accounts', 'manage user accounts');
   addCommand(accounts, {
     usage: 'list',
     description: 'list accounts with their roles and zones',
@@ -24,7 +24,7 @@ export function addAccountCommands(program: Command): void {
   addAccountOptions(
     addCommand(accounts, {
       usage: 'add <handle>',
-      description: 'add an account and print a link that signs the person in once',
+      description: 'add an account and print a single-use sign-in link',
       examples: ['accounts add maria --name "María Hernández" --role operator --zone oaxaca'],
     }),
   ).action(async (handle: string, options: AccountOptions) =>
@@ -33,15 +33,15 @@ export function addAccountCommands(program: Command): void {
   addAccountOptions(
     addCommand(accounts, {
       usage: 'set <handle>',
-      description: 'change an account; options that you leave out stay as they are',
+      description: 'update an account; omitted options are unchanged',
       examples: ['accounts set maria --role admin --everywhere', 'accounts set maria --no-second-factor'],
     }),
   )
-    .option('--no-email', 'remove the e-mail address')
+    .option('--no-email', 'remove the email address')
     .option('--no-sso', 'unlink the single sign-on identity and end its sessions')
     .option(
       '--no-second-factor',
-      'remove the second factor of somebody who has lost the authenticator and all recovery codes',
+      'reset two-factor authentication for a user who has lost the authenticator and recovery codes',
     )
     .action(async (handle: string, options: AccountOptions) =>
       (await import('./change-accounts.ts')).setAccount(handle, options),
@@ -52,29 +52,29 @@ export function addAccountCommands(program: Command): void {
   ] as const) {
     addCommand(accounts, {
       usage: `${name} <handle>`,
-      description: disabled ? 'disable an account and sign it out everywhere' : 'enable an account again',
+      description: disabled ? 'disable an account and sign it out everywhere' : 'enable a disabled account',
       examples: [`accounts ${name} maria`],
     }).action(async (handle: string, options: OutputOptions) =>
-      (await import('./change-accounts.ts')).switchAccount(handle, disabled, options),
+      (await import('./change-accounts.ts')).setAccountDisabled(handle, disabled, options),
     );
   }
   addCommand(accounts, {
     usage: 'sign-out <handle>',
-    description: 'sign somebody out everywhere',
+    description: 'revoke all sessions of an account',
     examples: ['accounts sign-out maria'],
   }).action(async (handle: string, options: OutputOptions) =>
     (await import('./change-accounts.ts')).signOut(handle, options),
   );
   addCommand(accounts, {
     usage: 'reset-password <handle>',
-    description: 'print a link with which somebody chooses a new password, valid once within an hour',
+    description: 'print a single-use password reset link, valid for one hour',
     examples: ['accounts reset-password maria'],
   }).action(async (handle: string, options: OutputOptions) =>
     (await import('./sign-in-link.ts')).printSignInLink(handle, options, 'reset'),
   );
   addCommand(accounts, {
     usage: 'link [handle]',
-    description: 'print a link that signs somebody in once, within an hour (without a name: the first admin)',
+    description: 'print a single-use sign-in link, valid for one hour (default: the first admin)',
     examples: ['accounts link', 'accounts link maria'],
   }).action(async (handle: string | undefined, options: OutputOptions) =>
     (await import('./sign-in-link.ts')).printSignInLink(handle, options),

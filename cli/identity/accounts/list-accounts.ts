@@ -2,20 +2,20 @@ import { listAccounts as list } from '../../../control/identity/accounts/find-ac
 import type { AccountRecord } from '../../../control/identity/accounts/stored-account.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
-import { takeOutcome } from '../../take-outcome.ts';
-import { withAccounts } from './account-stores.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { withAccountStores } from './account-stores.ts';
 
-const PAGE = 1000;
+const PAGE_SIZE = 1000;
 
 export async function listAccounts(options: OutputOptions): Promise<void> {
-  await withAccounts(async (stores) => {
+  await withAccountStores(async (stores) => {
     const accounts: AccountRecord[] = [];
     for (;;) {
       const after = accounts.at(-1)?.handle;
-      const page = takeOutcome(await list(stores, localOperator(), { after, limit: PAGE }));
+      const page = unwrapOutcome(await list(stores, localOperator(), { after, limit: PAGE_SIZE }));
       accounts.push(...page);
-      if (page.length < PAGE) break;
+      if (page.length < PAGE_SIZE) break;
     }
     const rows = accounts.map(
       ({ handle, name, email, pending_email: pending, role, zones, disabled, last_seen_at: seenAt }) => [
@@ -28,7 +28,7 @@ export async function listAccounts(options: OutputOptions): Promise<void> {
         ...[zones === null ? 'everywhere' : zones.map(({ id }) => id).join(', ') || 'nowhere', seenAt ?? 'never'],
       ],
     );
-    const heads = ['account', 'name', 'e-mail', 'role', 'sees', 'signed in'];
-    tellResult(options, { accounts }, accounts.length === 0 ? ['no accounts'] : formatTable(heads, rows));
+    const headers = ['account', 'name', 'email', 'role', 'zones', 'last seen'];
+    printResult(options, { accounts }, accounts.length === 0 ? ['no accounts'] : formatTable(headers, rows));
   });
 }

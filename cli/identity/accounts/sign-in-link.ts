@@ -4,28 +4,28 @@ import { createSignInLink, type SignInLink } from '../../../control/identity/acc
 import { createWelcomeLink } from '../../../control/identity/accounts/welcome.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
 import { localOperator } from '../../operator.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
-import { loadRunning } from '../../stores/find-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
+import { loadLocalPlatform } from '../../stores/find-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { commandEnvironment } from '../../terminal.ts';
-import { withAccounts } from './account-stores.ts';
+import { withAccountStores } from './account-stores.ts';
 
 const settings = {
   TELLTALE_API_PUBLIC_URL: z.url().optional(),
   TELLTALE_API_PORT: z.string().default(String(SERVICES.api.port)),
 };
 
-/** Where people reach the console. */
-export async function findConsole(): Promise<string> {
+/** Returns the console's public URL, falling back to its local address. */
+export async function findConsoleUrl(): Promise<string> {
   const shape = { shape: settings, foreignPrefixes: ['TELLTALE_'] };
   const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_PORT: port } = loadConfig(shape, commandEnvironment());
-  const running = await loadRunning();
+  const running = await loadLocalPlatform();
   return publicUrl ?? running?.public_url ?? running?.console_url ?? `http://127.0.0.1:${port}`;
 }
 
-/** The code stands behind the `#`, which browsers send to nobody. */
-export function formatLink(console: string, { code }: SignInLink): string {
-  return `${new URL('/', console).href}#welcome=${code}`;
+/** The code goes in the URL fragment, which browsers do not send to servers. */
+export function formatSignInLink(consoleUrl: string, { code }: SignInLink): string {
+  return `${new URL('/', consoleUrl).href}#welcome=${code}`;
 }
 
 export async function printSignInLink(
@@ -33,13 +33,15 @@ export async function printSignInLink(
   options: OutputOptions,
   method: 'link' | 'reset' = 'link',
 ): Promise<void> {
-  const console = await findConsole();
-  await withAccounts(async (stores) => {
-    const made = await (handle === undefined
+  const consoleUrl = await findConsoleUrl();
+  await withAccountStores(async (stores) => {
+    const created = await (handle === undefined
       ? createWelcomeLink(stores, localOperator())
       : createSignInLink(stores, localOperator(), handle, { method }));
-    const link = takeOutcome(made);
-    const { handle: whose, expires_at } = link;
-    tellResult(options, { handle: whose, expires_at, link: formatLink(console, link) }, [formatLink(console, link)]);
+    const link = unwrapOutcome(created);
+    const { handle: username, expires_at } = link;
+    printResult(options, { handle: username, expires_at, link: formatSignInLink(consoleUrl, link) }, [
+      formatSignInLink(consoleUrl, link),
+    ]);
   });
 }

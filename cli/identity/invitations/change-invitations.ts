@@ -3,12 +3,12 @@ import * as control from '../../../control/identity/invitations/change-invitatio
 import { listInvitations as list } from '../../../control/identity/invitations/find-invitations.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { findConsole } from '../accounts/sign-in-link.ts';
+import { findConsoleUrl } from '../accounts/sign-in-link.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface InvitationOptions extends OutputOptions {
   readonly role: string;
@@ -16,27 +16,27 @@ interface InvitationOptions extends OutputOptions {
   readonly everywhere?: boolean;
 }
 
-const PAGE = 1000;
-const HEADS = ['id', 'role', 'sees', 'by', 'until'];
+const PAGE_SIZE = 1000;
+const HEADERS = ['id', 'role', 'zones', 'invited by', 'expires'];
 
-/** The link alone is on standard output. */
+/** Creates an invitation and prints only its link on stdout. */
 export async function addInvitation(options: InvitationOptions): Promise<void> {
   const { role, zone, everywhere = false } = options;
-  if (everywhere && zone !== undefined) throw new UsageFailure('give --everywhere or --zone, not both');
+  if (everywhere && zone !== undefined) throw new UsageFailure('--everywhere and --zone cannot be used together');
   const zones = everywhere ? null : (zone ?? []);
-  const input = takeOutcome(parseInput(addInvitationSchema, { role, zones }), { zones: '--zone' });
-  const console = await findConsole();
+  const input = unwrapOutcome(parseInput(addInvitationSchema, { role, zones }), { zones: '--zone' });
+  const consoleUrl = await findConsoleUrl();
   await withStores(async ({ database }) => {
-    const added = takeOutcome(await control.addInvitation({ database }, localOperator(), input), { zones: '--zone' });
-    const link = `${new URL('/', console).href}#join=${added.code}`;
-    tellResult(options, { invitation: added.invitation, link }, [link]);
+    const added = unwrapOutcome(await control.addInvitation({ database }, localOperator(), input), { zones: '--zone' });
+    const link = `${new URL('/', consoleUrl).href}#join=${added.code}`;
+    printResult(options, { invitation: added.invitation, link }, [link]);
   });
 }
 
 export async function withdrawInvitation(id: string, options: OutputOptions): Promise<void> {
   await withStores(async ({ database }) => {
-    takeOutcome(await control.withdrawInvitation({ database }, localOperator(), id));
-    tellDone(options, { id, withdrawn: true }, `the invitation ${id} is taken back`);
+    unwrapOutcome(await control.withdrawInvitation({ database }, localOperator(), id));
+    printConfirmation(options, { id, withdrawn: true }, `the invitation ${id} is revoked`);
   });
 }
 
@@ -44,7 +44,7 @@ export async function listInvitations(options: OutputOptions): Promise<void> {
   await withStores(async ({ database }) => {
     const invitations: Invitation[] = [];
     for (let after: string | null | undefined; after !== null;) {
-      const page = takeOutcome(await list({ database }, localOperator(), { limit: PAGE, after }));
+      const page = unwrapOutcome(await list({ database }, localOperator(), { limit: PAGE_SIZE, after }));
       invitations.push(...page.items);
       after = page.next;
     }
@@ -57,6 +57,6 @@ export async function listInvitations(options: OutputOptions): Promise<void> {
         expiresAt,
       ],
     ]);
-    tellResult(options, { invitations }, invitations.length === 0 ? ['no invitations'] : formatTable(HEADS, rows));
+    printResult(options, { invitations }, invitations.length === 0 ? ['no invitations'] : formatTable(HEADERS, rows));
   });
 }

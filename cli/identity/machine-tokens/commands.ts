@@ -1,34 +1,34 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
-import type { addMachineToken } from './change-machine-tokens.ts';
+import type { OutputOptions } from '../../output/print.ts';
+import type { addApiToken } from './change-machine-tokens.ts';
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
-export function addMachineTokenCommands(program: Command): void {
-  const tokens = addGroup(program, 'machine-tokens', 'tokens for programs that use the API');
+export function addApiTokenCommands(program: Command): void {
+  const tokens = addGroup(program, 'machine-tokens', 'manage API tokens');
   addCommand(tokens, {
     usage: 'list',
-    description: 'list machine tokens, what they may do, and when they were last used',
+    description: 'list API tokens with their scopes and last use',
     examples: ['machine-tokens list'],
-  }).action(async (options: OutputOptions) => (await import('./list-machine-tokens.ts')).listMachineTokens(options));
+  }).action(async (options: OutputOptions) => (await import('./list-machine-tokens.ts')).printApiTokens(options));
   addCommand(tokens, {
     usage: 'add <name>',
-    description: 'print a token for a program; it is not shown again',
+    description: 'create an API token and print it; it is not shown again',
     examples: ['machine-tokens add scada-export --account maria --scope read --ttl 90d'],
   })
-    .requiredOption('--account <handle>', 'account whose rights it can never exceed')
+    .requiredOption('--account <handle>', 'owning account, whose permissions the token cannot exceed')
     .option('--scope <scope>', 'read, operate or administer', 'read')
-    .option('--zone <id>', 'a zone that it may see; repeat for more (default: the zones of the account)', collect)
+    .option('--zone <id>', 'limit the token to a zone; repeatable (default: the zones of the account)', collect)
     .option('--ttl <duration>', 'how long it is valid, such as 90d (default: until you revoke it)')
-    .action(async (name: string, options: Parameters<typeof addMachineToken>[1]) =>
-      (await import('./change-machine-tokens.ts')).addMachineToken(name, options),
+    .action(async (name: string, options: Parameters<typeof addApiToken>[1]) =>
+      (await import('./change-machine-tokens.ts')).addApiToken(name, options),
     );
   addCommand(tokens, {
     usage: 'revoke <id>',
     description: 'revoke a token; its id is the part between the underscores',
     examples: ['machine-tokens revoke 4fzK0dXyAb12'],
   }).action(async (id: string, options: OutputOptions) =>
-    (await import('./change-machine-tokens.ts')).revokeMachineToken(id, options),
+    (await import('./change-machine-tokens.ts')).revokeApiToken(id, options),
   );
 }

@@ -2,18 +2,18 @@ import type { Token } from '../../../contracts/api/tokens.ts';
 import { listTokens } from '../../../control/identity/tokens/find-tokens.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
-const PAGE = 1000;
-const HEADS = ['id', 'name', 'may', 'sees', 'account', 'ends', 'last used'];
+const PAGE_SIZE = 1000;
+const HEADERS = ['id', 'name', 'scopes', 'zones', 'account', 'expires', 'last used'];
 
-export async function listMachineTokens(options: OutputOptions): Promise<void> {
+export async function printApiTokens(options: OutputOptions): Promise<void> {
   await withStores(async ({ database }) => {
     const tokens: Token[] = [];
     for (let after: string | null | undefined; after !== null;) {
-      const page = takeOutcome(await listTokens({ database }, localOperator(), { limit: PAGE, after }));
+      const page = unwrapOutcome(await listTokens({ database }, localOperator(), { limit: PAGE_SIZE, after }));
       tokens.push(...page.items);
       after = page.next;
     }
@@ -21,6 +21,6 @@ export async function listMachineTokens(options: OutputOptions): Promise<void> {
       ...[id, name, scopes.join(', '), zones === null ? `all of ${account}` : zones.map((zone) => zone.id).join(', ')],
       ...[account, expiresAt ?? 'never', usedAt ?? 'never'],
     ]);
-    tellResult(options, { tokens }, tokens.length === 0 ? ['no tokens'] : formatTable(HEADS, rows));
+    printResult(options, { tokens }, tokens.length === 0 ? ['no tokens'] : formatTable(HEADERS, rows));
   });
 }

@@ -6,7 +6,7 @@ export function addTokenCommands(program: Command): void {
   addTokenOptions(
     addCommand(program, {
       usage: 'token',
-      description: 'print a token for subscribers of alerts; the first call also makes the signing key',
+      description: 'print an alert subscriber token; the first call also generates the signing key',
       examples: ['token --ttl 1h --account app', 'token --zone north --zone coast'],
     }),
   ).action(async (options: TokenOptions) => (await import('./mint-token.ts')).mintToken(options));

@@ -4,7 +4,7 @@ import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { signSubscriberToken } from './sign-token.ts';
 import type { TokenOptions } from './token-options.ts';
 
-/** Mints a token for subscribers. The token alone is on standard output. */
+/** Signs an alert subscriber token and prints only the token on stdout. */
 export async function mintToken(options: TokenOptions): Promise<void> {
   const { ttl, account, audience, issuer, zone, dir, newKey, json } = options;
   const keys = await openSigningKeys(resolve(dir), newKey);
@@ -19,7 +19,7 @@ export async function mintToken(options: TokenOptions): Promise<void> {
     return;
   }
   terminal().stderr.write(
-    `for ${account}${zones ? `, who hears of ${zones.join(', ')} alone` : ''}, until ${expiresAt}; the broadcaster needs TELLTALE_BROADCASTER_JWKS_PATH=${jwksPath}\n`,
+    `for ${account}${zones ? `, limited to ${zones.join(', ')}` : ''}, until ${expiresAt}; the broadcaster needs TELLTALE_BROADCASTER_JWKS_PATH=${jwksPath}\n`,
   );
   terminal().stdout.write(`${token}\n`);
 }

@@ -28,7 +28,7 @@ export async function signSubscriberToken(
   return await jwt.sign(privateKey);
 }
 
-/** Token source for tools that run beside `npm start`, and can therefore read its signing key. */
+/** Token source for tools on the same machine as `npm start`, which can read its signing key. */
 export function createLocalTokenSource(
   { folder, ...claims }: NonNullable<RunFile['alert_tokens']>,
   account: string,

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
-import type { listEntries } from './list-entries.ts';
+import type { OutputOptions } from '../../output/print.ts';
+import type { printAuditEntries } from './list-entries.ts';
 
 export function addAuditCommands(program: Command): void {
-  const audit = addGroup(program, 'audit', 'who changed what');
+  const audit = addGroup(program, 'audit', 'inspect the audit log');
   addCommand(audit, {
     usage: 'list',
     description: 'list changes, newest first',
@@ -21,13 +21,13 @@ export function addAuditCommands(program: Command): void {
       'only changes to this subject, such as device:dev-101, or to a kind of subject, such as rule:',
     )
     .option('--before <number>', 'only entries before this number; pass the last one of the previous list')
-    .option('--limit <number>', 'at most this many', '100')
-    .action(async (options: Parameters<typeof listEntries>[0]) =>
-      (await import('./list-entries.ts')).listEntries(options),
+    .option('--limit <number>', 'maximum number of results', '100')
+    .action(async (options: Parameters<typeof printAuditEntries>[0]) =>
+      (await import('./list-entries.ts')).printAuditEntries(options),
     );
   addCommand(audit, {
     usage: 'verify',
-    description: 'check that no entry was altered, removed or inserted; on exit code 1 it names the first one that was',
+    description: 'check that no entry was altered, removed or inserted; exits with 1 and names the first bad entry',
     examples: ['audit verify', 'audit verify --json'],
-  }).action(async (options: OutputOptions) => (await import('./verify-entries.ts')).verifyEntries(options));
+  }).action(async (options: OutputOptions) => (await import('./verify-entries.ts')).verifyAuditLog(options));
 }

@@ -3,11 +3,11 @@ import { listAudit, type AuditLogEntry } from '../../../control/security/audit/l
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
-const MOST_LISTED = 10_000;
+const MAX_LIMIT = 10_000;
 
 interface ListOptions extends OutputOptions {
   readonly actor?: string;
@@ -17,33 +17,33 @@ interface ListOptions extends OutputOptions {
   readonly limit: string;
 }
 
-export async function listEntries({ actor, subject, ...options }: ListOptions): Promise<void> {
+export async function printAuditEntries({ actor, subject, ...options }: ListOptions): Promise<void> {
   const action = AUDIT_ACTIONS.find((known) => known === options.action);
   if (options.action !== undefined && action === undefined) {
-    throw new UsageFailure(`--action is one of ${AUDIT_ACTIONS.join(', ')}`);
+    throw new UsageFailure(`--action must be one of ${AUDIT_ACTIONS.join(', ')}`);
   }
-  const limit = parseCount('--limit', options.limit, MOST_LISTED);
+  const limit = parseCount('--limit', options.limit, MAX_LIMIT);
   const before =
     options.before === undefined ? undefined : parseCount('--before', options.before, Number.MAX_SAFE_INTEGER);
-  const choice = { actor, action, subject, before, limit };
-  const entries = takeOutcome(await withStores((stores) => listAudit(stores, localOperator(), choice)));
+  const query = { actor, action, subject, before, limit };
+  const entries = unwrapOutcome(await withStores((stores) => listAudit(stores, localOperator(), query)));
   const rows = entries.map((entry) => [
-    ...[String(entry.seq), entry.at, entry.actor, wayOf(entry), entry.action, entry.subject, describe(entry)],
+    ...[String(entry.seq), entry.at, entry.actor, originOf(entry), entry.action, entry.subject, describe(entry)],
   ]);
-  const heads = ['number', 'at', 'who', 'by', 'did', 'to', 'what'];
-  tellResult(options, { entries }, entries.length === 0 ? ['no such change'] : formatTable(heads, rows));
+  const headers = ['number', 'time', 'actor', 'via', 'action', 'subject', 'changes'];
+  printResult(options, { entries }, entries.length === 0 ? ['no matching entries'] : formatTable(headers, rows));
   if (options.json !== true && entries.length === limit) {
-    tellAside(`limit reached; for older entries, raise --limit or add --before ${entries.at(-1)?.seq ?? 0}`);
+    printNotice(`limit reached; for older entries, raise --limit or add --before ${entries.at(-1)?.seq ?? 0}`);
   }
 }
 
-function parseCount(option: string, text: string, most: number): number {
+function parseCount(option: string, text: string, max: number): number {
   const count = Number(text);
-  if (Number.isInteger(count) && count >= 1 && count <= most) return count;
-  throw new UsageFailure(`${option} is from 1 to ${most}`);
+  if (Number.isInteger(count) && count >= 1 && count <= max) return count;
+  throw new UsageFailure(`${option} is from 1 to ${max}`);
 }
 
-function wayOf({ via, from }: AuditLogEntry): string {
+function originOf({ via, from }: AuditLogEntry): string {
   return from === null ? via : `${via} ${from}`;
 }
 
@@ -54,7 +54,7 @@ function describe({ before, after }: AuditLogEntry): string {
     .join(', ');
 }
 
-function textOf(members: AuditedFields): string {
-  const said = Object.entries(members).filter(([, value]) => value !== null);
-  return said.map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join(', ');
+function textOf(fields: AuditedFields): string {
+  const present = Object.entries(fields).filter(([, value]) => value !== null);
+  return present.map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join(', ');
 }

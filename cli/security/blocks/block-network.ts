@@ -7,9 +7,9 @@ import {
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
-import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
-import { applyChange, untilProjected, withKnownStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { applyChange, waitForProjection, withConfiguredStores } from '../../stores/with-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface BlockOptions extends OutputOptions {
   readonly for?: string;
@@ -17,35 +17,35 @@ interface BlockOptions extends OutputOptions {
   readonly force: boolean;
 }
 
-const OPTIONS = { network: '', for_s: '--for' };
+const OPTION_NAMES = { network: '', for_s: '--for' };
 
 export async function blockNetwork(text: string, options: BlockOptions): Promise<void> {
   const { for: duration, reason, force } = options;
   const forS = duration === undefined ? null : parseDuration(duration) / 1000;
-  const said = { network: text, reason, for_s: forS, even_wide: force };
-  const parsed = control.parseNewBlock(said);
+  const input = { network: text, reason, for_s: forS, even_wide: force };
+  const parsed = control.parseNewBlock(input);
   if (!parsed.ok && parsed.error.code === 'network-too-wide') {
-    throw new UsageFailure(`${parsed.error.detail}: add --force if you mean it`, { code: parsed.error.code });
+    throw new UsageFailure(`${parsed.error.detail}: add --force to block it anyway`, { code: parsed.error.code });
   }
-  const block = takeOutcome(parsed, OPTIONS);
+  const block = unwrapOutcome(parsed, OPTION_NAMES);
   const blocked = await applyChange((stores) => control.blockNetwork(stores, localOperator(), block));
-  const how = duration === undefined ? '' : ` for ${duration}`;
-  tellDone(options, blocked, `${blocked.network} is blocked${how}`);
+  const period = duration === undefined ? '' : ` for ${duration}`;
+  printConfirmation(options, blocked, `${blocked.network} is blocked${period}`);
 }
 
 export async function unblockNetwork(text: string, options: OutputOptions): Promise<void> {
-  const network = takeOutcome(control.parseBlockedNetwork(text), OPTIONS);
-  await withKnownStores(async (stores, redisUrl) => {
-    const { result, registryVersion } = takeOutcome(await control.unblockNetwork(stores, localOperator(), network));
-    await untilProjected(redisUrl, registryVersion);
-    const others = result.ended === 0 ? '' : `; blocks for failures ended: ${result.ended}`;
-    tellDone(options, result, `${result.network} is unblocked${others}`);
+  const network = unwrapOutcome(control.parseBlockedNetwork(text), OPTION_NAMES);
+  await withConfiguredStores(async (stores, redisUrl) => {
+    const { result, registryVersion } = unwrapOutcome(await control.unblockNetwork(stores, localOperator(), network));
+    await waitForProjection(redisUrl, registryVersion);
+    const others = result.ended === 0 ? '' : `; automatic blocks removed: ${result.ended}`;
+    printConfirmation(options, result, `${result.network} is unblocked${others}`);
   });
 }
 
 export async function printBlocked(options: OutputOptions): Promise<void> {
-  const blocks = takeOutcome(await withKnownStores((stores) => listIngestBlocks(stores, localOperator())));
-  tellResult(options, blocks, formatLines(blocks.networks, blocks.sources));
+  const blocks = unwrapOutcome(await withConfiguredStores((stores) => listIngestBlocks(stores, localOperator())));
+  printResult(options, blocks, formatLines(blocks.networks, blocks.sources));
 }
 
 function formatLines(networks: readonly NetworkBlock[], sources: readonly AutomaticBlock[]): readonly string[] {
@@ -56,7 +56,7 @@ function formatLines(networks: readonly NetworkBlock[], sources: readonly Automa
     }),
     ...sources.map(({ address, claimant, offence, until }) => {
       const who = claimant === null ? '' : ` (${claimant})`;
-      return `${address}${who}  for failures, time ${offence}, until ${until}`;
+      return `${address}${who}  automatic, offence ${offence}, until ${until}`;
     }),
   ];
   return lines.length === 0 ? ['nothing is blocked'] : lines;

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { blockNetwork } from './block-network.ts';
 
 export function addBlockCommands(program: Command): void {
   addCommand(program, {
     usage: 'block <network>',
-    description: 'refuse everything from an address or network',
+    description: 'block device traffic from an address or network',
     examples: ['block 192.0.2.7 --for 1h --reason "floods us"', 'block 2001:db8::/64'],
   })
     .option('--for <duration>', 'how long, such as 30m, 1h or 7d (default: until you unblock it)')
@@ -17,14 +17,14 @@ export function addBlockCommands(program: Command): void {
     );
   addCommand(program, {
     usage: 'unblock <network>',
-    description: 'unblock a network, and everything in it that ingest has blocked for failures',
+    description: 'unblock a network, including automatic blocks of addresses in it',
     examples: ['unblock 192.0.2.7'],
   }).action(async (network: string, options: OutputOptions) =>
     (await import('./block-network.ts')).unblockNetwork(network, options),
   );
   addCommand(program, {
     usage: 'blocked',
-    description: 'list what operators have blocked, and what ingest has blocked for failures',
+    description: 'list manual blocks, and automatic blocks after repeated failures',
     examples: ['blocked --json'],
   }).action(async (options: OutputOptions) => (await import('./block-network.ts')).printBlocked(options));
 }

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 
 export function addSecretCommands(program: Command): void {
-  const secrets = addGroup(program, 'secrets', 'encrypted data in the database');
+  const secrets = addGroup(program, 'secrets', 'manage encryption of stored secrets');
   addCommand(secrets, {
     usage: 'rotate',
-    description: 'encrypt everything again with the newest key of the key ring, while the platform runs',
+    description: 're-encrypt all secrets with the newest key in the key ring, without downtime',
     examples: ['secrets rotate'],
   }).action(async (options: OutputOptions) => (await import('./rotate-secrets.ts')).rotateSecrets(options));
 }

@@ -8,20 +8,20 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { openJobQueue } from '../../../platform/jobs/job-queues.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { waitForRedis } from '../../../platform/redis/open-redis.ts';
-import { withAccounts } from '../../identity/accounts/account-stores.ts';
+import { withAccountStores } from '../../identity/accounts/account-stores.ts';
 import { localOperator } from '../../operator.ts';
-import { tellDone, type OutputOptions } from '../../output/tell.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { commandEnvironment } from '../../terminal.ts';
 
 const REDIS_TIMEOUT_MS = 15_000;
 
 export async function rotateSecrets(options: OutputOptions): Promise<void> {
-  await withAccounts(async (stores, redisUrl) => {
+  await withAccountStores(async (stores, redisUrl) => {
     const resealed = await withJobs(stores.keyRing, redisUrl, async (jobs) =>
-      takeOutcome(await resealSecrets(stores, localOperator(), jobs)),
+      unwrapOutcome(await resealSecrets(stores, localOperator(), jobs)),
     );
-    tellDone(
+    printConfirmation(
       options,
       resealed,
       `re-encrypted ${resealed.secrets} ${resealed.secrets === 1 ? 'secret' : 'secrets'}; all secrets now use key ${resealed.key}`,
@@ -29,17 +29,17 @@ export async function rotateSecrets(options: OutputOptions): Promise<void> {
   });
 }
 
-/** What jobs have found is kept beside them for a day. */
+/** Opens the job store if Redis is configured. Job results stay there for a day, encrypted, so they are rotated too. */
 async function withJobs<T>(
   keyRing: KeyRing,
   redisUrl: string | undefined,
   use: (jobs: JobDesk | undefined) => Promise<T>,
 ): Promise<T> {
-  const { TELLTALE_JOBS_REDIS_URL: own } = loadConfig(
+  const { TELLTALE_JOBS_REDIS_URL: jobsRedisUrl } = loadConfig(
     { shape: jobsSettings, foreignPrefixes: ['TELLTALE_'] },
     commandEnvironment(),
   );
-  const url = own ?? redisUrl;
+  const url = jobsRedisUrl ?? redisUrl;
   if (url === undefined) return await use(undefined);
   const log = createLogger('telltale', 'silent');
   await using jobs = openJobQueue<JobData>('people', { url, name: 'telltale' }, JOB_OPTIONS, log);

@@ -3,9 +3,9 @@ import { DEAD_LETTER_REASONS } from '../../../contracts/redis/dead-letter.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../../options/confirm.ts';
 import { formatJson } from '../../../core/text/printable.ts';
-import { openProgress } from '../../output/progress.ts';
-import { tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
-import { findRedis } from '../../stores/find-stores.ts';
+import { openProgressBar } from '../../output/progress.ts';
+import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { requireRedisUrl } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import {
   DeadLetterQueue,
@@ -38,7 +38,7 @@ export async function listDeadLetters(
       total += 1;
       if (listed.length < limit) listed.push(letter);
     }
-    tellResult(options, describe(listed, total), formatLines(listed, total));
+    printResult(options, describe(listed, total), formatLines(listed, total));
   });
 }
 
@@ -56,7 +56,7 @@ export async function showDeadLetter(text: string, options: OutputOptions): Prom
       entry,
       pack: parseAdmittedPack(pack) ?? pack,
     };
-    tellResult(options, shown, formatJson(shown, 2).split('\n'));
+    printResult(options, shown, formatJson(shown, 2).split('\n'));
   });
 }
 
@@ -107,14 +107,14 @@ async function applyToSelection(
     const missing: string[] = [];
     let changed = 0;
     {
-      using progress = openProgress('dead letters', selected.length);
+      using progress = openProgressBar('dead letters', selected.length);
       for (const name of selected) {
         if (await change(letters, name)) changed += 1;
         else missing.push(formatDeadLetterId(name));
         await progress.advance();
       }
     }
-    tellDone(selection, { changed, missing }, `dead letters ${done}: ${changed}`);
+    printConfirmation(selection, { changed, missing }, `dead letters ${done}: ${changed}`);
     if (missing.length > 0) throw new CommandFailure(`no such dead letters: ${missing.join(', ')}`);
   });
 }
@@ -132,7 +132,7 @@ async function selectDeadLetters(
 }
 
 async function withDeadLetters(use: (letters: DeadLetterQueue) => Promise<void>): Promise<void> {
-  await withRedis(await findRedis(), (redis) => use(new DeadLetterQueue(redis)));
+  await withRedis(await requireRedisUrl(), (redis) => use(new DeadLetterQueue(redis)));
 }
 
 function checkReason(reason: string | undefined): void {

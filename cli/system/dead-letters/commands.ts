@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 import type { discardDeadLetters, listDeadLetters, replayDeadLetters } from './actions.ts';
 
 export function addDeadLetterCommands(program: Command): void {

@@ -1,18 +1,19 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
-import type { RemoveOptions } from './remove-demo.ts';
+import type { OutputOptions } from '../../output/print.ts';
+import type { RemoveDemoOptions } from './remove-demo.ts';
 
 export function addDemoCommands(program: Command): void {
-  const demo = addGroup(program, 'demo', 'the simulated fleet');
+  const demo = addGroup(program, 'demo', 'install or remove the simulated demo fleet');
   addCommand(demo, {
     usage: 'remove',
-    description: 'delete the simulated devices with their rules, readings and alerts; shows a preview and asks first',
+    description:
+      'delete the simulated devices with their rules, readings and alerts; shows a preview and asks for confirmation',
     examples: ['demo remove --dry-run', 'demo remove --yes'],
   })
     .option('--dry-run', 'only show what would be deleted', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .action(async (options: RemoveOptions) => (await import('./remove-demo.ts')).runRemoveDemo(options));
+    .action(async (options: RemoveDemoOptions) => (await import('./remove-demo.ts')).runRemoveDemo(options));
   addCommand(demo, {
     usage: 'install <manifest> <rules>',
     description:

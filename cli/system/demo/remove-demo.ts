@@ -6,12 +6,12 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { confirm } from '../../options/confirm.ts';
-import { tellAside, tellDone, tellResult, type OutputOptions } from '../../output/tell.ts';
-import { findRedis } from '../../stores/find-stores.ts';
+import { printNotice, printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { requireRedisUrl } from '../../stores/find-stores.ts';
 import { withRedis, withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
-export interface RemoveOptions extends OutputOptions {
+export interface RemoveDemoOptions extends OutputOptions {
   readonly dryRun: boolean;
   readonly yes: boolean;
 }
@@ -20,17 +20,23 @@ const REMOVAL_TIMEOUT_MS = 300_000;
 const POLL_MS = 250;
 const KEPT_BECAUSE = { edited: 'it was edited', 'in-use': 'one of your rules uses it' } as const;
 
-export async function runRemoveDemo(options: RemoveOptions): Promise<void> {
+export async function runRemoveDemo(options: RemoveDemoOptions): Promise<void> {
   await withStores(async ({ database }) => {
-    const preview = takeOutcome(await previewDemoRemoval({ database }, localOperator()));
-    if (preview.state === 'removed') return tellDone(options, preview, 'The demo has already been removed.');
-    if (options.dryRun) return tellResult(options, preview, describe(preview));
-    if (options.json !== true || !options.yes) for (const line of describe(preview)) tellAside(line);
+    const preview = unwrapOutcome(await previewDemoRemoval({ database }, localOperator()));
+    if (preview.state === 'removed') return printConfirmation(options, preview, 'The demo has already been removed.');
+    if (options.dryRun) return printResult(options, preview, describe(preview));
+    if (options.json !== true || !options.yes) for (const line of describe(preview)) printNotice(line);
     if (!options.yes && preview.state === 'installed') await confirm('Remove the demo?', 'nothing was deleted');
-    const removal = await withRedis(await findRedis(), (redis) => removeDemo({ database, redis }, localOperator()));
-    const removed = { ...takeOutcome(removal), state: 'removed' };
-    await untilRemoved({ database });
-    tellDone(options, removed, 'The demo has been removed. Next, add your own devices and rules: see docs/demo.md.');
+    const removal = await withRedis(await requireRedisUrl(), (redis) =>
+      removeDemo({ database, redis }, localOperator()),
+    );
+    const removed = { ...unwrapOutcome(removal), state: 'removed' };
+    await waitForRemoval({ database });
+    printConfirmation(
+      options,
+      removed,
+      'The demo has been removed. Next, add your own devices and rules: see docs/demo.md.',
+    );
   });
 }
 
@@ -41,7 +47,7 @@ function describe({ devices, rules, alerts, kept }: DemoRemoval): readonly strin
     ...kept.rules.map(
       ({ rule, reason }) => `  rule ${rule}: ${KEPT_BECAUSE[reason]}. Check that it covers your own devices`,
     ),
-    ...(kept.alerts === 0 ? [] : [`  alerts with votes from other devices: ${kept.alerts}`]),
+    ...(kept.alerts === 0 ? [] : [`  alerts that other devices also triggered: ${kept.alerts}`]),
   ];
   return [
     'To be deleted:',
@@ -52,7 +58,7 @@ function describe({ devices, rules, alerts, kept }: DemoRemoval): readonly strin
   ];
 }
 
-async function untilRemoved({ database }: DatabaseStore): Promise<void> {
+async function waitForRemoval({ database }: DatabaseStore): Promise<void> {
   const deadlineMs = performance.now() + REMOVAL_TIMEOUT_MS;
   while ((await loadDemoRecord(database))?.state === 'removing') {
     if (performance.now() > deadlineMs) {

@@ -1,7 +1,7 @@
 import { describeFault, formatPlatform, loadBinding } from '../../../platform/http/load-binding.ts';
 import { ok, type Finding } from './finding.ts';
 
-/** What serves devices and subscribers. */
+/** Reports which HTTP and WebSocket server implementation ingest and the broadcaster use. */
 export function checkBinding(): readonly Finding[] {
   const fault = describeFault(loadBinding());
   if (fault !== undefined) return [ok('binding', fault)];

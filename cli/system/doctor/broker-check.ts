@@ -2,22 +2,24 @@ import { tryBroker } from '../../../platform/mqtt/try-broker.ts';
 import type { StoreUrls } from '../../stores/find-stores.ts';
 import { ok, problem, type Finding } from './finding.ts';
 
-const ANSWER_WITHIN_MS = 4000;
+const TIMEOUT_MS = 4000;
 
 export async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly Finding[]> {
   if (mqttUrl === undefined) return [ok('broker', 'no MQTT broker is set (MQTT_URL): devices send over HTTP')];
   const { host } = new URL(mqttUrl);
-  const answer = await tryBroker(mqttUrl, ANSWER_WITHIN_MS);
-  switch (answer.is) {
+  const result = await tryBroker(mqttUrl, TIMEOUT_MS);
+  switch (result.is) {
     case 'connected':
       return [ok('broker', `the broker at ${host} accepts the login`)];
     case 'refused':
-      // Of the platform that runs here the address is known, and the login is ingest's alone.
-      if (running !== undefined && running.mqtt_url === mqttUrl) return [ok('broker', `the broker at ${host} answers`)];
+      // For the local platform only the broker's address is known, not ingest's credentials, so a rejected login is
+      // expected.
+      if (running !== undefined && running.mqtt_url === mqttUrl)
+        return [ok('broker', `the broker at ${host} is reachable`)];
       return [
         problem(
           'broker',
-          `the broker at ${host} refuses the login of MQTT_URL: ${answer.why}`,
+          `the broker at ${host} rejected the credentials in MQTT_URL: ${result.why}`,
           'correct user and password in MQTT_URL, or regenerate the logins with "telltale broker-logins"',
         ),
       ];
@@ -25,8 +27,8 @@ export async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<read
       return [
         problem(
           'broker',
-          `the broker at ${host} does not answer: ${answer.why}`,
-          'start it, or correct MQTT_URL; ingest goes on over HTTP',
+          `the broker at ${host} is unreachable: ${result.why}`,
+          'start it, or correct MQTT_URL; HTTP ingest is not affected',
         ),
       ];
   }

@@ -1,7 +1,10 @@
 import type { Pool } from 'pg';
 import { warning, type Finding } from './finding.ts';
 
-/** Shared channels whose destination a global admin has not confirmed. Whether channels deliver is part of health. */
+/**
+ * Warns about shared channels whose destination no global admin has confirmed. Delivery failures are covered by
+ * `checkHealth`.
+ */
 export async function checkChannels(database: Pool): Promise<readonly Finding[]> {
   const { rows } = await database.query<{ id: string }>(
     'SELECT id FROM channels WHERE needs_review AND NOT disabled ORDER BY id',

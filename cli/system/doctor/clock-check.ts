@@ -1,29 +1,33 @@
 import { MAX_CLOCK_AHEAD_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
-/** What NTP holds by far. */
-const NOTICEABLE_MS = 1000;
+/** Offset above which to warn. Any NTP-synchronised clock stays well below it. */
+const WARNING_OFFSET_MS = 1000;
 
 export interface ClockReading {
-  /** Unix milliseconds, of the server. */
+  /** The server's time, in Unix milliseconds. */
   readonly serverMs: number;
-  /** Unix milliseconds, of this machine, before and after it was asked. */
-  readonly askedMs: number;
-  readonly answeredMs: number;
+  /** Local time just before the request was sent, in Unix milliseconds. */
+  readonly sentMs: number;
+  readonly receivedMs: number;
 }
 
 /**
- * Epochs and leases are by the clock of Redis, admission by that of ingest: once they differ by more than a device's clock may be
- * early, envelopes that are all right are refused.
+ * Checks a server's clock against the local one. Epochs and leases use the Redis clock and admission uses ingest's, so
+ * an offset beyond the allowed device skew causes valid envelopes to be rejected.
  */
-export function judgeClock(check: 'redis-clock' | 'database-clock', server: string, reading: ClockReading): Finding {
-  const { serverMs, askedMs, answeredMs } = reading;
-  // As small as the way there and back allows.
-  const offMs = serverMs < askedMs ? serverMs - askedMs : Math.max(0, serverMs - answeredMs);
-  const seconds = `${(Math.abs(offMs) / 1000).toFixed(1)} s`;
-  const found = `the clock of ${server} is ${seconds} ${offMs < 0 ? 'behind' : 'ahead of'} ours`;
-  const fix = `set the clocks of this machine and of ${server} by NTP, such as with "timedatectl set-ntp true"`;
-  if (Math.abs(offMs) > MAX_CLOCK_AHEAD_MS) return problem(check, found, fix);
-  if (Math.abs(offMs) > NOTICEABLE_MS) return warning(check, found, fix);
-  return ok(check, `the clock of ${server} is accurate to within ${NOTICEABLE_MS / 1000} s`);
+export function checkClockOffset(
+  check: 'redis-clock' | 'database-clock',
+  server: string,
+  reading: ClockReading,
+): Finding {
+  const { serverMs, sentMs, receivedMs } = reading;
+  // Use the smallest offset that is consistent with the round-trip time.
+  const offsetMs = serverMs < sentMs ? serverMs - sentMs : Math.max(0, serverMs - receivedMs);
+  const seconds = `${(Math.abs(offsetMs) / 1000).toFixed(1)} s`;
+  const found = `the clock of ${server} is ${seconds} ${offsetMs < 0 ? 'behind' : 'ahead of'} this machine`;
+  const fix = `synchronise this machine and ${server} with NTP, for example with "timedatectl set-ntp true"`;
+  if (Math.abs(offsetMs) > MAX_CLOCK_AHEAD_MS) return problem(check, found, fix);
+  if (Math.abs(offsetMs) > WARNING_OFFSET_MS) return warning(check, found, fix);
+  return ok(check, `the clock of ${server} is accurate to within ${WARNING_OFFSET_MS / 1000} s`);
 }

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 
 export function addDoctorCommands(program: Command): void {
   addCommand(program, {
     usage: 'doctor',
     description:
-      'check settings, files, Redis, database, clocks, workers and broker, and whether each rule can fire and would notify anyone; say how to fix what is wrong',
+      'check settings, files, Redis, database, clocks, workers and broker, and whether each rule can fire and would notify anyone; suggest fixes',
     examples: ['doctor', 'doctor --json'],
   }).action(async (options: OutputOptions) => (await import('./run-doctor.ts')).runDoctor(options));
 }

@@ -3,24 +3,27 @@ import type { Pool } from 'pg';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
-import { explainCertificate, explainFailure, reasonOf } from '../../explain-failure.ts';
+import { explainCertificate, explainFailure, errorMessageOf } from '../../explain-failure.ts';
 import { checkChannels } from './channels-check.ts';
-import { judgeClock } from './clock-check.ts';
+import { checkClockOffset } from './clock-check.ts';
 import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
 import { checkRules } from './rules-check.ts';
 import { checkStorage } from './storage-check.ts';
 import { checkZones } from './zones-check.ts';
 
-const OLDEST_POSTGRES = 15;
+const MIN_POSTGRES_VERSION = 15;
 const MIGRATE = 'run "telltale migrate" with this DATABASE_URL';
 
-export interface DatabaseLook {
+export interface DatabaseCheck {
   readonly findings: readonly Finding[];
-  /** Reads the version of the registry; undefined when the tables are not there. */
+  /** Reads the registry version. Undefined if the schema has not been created. */
   readonly readVersion: (() => Promise<string | undefined>) | undefined;
-  /** Undefined likewise. @param redisUrl of a Redis that answers */
+  /**
+   * Checks rules and zones. Undefined without the schema or PostGIS.
+   * @param redisUrl undefined if Redis is unreachable
+   */
   readonly checkRules: ((redisUrl: string | undefined) => Promise<readonly Finding[]>) | undefined;
-  /** Undefined unless its tables are those of this version. */
+  /** The connection pool, if all migrations of this version are applied. */
   readonly usable: Pool | undefined;
   readonly close: () => Promise<void>;
 }
@@ -28,9 +31,9 @@ export interface DatabaseLook {
 export async function checkDatabase(
   url: string | undefined,
   readingsDays: Promise<number | undefined>,
-): Promise<DatabaseLook> {
+): Promise<DatabaseCheck> {
   if (url === undefined) {
-    const found = 'it is not known where the database is: no platform runs here, and DATABASE_URL is not set';
+    const found = 'no database is configured: no platform is running here, and DATABASE_URL is not set';
     return unreachable(problem('database', found, 'start one with "npm start", or set DATABASE_URL'));
   }
   const database = openPostgres({ url, name: 'telltale-doctor', maxConnections: 1 }, createLogger('doctor', 'silent'));
@@ -40,17 +43,21 @@ export async function checkDatabase(
       `SELECT current_setting('server_version_num')::int / 10000 AS number, current_setting('server_version') AS version`,
     );
     const { number = 0, version = '' } = rows[0] ?? {};
-    const answers =
-      number >= OLDEST_POSTGRES
-        ? ok('database', `PostgreSQL answers: ${version}`)
-        : problem('database', `PostgreSQL ${version} is too old`, `upgrade to PostgreSQL ${OLDEST_POSTGRES} or newer`);
+    const reachable =
+      number >= MIN_POSTGRES_VERSION
+        ? ok('database', `PostgreSQL is reachable: ${version}`)
+        : problem(
+            'database',
+            `PostgreSQL ${version} is too old`,
+            `upgrade to PostgreSQL ${MIN_POSTGRES_VERSION} or newer`,
+          );
     const postgis = await checkPostgis(database, number);
     const { findings, isMigrated } = await checkMigrations(database);
     const devices = findings.some(isProblem)
       ? []
       : [await checkStorage(database, url, await readingsDays), ...(await checkChannels(database))];
     return {
-      findings: [answers, await checkClock(database), postgis, ...findings, ...devices],
+      findings: [reachable, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,
       // Both checks query geometry columns.
       checkRules:
@@ -62,11 +69,11 @@ export async function checkDatabase(
     };
   } catch (error) {
     await close();
-    return unreachable(explainSilence(url, error));
+    return unreachable(explainConnectionFailure(url, error));
   }
 }
 
-function unreachable(finding: Finding): DatabaseLook {
+function unreachable(finding: Finding): DatabaseCheck {
   return {
     findings: [finding],
     readVersion: undefined,
@@ -76,34 +83,38 @@ function unreachable(finding: Finding): DatabaseLook {
   };
 }
 
-function explainSilence(url: string, error: unknown): Finding {
+function explainConnectionFailure(url: string, error: unknown): Finding {
   const { host, pathname } = new URL(url);
   const where = `${host}${pathname}`;
   if (error instanceof Error && 'severity' in error) {
     return problem(
       'database',
-      `PostgreSQL at ${where} refuses: ${explainFailure(error)}`,
-      'correct DATABASE_URL, or what the message names',
+      `PostgreSQL at ${where} rejected the connection: ${explainFailure(error)}`,
+      'correct DATABASE_URL, or fix the error above',
     );
   }
-  const why = error instanceof Error ? reasonOf(error) : String(error);
+  const reason = error instanceof Error ? errorMessageOf(error) : String(error);
   const certificate = explainCertificate(error);
   if (certificate !== undefined) {
-    return problem('database', `the certificate of PostgreSQL at ${where} is not trusted: ${why}`, certificate);
+    return problem('database', `the certificate of PostgreSQL at ${where} is not trusted: ${reason}`, certificate);
   }
   return problem(
     'database',
-    `PostgreSQL at ${where} does not answer: ${why}`,
+    `PostgreSQL at ${where} is unreachable: ${reason}`,
     'start it, or correct DATABASE_URL; meanwhile readings are buffered in Redis',
   );
 }
 
 async function checkClock(database: Pool): Promise<Finding> {
-  const askedMs = Date.now();
+  const sentMs = Date.now();
   const { rows } = await database.query<{ ms: number }>(
     'SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS ms',
   );
-  return judgeClock('database-clock', 'the database', { serverMs: rows[0]?.ms ?? 0, askedMs, answeredMs: Date.now() });
+  return checkClockOffset('database-clock', 'the database', {
+    serverMs: rows[0]?.ms ?? 0,
+    sentMs,
+    receivedMs: Date.now(),
+  });
 }
 
 async function checkPostgis(database: Pool, number: number): Promise<Finding> {
@@ -116,13 +127,13 @@ async function checkPostgis(database: Pool, number: number): Promise<Finding> {
   if (available !== null) {
     return problem(
       'postgis',
-      'PostGIS is not in this database',
+      'PostGIS is not enabled in this database',
       'run "CREATE EXTENSION postgis" in it as a superuser, then "telltale migrate"',
     );
   }
   return problem(
     'postgis',
-    'PostGIS is not installed on the server of the database',
+    'PostGIS is not installed on the database server',
     `install it there, such as with "apt-get install postgresql-${number}-postgis-3"`,
   );
 }
@@ -130,7 +141,7 @@ async function checkPostgis(database: Pool, number: number): Promise<Finding> {
 async function checkMigrations(
   database: Pool,
 ): Promise<{ readonly findings: readonly Finding[]; readonly isMigrated: boolean }> {
-  const ours = readdirSync(migrationsDirectory())
+  const expected = readdirSync(migrationsDirectory())
     .filter((file) => file.endsWith('.sql'))
     .map((file) => file.slice(0, -'.sql'.length))
     .sort();
@@ -138,26 +149,26 @@ async function checkMigrations(
     `SELECT to_regclass('schema_migrations') IS NOT NULL AS there`,
   );
   if (rows[0]?.there !== true) {
-    return { findings: [problem('migrations', 'the database has no tables of Telltale', MIGRATE)], isMigrated: false };
+    return { findings: [problem('migrations', 'the database has no Telltale tables', MIGRATE)], isMigrated: false };
   }
   const applied = await database.query<{ name: string }>('SELECT name FROM schema_migrations');
   const names = new Set(applied.rows.map(({ name }) => name));
-  const missing = ours.filter((name) => !names.has(name));
-  const foreign = [...names].filter((name) => !ours.includes(name));
+  const missing = expected.filter((name) => !names.has(name));
+  const unknown = [...names].filter((name) => !expected.includes(name));
   const findings = [
     ...(missing.length === 0 ? [] : [problem('migrations', `migrations are missing: ${missing.join(', ')}`, MIGRATE)]),
-    ...(foreign.length === 0
+    ...(unknown.length === 0
       ? []
       : [
           warning(
             'migrations',
-            `the database is from a newer version: ${foreign.join(', ')}`,
+            `the database is from a newer version: ${unknown.join(', ')}`,
             'run the newest version that has run on it',
           ),
         ]),
   ];
   return {
-    findings: findings.length > 0 ? findings : [ok('migrations', `all ${ours.length} migrations are applied`)],
+    findings: findings.length > 0 ? findings : [ok('migrations', `all ${expected.length} migrations are applied`)],
     isMigrated: true,
   };
 }

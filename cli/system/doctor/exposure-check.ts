@@ -7,7 +7,10 @@ import { ok, warning, type Finding } from './finding.ts';
 const LOOPBACK = /^(127\.[\d.]+|::1|localhost)$/;
 const SET_KEYS = 'set TELLTALE_BROADCASTER_JWKS_PATH';
 
-/** What anonymous clients get, as reported by the running services. This terminal's settings may differ from theirs. */
+/**
+ * Reports what anonymous clients can access, according to the running services, whose settings may differ from this
+ * shell's.
+ */
 export async function checkExposure(redisUrl: string | undefined): Promise<readonly Finding[]> {
   if (redisUrl === undefined) return [];
   const read = await withRedis(redisUrl, (redis) => Promise.all([readExposures(redis), readRules(redis)])).catch(
@@ -27,7 +30,7 @@ export async function checkExposure(redisUrl: string | undefined): Promise<reado
       ok('exposure', 'public access to alerts is unknown: no broadcaster is running, or only an older version'),
     );
   }
-  // Replicas report the same.
+  // Replicas of a service report identical findings; deduplicate them.
   return [...new Map(findings.map((finding) => [finding.found, finding])).values()];
 }
 

@@ -9,18 +9,18 @@ import { configurations } from '../../../services/configurations.ts';
 import { requireCompleteTls, tlsFilesFromSettings } from '../../../services/ingest/config.ts';
 import { problem, warning, type Finding } from './finding.ts';
 
-/** Settings whose names end so name a file; `NAME_FILE` is read with the settings themselves. */
-const NAMES_A_FILE = /_PATH$/;
+/** Settings ending in `_PATH` name a file. `_FILE` variants are already read when settings are loaded. */
+const PATH_SUFFIX = /_PATH$/;
 const PATH_SETTINGS = configurations
   .flatMap(({ settings }) => Object.keys(settings))
-  .filter((name) => NAMES_A_FILE.test(name));
+  .filter((name) => PATH_SUFFIX.test(name));
 const JWKS = 'TELLTALE_BROADCASTER_JWKS_PATH';
-const JWKS_FIX = '"telltale token" makes one, and says where it is';
+const JWKS_FIX = '"telltale token" creates one and prints its path';
 const GEOIP = 'TELLTALE_API_GEOIP_PATH';
 const TLS = /^TELLTALE_INGEST_TLS_/;
 const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
-/** The files that settings name: whether they are there, and whether the service that reads them can use them. */
+/** Checks that the files named in settings are readable and valid for the service that uses them. */
 export function checkFiles(environment: Environment): readonly Finding[] {
   const { values } = readSettingValues(PATH_SETTINGS, environment);
   const unreadable = new Map<string, Finding>();
@@ -47,12 +47,12 @@ function checkReadable(setting: string, path: string): Finding | undefined {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     const make = setting === JWKS ? `; ${JWKS_FIX}` : '';
     if (code === 'ENOENT') {
-      return problem('settings', `${setting}: there is no file ${path}`, `put it there, or correct ${setting}${make}`);
+      return problem('settings', `${setting}: there is no file ${path}`, `create it, or correct ${setting}${make}`);
     }
     return problem(
       'settings',
       `${setting}: ${path} cannot be read (${explainUnreadable(error)})`,
-      `let the user of the service read it, or correct ${setting}`,
+      `make it readable by the service user, or correct ${setting}`,
     );
   }
 }
@@ -62,7 +62,7 @@ function checkJwks(path: string): readonly Finding[] {
     readJwksFile(path);
     return [];
   } catch (error) {
-    const found = `${JWKS}: ${path} is no JWKS of P-256 keys with a kid each (${messageOf(error)})`;
+    const found = `${JWKS}: ${path} is not a JWKS of P-256 keys with a kid each (${messageOf(error)})`;
     return [problem('settings', found, `correct ${JWKS} or the file; ${JWKS_FIX}`)];
   }
 }
@@ -82,13 +82,13 @@ function checkTls(values: Readonly<Record<string, string>>): readonly Finding[] 
     return [
       problem(
         'settings',
-        `${CERT} and what belongs to it: the TLS files cannot be used: ${unusable}`,
-        'put a certificate and its key there, both as PEM files: ingest does not start with these',
+        `${CERT} and related settings: the TLS files cannot be used: ${unusable}`,
+        'provide a certificate and its key as PEM files; ingest cannot start until then',
       ),
     ];
   } catch (error) {
     if (!(error instanceof StartupError)) throw error;
-    return [problem('settings', `ingest: of ${CERT} and TELLTALE_INGEST_TLS_KEY_PATH one is missing`, error.message)];
+    return [problem('settings', `ingest: ${CERT} and TELLTALE_INGEST_TLS_KEY_PATH must both be set`, error.message)];
   }
 }
 

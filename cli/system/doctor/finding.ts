@@ -1,4 +1,4 @@
-/** What doctor looks at. The names are for programs that read its result: they stay. */
+/** Names of the doctor's checks. They appear in `--json` output and must stay stable. */
 export type CheckName =
   | 'settings'
   | 'binding'
@@ -27,13 +27,13 @@ export type CheckName =
   | 'broker'
   | 'ingest';
 
-/** In the words of the wire: it is printed as it is. */
+/** One result of a check. Printed as is by `doctor --json`, so the field names must stay stable. */
 export type Finding = { readonly check: CheckName; readonly found: string } & (
   | { readonly level: 'ok' }
   | {
-      /** A warning wants to be looked at; a problem keeps the platform from its promises. */
+      /** A warning needs review; a problem breaks a guarantee of the platform and makes doctor exit with 1. */
       readonly level: 'warning' | 'problem';
-      /** What to do. */
+      /** Suggested fix. */
       readonly fix: string;
     }
 );

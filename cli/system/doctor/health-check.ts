@@ -4,16 +4,16 @@ import type { HealthReport } from '../../../control/system/health/report.ts';
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import type { Finding as HealthFinding, FindingCode } from '../../../core/health/finding.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
-import { counted } from '../../output/counted.ts';
+import { countWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { ok, problem, warning, type CheckName, type Finding } from './finding.ts';
-import { untilWell } from './until-well.ts';
+import { retryCheck } from './retry-check.ts';
 
-/** A lease that changes hands is taken within two seconds, or four when its worker died. */
+/** Grace period for lease handover, which takes up to 2 s, or 4 s if the previous owner died. */
 const HAND_OVER_MS = 5000;
 const MAX_FINDINGS = 100;
 
-/** The checks of released versions. Their lines have no title. */
+/** Maps finding codes to the check names of earlier releases. These findings are printed without a title. */
 const CHECK_OF: Partial<Record<FindingCode, CheckName>> = {
   'no-worker': 'leases',
   'shards-unowned': 'leases',
@@ -26,7 +26,10 @@ const CHECK_OF: Partial<Record<FindingCode, CheckName>> = {
   'deliveries-stuck': 'channels',
 };
 
-/** The health model's findings, and a line for each part that has none. @param database undefined if it cannot be used */
+/**
+ * Returns the health model's findings, plus an "ok" line for each component that has none.
+ * @param database undefined if the database is unusable
+ */
 export async function checkHealth(
   database: Pool | undefined,
   redisUrl: string,
@@ -34,23 +37,23 @@ export async function checkHealth(
 ): Promise<readonly Finding[]> {
   return await withRedis(redisUrl, async (redis) => {
     const monitor = new HealthMonitor({ database, redis });
-    const look = async (): Promise<readonly Finding[]> =>
+    const runCheck = async (): Promise<readonly Finding[]> =>
       toFindings(await monitor.invalidate().report(), database !== undefined);
-    return await untilWell(
+    return await retryCheck(
       handOverMs,
-      look,
+      runCheck,
       ({ check, level }) => level === 'problem' && (check === 'leases' || check === 'backlog'),
     );
   });
 }
 
 function toFindings(report: HealthReport, hasDatabase: boolean): readonly Finding[] {
-  // The check of the database has already said why it cannot be used.
+  // The database check has already reported why the database is unusable.
   const all = report.findings.filter(({ code }) => hasDatabase || code !== 'database-down');
   const found = all.slice(0, MAX_FINDINGS).map(toFinding);
   const more = all.length - found.length;
   return [
-    ...describeWorking(report, hasDatabase).filter(({ check }) => !all.some((finding) => checkOf(finding) === check)),
+    ...describeHealthy(report, hasDatabase).filter(({ check }) => !all.some((finding) => checkOf(finding) === check)),
     ...found,
     ...(more > 0 ? [warning('health', `${more} more findings are not listed`, 'fix these first')] : []),
   ];
@@ -63,7 +66,7 @@ function checkOf({ code, subject }: HealthFinding): CheckName {
   );
 }
 
-const PREFIXES = { problem: '', warning: '', setup: 'set-up step: ', unknown: 'unknown: ' } as const;
+const PREFIXES = { problem: '', warning: '', setup: 'setup step: ', unknown: 'unknown: ' } as const;
 
 function toFinding(finding: HealthFinding): Finding {
   const { title, cause, fix } = describeFinding(finding);
@@ -71,7 +74,7 @@ function toFinding(finding: HealthFinding): Finding {
   return (finding.level === 'problem' ? problem : warning)(checkOf(finding), found, fix);
 }
 
-function describeWorking(
+function describeHealthy(
   { snapshot: { pipeline, routing }, rules }: HealthReport,
   hasDatabase: boolean,
 ): readonly Finding[] {
@@ -82,12 +85,12 @@ function describeWorking(
     ({ canFire, notifies }) => canFire === 'yes' && (notifies === 'yes' || notifies === 'stream'),
   );
   const channels = routing?.channels.size ?? 0;
-  const waiting = `${counted(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
+  const waiting = `${countWithVerb(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
   return [
-    ok('leases', `${counted(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
+    ok('leases', `${countWithVerb(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
     ok('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
     ...(hasDatabase ? [ok('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)] : []),
-    ...(channels > 0 ? [ok('channels', `${counted(channels, 'channel')} enabled, and none is failing`)] : []),
+    ...(channels > 0 ? [ok('channels', `${countWithVerb(channels, 'channel')} enabled, and none is failing`)] : []),
     ...(isWorking && actual.length > 0
       ? [ok('health', `every rule for real alerts (${actual.length}) can fire, and its alerts would be delivered`)]
       : []),

@@ -1,7 +1,10 @@
 import { ok, problem, type Finding } from './finding.ts';
 
-/** Whether the services know the registry as the database has it. @param projected null for none */
-export function judgeProjection(projected: string | null, version: string): Finding {
+/**
+ * Checks that the registry version in Redis matches the database.
+ * @param projected version in Redis; null if there is none
+ */
+export function checkProjection(projected: string | null, version: string): Finding {
   if (projected === version)
     return ok('projection', `the device and rule registry in Redis is up to date (version ${version})`);
   const known = projected === null ? 'no registry' : `the registry at version ${projected}`;
@@ -10,7 +13,7 @@ export function judgeProjection(projected: string | null, version: string): Find
     'projection',
     `Redis has ${known}, but the database has version ${version}`,
     isAhead
-      ? 'the database was restored to an older state, or is another one: a worker that reaches both rebuilds the registry in Redis'
-      : 'start a worker if none runs, and see in its log why it does not reach the database',
+      ? 'the database was restored to an older state, or is a different one: a worker that reaches both rebuilds the registry in Redis'
+      : 'start a worker if none is running, or check its log for database errors',
   );
 }

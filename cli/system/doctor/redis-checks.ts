@@ -11,23 +11,23 @@ import {
 } from '../../../platform/redis/check-redis.ts';
 import { findMissingRights } from '../../../platform/redis/missing-rights.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { judgeClock } from './clock-check.ts';
+import { checkClockOffset } from './clock-check.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
-import { countWaitingLetters } from './dead-letters-check.ts';
+import { checkDeadLetters } from './dead-letters-check.ts';
 import { checkDetection } from './detection-check.ts';
-import { judgeDisk, judgeMemory } from './redis-capacity.ts';
+import { checkRedisDisk, checkRedisMemory } from './redis-capacity.ts';
 
-const ANSWER_WITHIN_MS = 4000;
+const TIMEOUT_MS = 4000;
 
-export interface RedisLook {
+export interface RedisCheck {
   readonly findings: readonly Finding[];
-  /** Version of the registry that the services know; undefined when nobody could be asked, null for none. */
+  /** Registry version in Redis: null if there is none, undefined if Redis could not be queried. */
   readonly projected: string | null | undefined;
 }
 
-export async function checkRedis(url: string | undefined, shardsSetting: string | undefined): Promise<RedisLook> {
+export async function checkRedis(url: string | undefined, shardsSetting: string | undefined): Promise<RedisCheck> {
   if (url === undefined) {
-    const found = 'it is not known where Redis is: no platform runs here, and REDIS_URL is not set';
+    const found = 'no Redis is configured: no platform is running here, and REDIS_URL is not set';
     return {
       findings: [problem('redis', found, 'start one with "npm start", or set REDIS_URL')],
       projected: undefined,
@@ -37,37 +37,37 @@ export async function checkRedis(url: string | undefined, shardsSetting: string 
   let lastError = '';
   redis.on('error', (error: Error) => (lastError = error.message));
   try {
-    await waitForRedis(redis, ANSWER_WITHIN_MS);
-    return await look(redis, shardsSetting);
+    await waitForRedis(redis, TIMEOUT_MS);
+    return await inspect(redis, shardsSetting);
   } catch (error) {
-    const why = lastError || (error instanceof Error ? error.message : String(error));
-    return { findings: [explainSilence(url, why)], projected: undefined };
+    const reason = lastError || (error instanceof Error ? error.message : String(error));
+    return { findings: [explainConnectionFailure(url, reason)], projected: undefined };
   } finally {
     redis.disconnect();
   }
 }
 
-function explainSilence(url: string, why: string): Finding {
+function explainConnectionFailure(url: string, reason: string): Finding {
   const where = url
     .split(/,(?=rediss?:)/)
     .map(hostOf)
     .join(', ');
-  if (/^(WRONGPASS|NOAUTH)/.test(why)) {
+  if (/^(WRONGPASS|NOAUTH)/.test(reason)) {
     return problem(
       'redis',
-      `Redis at ${where} refuses the login: ${why}`,
+      `Redis at ${where} rejected the credentials: ${reason}`,
       'correct the user and the password in REDIS_URL',
     );
   }
-  return problem('redis', `Redis at ${where} does not answer: ${why}`, 'start it, or correct REDIS_URL');
+  return problem('redis', `Redis at ${where} is unreachable: ${reason}`, 'start it, or correct REDIS_URL');
 }
 
-/** Without the login, whatever is in it. */
+/** Returns only the host, so that credentials are never printed. */
 function hostOf(url: string): string {
-  return URL.canParse(url) ? new URL(url).host : 'an address that is none';
+  return URL.canParse(url) ? new URL(url).host : 'an invalid URL';
 }
 
-async function look(redis: Redis, shardsSetting: string | undefined): Promise<RedisLook> {
+async function inspect(redis: Redis, shardsSetting: string | undefined): Promise<RedisCheck> {
   const missing = await findMissingRights(redis);
   if (missing.length > 0) {
     return { findings: [problem('redis', describeMissingRights(missing), GIVE_RIGHTS)], projected: undefined };
@@ -75,7 +75,7 @@ async function look(redis: Redis, shardsSetting: string | undefined): Promise<Re
   const version = (await readServerInfo(redis, 'server')).get('redis_version') ?? 'of an unknown version';
   const shards = await checkShards(redis, shardsSetting);
   const findings = [
-    ok('redis', `Redis answers: ${version}`),
+    ok('redis', `Redis is reachable: ${version}`),
     ...(await checkServers(redis)),
     await checkClock(redis),
     shards.finding,
@@ -87,9 +87,7 @@ async function look(redis: Redis, shardsSetting: string | undefined): Promise<Re
 async function checkServers(redis: Redis): Promise<readonly Finding[]> {
   const servers = redis instanceof Cluster ? redis.nodes('all') : [redis];
   const found = (await Promise.all(servers.map(checkServer))).flat();
-  return found.length === 0
-    ? [ok('redis-settings', 'Redis keeps what it has acknowledged, and evicts nothing')]
-    : found;
+  return found.length === 0 ? [ok('redis-settings', 'Redis persists acknowledged writes and evicts no keys')] : found;
 }
 
 async function checkServer(redis: Redis): Promise<readonly Finding[]> {
@@ -97,12 +95,12 @@ async function checkServer(redis: Redis): Promise<readonly Finding[]> {
   return [
     ...unsafe,
     ...(unsafe.length === 0 ? await checkFsync(redis) : []),
-    ...judgeMemory(await readServerInfo(redis, 'memory')),
-    ...judgeDisk(await readServerInfo(redis, 'persistence')),
+    ...checkRedisMemory(await readServerInfo(redis, 'memory')),
+    ...checkRedisDisk(await readServerInfo(redis, 'persistence')),
   ];
 }
 
-/** Not every provider lets its settings be read. */
+/** Some managed Redis providers disable CONFIG GET; the check is then skipped. */
 async function checkFsync(redis: Redis): Promise<readonly Finding[]> {
   const reply: unknown = await redis.call('config', 'get', 'appendfsync').catch(() => undefined);
   const values = JSON.stringify(reply ?? 'always');
@@ -110,19 +108,19 @@ async function checkFsync(redis: Redis): Promise<readonly Finding[]> {
   return [
     warning(
       'redis-settings',
-      'Redis does not sync each write: what was acknowledged in the last second can be lost',
+      'Redis does not sync each write: the last second of acknowledged writes can be lost',
       'set "appendfsync always", or read docs/reliability.md for what is lost without it',
     ),
   ];
 }
 
 async function checkClock(redis: Redis): Promise<Finding> {
-  const askedMs = Date.now();
+  const sentMs = Date.now();
   const [seconds = 0, micros = 0] = (await redis.time()).map(Number);
-  return judgeClock('redis-clock', 'Redis', {
+  return checkClockOffset('redis-clock', 'Redis', {
     serverMs: seconds * 1000 + micros / 1000,
-    askedMs,
-    answeredMs: Date.now(),
+    sentMs,
+    receivedMs: Date.now(),
   });
 }
 
@@ -130,9 +128,9 @@ async function checkShards(
   redis: Redis,
   setting: string | undefined,
 ): Promise<{ readonly finding: Finding; readonly count: number | undefined }> {
-  const laidDown = await redis.get(redisKeys.shardCount);
+  const stored = await redis.get(redisKeys.shardCount);
   const wanted = setting === undefined || setting === '' ? String(DEFAULT_SHARD_COUNT) : setting;
-  if (laidDown === null) {
+  if (stored === null) {
     const finding = problem(
       'shards',
       'no service has ever started on this Redis',
@@ -140,24 +138,24 @@ async function checkShards(
     );
     return { finding, count: undefined };
   }
-  if (laidDown.startsWith(UNFINISHED_MOVE)) {
+  if (stored.startsWith(UNFINISHED_MOVE)) {
     return {
-      finding: problem('shards', `this Redis holds ${laidDown}`, 'run "telltale move" again'),
+      finding: problem('shards', `this Redis holds ${stored}`, 'run "telltale move" again'),
       count: undefined,
     };
   }
   const finding =
-    laidDown === wanted
-      ? ok('shards', `${laidDown} shards`)
+    stored === wanted
+      ? ok('shards', `${stored} shards`)
       : problem(
           'shards',
-          `this Redis holds data in ${laidDown} shards and TELLTALE_SHARDS is ${wanted}: services with this setting refuse to start`,
-          `set TELLTALE_SHARDS=${laidDown}`,
+          `this Redis holds data in ${stored} shards and TELLTALE_SHARDS is ${wanted}: services with this setting refuse to start`,
+          `set TELLTALE_SHARDS=${stored}`,
         );
-  return { finding, count: Number(laidDown) };
+  return { finding, count: Number(stored) };
 }
 
 async function checkWork(redis: Redis, shardCount: number): Promise<readonly Finding[]> {
   const shards = Array.from({ length: shardCount }, (_, shard) => shard);
-  return [...(await checkDetection(redis, shards)), await countWaitingLetters(redis, shards)];
+  return [...(await checkDetection(redis, shards)), await checkDeadLetters(redis, shards)];
 }

@@ -5,11 +5,11 @@ import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
 import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
 import { RULES_WITH_EXTENSIONS } from '../../../control/alerting/rules/rule-extensions.ts';
 import { adviseOnEarthquakeRule } from '../../../core/detection/rules/earthquake-fields.ts';
-import { counted } from '../../output/counted.ts';
+import { countWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { ok, warning, type Finding } from './finding.ts';
 
-/** Rules that find nothing, or something else than they seem to. */
+/** Warns about enabled rules that cannot fire or are likely to be misconfigured. */
 export async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly Finding[]> {
   const { rows } = await database.query<{ id: string; definition: object }>(
     `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
@@ -17,21 +17,21 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
   );
   const rules: Rule[] = [];
   const findings: Finding[] = [];
-  const doubt = (id: string, found: string): void => {
+  const warn = (id: string, found: string): void => {
     findings.push(warning('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
   };
   for (const { id, definition } of rows) {
     const parsed = ruleSchema.safeParse(definition);
-    if (!parsed.success) doubt(id, 'this version cannot read it, and does not evaluate it');
+    if (!parsed.success) warn(id, 'this version cannot read it, and does not evaluate it');
     else rules.push(parsed.data);
   }
-  const looks = await (redisUrl === undefined
+  const inspections = await (redisUrl === undefined
     ? lintRules(rules, { database }, null)
     : withRedis(redisUrl, (redis) => lintRules(rules, { database, redis }, null)));
   for (const rule of rules) {
-    for (const { member, detail } of mistakesOf(rule)) doubt(rule.id, `${member}: ${detail}`);
-    const { misfits = [], doubts = [] } = looks.get(rule.id) ?? {};
-    for (const each of [...misfits, ...doubts]) doubt(rule.id, each);
+    for (const { member, detail } of mistakesOf(rule)) warn(rule.id, `${member}: ${detail}`);
+    const { misfits = [], doubts = [] } = inspections.get(rule.id) ?? {};
+    for (const each of [...misfits, ...doubts]) warn(rule.id, each);
     if (rule.kind !== 'quorum') continue;
     for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {
       const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
@@ -40,5 +40,5 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
   }
   return findings.length > 0
     ? findings
-    : [ok('rules', `${counted(rules.length, 'rule')} enabled, with no configuration warnings`)];
+    : [ok('rules', `${countWithVerb(rules.length, 'rule')} enabled, with no configuration warnings`)];
 }

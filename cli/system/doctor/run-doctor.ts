@@ -1,8 +1,8 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
-import { tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
 import { loadEffectiveRetention } from '../retention/find-retention.ts';
-import { lookForStores, type StoreUrls } from '../../stores/find-stores.ts';
+import { resolveStoreUrls, type StoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment, terminal } from '../../terminal.ts';
 import { checkBinding } from './binding-check.ts';
@@ -11,24 +11,24 @@ import { checkDatabase } from './database-checks.ts';
 import { checkExposure } from './exposure-check.ts';
 import { isProblem, ok, problem, type Finding } from './finding.ts';
 import { checkHealth } from './health-check.ts';
-import { judgeProjection } from './projection-check.ts';
+import { checkProjection } from './projection-check.ts';
 import { checkRedis } from './redis-checks.ts';
 import { checkSettings } from './settings-check.ts';
-import { untilWell } from './until-well.ts';
+import { retryCheck } from './retry-check.ts';
 
-const FAILED = 1;
-/** The worker looks every quarter of a second. */
-const PROJECTED_WITHIN_MS = 3000;
-const ANSWER_WITHIN_MS = 4000;
+const EXIT_FAILURE = 1;
+/** How long to wait for the projection to catch up. Workers poll the registry every 250 ms. */
+const PROJECTION_TIMEOUT_MS = 3000;
+const REQUEST_TIMEOUT_MS = 4000;
 
-/** Looks at everything that the platform stands on. */
+/** Runs all checks and prints the findings. Exits with 1 if any is a problem. */
 export async function runDoctor(options: OutputOptions): Promise<void> {
-  const stores = await lookForStores();
+  const stores = await resolveStoreUrls();
   const [broker, ingest, stored] = await Promise.all([checkBroker(stores), checkIngest(stores), checkStores(stores)]);
   const checks = [...checkSettings(commandEnvironment(), stores), ...checkBinding(), ...stored, ...broker, ...ingest];
-  const isWell = !checks.some(isProblem);
-  tellResult(options, { ok: isWell, checks }, checks.map(formatFinding));
-  if (!isWell) terminal().exitCode = FAILED;
+  const isHealthy = !checks.some(isProblem);
+  printResult(options, { ok: isHealthy, checks }, checks.map(formatFinding));
+  if (!isHealthy) terminal().exitCode = EXIT_FAILURE;
 }
 
 async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promise<readonly Finding[]> {
@@ -51,40 +51,42 @@ async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promi
     const projection =
       redisUrl === undefined || redis.projected === undefined || readVersion === undefined
         ? []
-        : await untilWell(PROJECTED_WITHIN_MS, async () => {
+        : await retryCheck(PROJECTION_TIMEOUT_MS, async () => {
             const projected = await withRedis(redisUrl, (connection) => connection.get(redisKeys.registryVersion));
             const version = await readVersion();
-            return version === undefined ? [] : [judgeProjection(projected, version)];
+            return version === undefined ? [] : [checkProjection(projected, version)];
           });
-    const answering = redis.projected === undefined ? undefined : redisUrl;
-    const rules = (await database.checkRules?.(answering)) ?? [];
-    const health = answering === undefined ? [] : await checkHealth(database.usable, answering);
+    const reachableRedisUrl = redis.projected === undefined ? undefined : redisUrl;
+    const rules = (await database.checkRules?.(reachableRedisUrl)) ?? [];
+    const health = reachableRedisUrl === undefined ? [] : await checkHealth(database.usable, reachableRedisUrl);
     return [
       ...redis.findings,
       ...database.findings,
       ...projection,
       ...rules,
       ...health,
-      ...(await checkExposure(answering)),
+      ...(await checkExposure(reachableRedisUrl)),
     ];
   } finally {
     await database.close();
   }
 }
 
-/** Of the platform that runs here alone. */
+/** Checks ingest only for the local platform, since the URL of a remote one is unknown. */
 async function checkIngest({ running }: StoreUrls): Promise<readonly Finding[]> {
   if (running === undefined) return [];
   const url = new URL('/v1/time', running.ingest_url);
   try {
-    const { status } = await fetch(url, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
-    if (status === 200) return [ok('ingest', `ingest answers at ${running.ingest_url}`)];
-    return [problem('ingest', `ingest at ${running.ingest_url} answers ${status}`, 'see its log in .telltale/logs')];
+    const { status } = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    if (status === 200) return [ok('ingest', `ingest is reachable at ${running.ingest_url}`)];
+    return [
+      problem('ingest', `ingest at ${running.ingest_url} returned HTTP ${status}`, 'see its log in .telltale/logs'),
+    ];
   } catch {
     return [
       problem(
         'ingest',
-        `ingest at ${running.ingest_url} does not answer`,
+        `ingest at ${running.ingest_url} is unreachable`,
         'see .telltale/logs, or start the platform again: npm start',
       ),
     ];

@@ -16,14 +16,14 @@ import type { StoreUrls } from '../../stores/find-stores.ts';
 import { checkFiles } from './files-check.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
-const EVERYWHERE = 'docs/configuration.md has all settings';
-/** Where the stores are is looked at by other checks. */
-const SOMEWHERE = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgres://127.0.0.1' };
+const SETTINGS_REFERENCE = 'see docs/configuration.md';
+/** Placeholder URLs that satisfy validation. Other checks cover the real store URLs. */
+const PLACEHOLDER_URLS = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgres://127.0.0.1' };
 
-/** What `npm start` gives the services for people by itself. */
-const MADE_BY_START = { TELLTALE_API_KEY_RING: 'made' };
+/** Placeholder for the key ring that `npm start` generates itself. */
+const GENERATED_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 
-/** Checks the settings of the running `npm start` installation if there is one, and else those of this command. */
+/** Checks the settings of the running `npm start` installation if there is one, or else this command's environment. */
 export function checkSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
   const { running } = stores;
   if (running?.settings === undefined || !isAlive(running.pid)) return validateSettings(environment, stores);
@@ -39,17 +39,17 @@ export function checkSettings(environment: Environment, stores: StoreUrls): read
   ];
 }
 
-/** What each service would say of this environment if it started with it. */
+/** Validates the environment as each service would at startup. */
 function validateSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
   const complete = completeEnvironment(environment, stores);
   const findings = new Map<string, Finding>();
   for (const { name, load } of configurations) {
-    // What is for people may run elsewhere, or not at all.
+    // The API, jobs and notifier services are optional and may run on another machine.
     if (SERVICES[name].plane === 'people' && !hasSettings(environment, SERVICES[name].settingsPrefix)) continue;
     for (const text of problemsOf(() => load(complete))) {
-      // Services of one machine may have environments of their own: here are no settings of the broadcaster.
+      // Each service may have its own environment, so missing broadcaster settings here are only a warning.
       const isElsewhere = text.startsWith('nobody could listen') && !hasSettings(environment, 'TELLTALE_BROADCASTER_');
-      // A name that nobody knows is one finding: that of the service whose setting may have been meant.
+      // Report an unknown setting once, preferring the message that includes a suggestion.
       const [key = text] = /^\w+(?=: no such setting)/.exec(text) ?? [];
       if (!findings.has(key) || text.includes('did you mean')) findings.set(key, describe(text, name, isElsewhere));
     }
@@ -76,10 +76,10 @@ function completeEnvironment(environment: Environment, { running, databaseUrl, r
   return {
     ...(hasDefaultAccess && { TELLTALE_BROADCASTER_PUBLIC: 'true' }),
     ...(hasDefaultAccess && existsSync(jwksPath) && { TELLTALE_BROADCASTER_JWKS_PATH: jwksPath }),
-    ...(isNpmStart && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && MADE_BY_START),
+    ...(isNpmStart && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && GENERATED_BY_START),
     ...rest,
-    REDIS_URL: redisUrl ?? SOMEWHERE.REDIS_URL,
-    DATABASE_URL: databaseUrl ?? SOMEWHERE.DATABASE_URL,
+    REDIS_URL: redisUrl ?? PLACEHOLDER_URLS.REDIS_URL,
+    DATABASE_URL: databaseUrl ?? PLACEHOLDER_URLS.DATABASE_URL,
   };
 }
 
@@ -104,11 +104,11 @@ function describe(text: string, service: string, isElsewhere: boolean): Finding 
   if (unknown !== undefined) {
     return problem(
       'settings',
-      `${unknown} is no setting of any service`,
-      `${hint} Correct its name or remove it; ${EVERYWHERE}`.trim(),
+      `${unknown} is not a setting of any service`,
+      `${hint} Correct its name or remove it; ${SETTINGS_REFERENCE}`.trim(),
     );
   }
-  return problem('settings', `${service}: ${text}`, `correct it; ${EVERYWHERE}`);
+  return problem('settings', `${service}: ${text}`, `correct it; ${SETTINGS_REFERENCE}`);
 }
 
 function hasSettings(environment: Environment, prefix: string): boolean {

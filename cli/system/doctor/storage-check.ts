@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises';
 import type { Pool } from 'pg';
 import { loadStorageGrowth, type StorageGrowth } from '../../../control/system/retention/storage-growth.ts';
 import { formatBytes } from '../retention/format-size.ts';
-import { loadRunning } from '../../stores/find-stores.ts';
+import { loadLocalPlatform } from '../../stores/find-stores.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
 const WARNING_DAYS = 30;
@@ -15,14 +15,15 @@ const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
 export async function checkStorage(database: Pool, url: string, readingsDays?: number): Promise<Finding> {
   const folder = await findDataFolder(database, url);
   const disk = folder === undefined ? undefined : await statfs(folder).catch(() => undefined);
-  return judgeStorage(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize, readingsDays);
+  return forecastStorage(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize, readingsDays);
 }
 
 /**
- * @param freeBytes undefined if the database's disk is not visible from this machine
+ * Forecasts when the database's disk will be full.
+ * @param freeBytes undefined if the disk is not visible from this machine
  * @param readingsDays retention period of readings, if there is one
  */
-export function judgeStorage(growth: StorageGrowth, freeBytes: number | undefined, readingsDays?: number): Finding {
+export function forecastStorage(growth: StorageGrowth, freeBytes: number | undefined, readingsDays?: number): Finding {
   const retention =
     readingsDays === undefined
       ? 'set a retention period'
@@ -56,7 +57,7 @@ function describeDays(days: number): string {
 }
 
 async function findDataFolder(database: Pool, url: string): Promise<string | undefined> {
-  const running = await loadRunning();
+  const running = await loadLocalPlatform();
   if (running?.database_url === url && running.database_folder !== undefined) return running.database_folder;
   if (!LOOPBACK.has(new URL(url).hostname)) return undefined;
   // The setting is hidden from unprivileged roles. A server behind a published container port has another address.

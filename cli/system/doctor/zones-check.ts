@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { warning, type Finding } from './finding.ts';
 
-/** Zones that an earlier version has stored across 180° in one piece: inside and outside are swapped. */
+/** Finds zones that an earlier release stored unsplit across the antimeridian, which swaps their inside and outside. */
 export async function checkZones(database: Pool): Promise<readonly Finding[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT id FROM zones
@@ -14,7 +14,7 @@ export async function checkZones(database: Pool): Promise<readonly Finding[]> {
     warning(
       'zones',
       `zone ${id} goes around the world the long way: if it is meant to lie across 180°, its inside and outside are swapped`,
-      'import its file again: it is cut in two there now',
+      'import its file again; zones are now split at the antimeridian',
     ),
   );
 }

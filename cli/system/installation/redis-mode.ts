@@ -2,39 +2,39 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 
-const ONE_SERVER = 'redis';
+const STANDALONE = 'redis';
 const CLUSTER = 'redis-cluster';
 const CLUSTER_PROFILE = 'cluster';
-/** What this installation has had so far. */
-const RECORD = 'redis-mode';
-/** In the URL that init makes for the nodes of docker-compose.yml; nodes elsewhere have other names. */
-const OUR_NODE = '@redis-1:';
+/** Name of the file that records the Redis mode this installation was first started with. */
+const MODE_FILE = 'redis-mode';
+/** Marks a cluster URL that points at the nodes in docker-compose.yml rather than at an external cluster. */
+const COMPOSE_NODE = '@redis-1:';
 
-export interface RedisChoice {
-  /** REDIS_MODE. */
+export interface RedisModeSettings {
+  /** Value of REDIS_MODE. */
   readonly mode: string;
-  /** COMPOSE_PROFILES. */
+  /** Value of COMPOSE_PROFILES. */
   readonly profiles: string;
 }
 
 /**
- * Refuses what would start the services on another Redis than the one that has their data, or on none: Compose itself compares
- * nothing, and takes a variable that somebody forgot for its default.
+ * Records the Redis mode on first start, and rejects settings that would point the services at a different or missing
+ * Redis. Compose does not check this, and silently uses the default for an unset variable.
  */
-export async function keepRedisMode(secrets: string, { mode, profiles }: RedisChoice): Promise<void> {
-  if (mode !== ONE_SERVER && mode !== CLUSTER) {
-    throw new CommandFailure(`REDIS_MODE is "${mode}". Write ${ONE_SERVER} or ${CLUSTER} into .env.`);
+export async function enforceRedisMode(secrets: string, { mode, profiles }: RedisModeSettings): Promise<void> {
+  if (mode !== STANDALONE && mode !== CLUSTER) {
+    throw new CommandFailure(`REDIS_MODE is "${mode}". Write ${STANDALONE} or ${CLUSTER} into .env.`);
   }
-  const record = join(secrets, RECORD);
-  const kept = (await readFile(record, 'utf8').catch(() => undefined))?.trim();
-  if (kept !== undefined && kept !== mode) {
+  const record = join(secrets, MODE_FILE);
+  const recorded = (await readFile(record, 'utf8').catch(() => undefined))?.trim();
+  if (recorded !== undefined && recorded !== mode) {
     throw new CommandFailure(
-      `This installation has its data in "${kept}", and REDIS_MODE is "${mode}": nothing moves from one to the other. ` +
-        `Write ${variablesOf(kept)} into .env. To begin with an empty Redis remove the file ${RECORD} of the volume "secrets" first.`,
+      `This installation has its data in "${recorded}", and REDIS_MODE is "${mode}": data is not migrated between them. ` +
+        `Write ${variablesOf(recorded)} into .env. To start with an empty Redis, first remove the file ${MODE_FILE} from the volume "secrets".`,
     );
   }
   await requireProfile(secrets, mode, profiles);
-  if (kept !== undefined) return;
+  if (recorded !== undefined) return;
   await writeFile(`${record}.new`, `${mode}\n`, { mode: 0o644 });
   await rename(`${record}.new`, record);
 }
@@ -43,21 +43,21 @@ async function requireProfile(secrets: string, mode: string, profiles: string): 
   const hasNodes = profiles.split(',').some((profile) => profile.trim() === CLUSTER_PROFILE);
   if (hasNodes && mode !== CLUSTER) {
     throw new CommandFailure(
-      `COMPOSE_PROFILES has "${CLUSTER_PROFILE}", and REDIS_MODE is "${mode}": nobody would use the nodes. ` +
+      `COMPOSE_PROFILES has "${CLUSTER_PROFILE}", and REDIS_MODE is "${mode}": the cluster nodes would be unused. ` +
         `Write ${variablesOf(CLUSTER)} into .env, or take ${CLUSTER_PROFILE} out.`,
     );
   }
   if (hasNodes || mode !== CLUSTER) return;
   const url = await readFile(join(secrets, 'worker', 'redis-cluster-url'), 'utf8');
-  if (!url.includes(OUR_NODE)) return;
+  if (!url.includes(COMPOSE_NODE)) return;
   throw new CommandFailure(
     `REDIS_MODE is "${mode}", and COMPOSE_PROFILES, which is "${profiles}", does not start its nodes. ` +
-      `Write ${variablesOf(CLUSTER)} into .env: --profile on one command line is forgotten by the next.`,
+      `Write ${variablesOf(CLUSTER)} into .env: --profile applies to a single command only.`,
   );
 }
 
 function variablesOf(mode: string): string {
   return mode === CLUSTER
     ? `REDIS_MODE=${CLUSTER} and COMPOSE_PROFILES=${CLUSTER_PROFILE}`
-    : `REDIS_MODE=${ONE_SERVER}`;
+    : `REDIS_MODE=${STANDALONE}`;
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
-import type { OutputOptions } from '../../output/tell.ts';
+import type { OutputOptions } from '../../output/print.ts';
 
 export function addMigrationCommands(program: Command): void {
   addCommand(program, {

@@ -1,8 +1,8 @@
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
-import { tellLines, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printLines, printResult, type OutputOptions } from '../../output/print.ts';
 
-/** Of the database that is named: never of one that happens to run here. */
+/** Migrates the database at an explicit URL. Never falls back to the local platform's database. */
 export async function migrateDatabase(databaseUrl: string | undefined, options: OutputOptions): Promise<void> {
   if (databaseUrl === undefined) {
     throw new CommandFailure('DATABASE_URL is not set: it names the database to migrate.');
@@ -10,7 +10,7 @@ export async function migrateDatabase(databaseUrl: string | undefined, options: 
   const lines: string[] = [];
   await migrate(databaseUrl, (line) => {
     lines.push(line);
-    if (options.json !== true) tellLines(line.split('\n'));
+    if (options.json !== true) printLines(line.split('\n'));
   });
-  tellResult(options, { log: lines }, []);
+  printResult(options, { log: lines }, []);
 }

@@ -2,7 +2,10 @@ import type { Command } from 'commander';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { addCommand } from '../../command.ts';
 
-/** scripts/move.ts supplies the action, because the image has this command line but not the embedded stores. */
+/**
+ * Registers `move` with a failing action. scripts/move.ts supplies the real one, because the container image has no
+ * embedded stores.
+ */
 export function addMoveCommand(program: Command): void {
   addCommand(program, {
     usage: 'move',

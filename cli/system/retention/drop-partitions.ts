@@ -7,10 +7,10 @@ import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { PARTITIONED_TABLES } from '../../../platform/postgres/partitioned-tables.ts';
 import { localOperator } from '../../operator.ts';
 import { confirm } from '../../options/confirm.ts';
-import { openProgress } from '../../output/progress.ts';
-import { tellDone, type OutputOptions } from '../../output/tell.ts';
+import { openProgressBar } from '../../output/progress.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { formatBytes } from './format-size.ts';
 
 interface DropOptions extends OutputOptions {
@@ -32,15 +32,15 @@ export async function dropOldPartitions(options: DropOptions): Promise<void> {
     if (old.length > 0 && !options.yes) {
       await confirm(`drop ${names.join(', ')} (${formatBytes(bytes)})?`, 'nothing is dropped');
     }
-    using progress = openProgress('partitions', old.length);
+    using progress = openProgressBar('partitions', old.length);
     for (const partition of old) {
-      takeOutcome(await dropPartition(stores, localOperator(), partition));
+      unwrapOutcome(await dropPartition(stores, localOperator(), partition));
       await progress.advance();
     }
     progress[Symbol.dispose]();
     const what =
       old.length === 0 ? `no partition is entirely older than ${options.before}` : `dropped: ${names.join(', ')}`;
-    tellDone(options, { before: options.before, dropped: names, bytes }, what);
+    printConfirmation(options, { before: options.before, dropped: names, bytes }, what);
   });
 }
 

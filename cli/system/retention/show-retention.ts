@@ -1,6 +1,6 @@
 import { listGrowingTables, type StoredTable } from '../../../control/system/retention/list-tables.ts';
 import { formatTable } from '../../output/table.ts';
-import { tellAside, tellResult, type OutputOptions } from '../../output/tell.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { loadEffectiveRetention } from './find-retention.ts';
 import { formatBytes, isoDay } from './format-size.ts';
@@ -31,9 +31,9 @@ export async function showRetention(options: OutputOptions): Promise<void> {
     Promise.all([listGrowingTables(stores), loadEffectiveRetention(stores.redisUrl)]),
   );
   const tables = stored.map((table) => describe(table, days[table.table] ?? null));
-  tellResult(options, { tables }, format(tables));
+  printResult(options, { tables }, format(tables));
   if (source === 'settings' && options.json !== true) {
-    tellAside("note: no running worker reported its retention periods, so these are from this command's settings");
+    printNotice("note: no running worker reported its retention periods, so these are from this command's settings");
   }
 }
 

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { addCommand } from '../../command.ts';
 
-/** For help and completion: scripts/telltale.mjs starts the platform before this program is loaded. */
+/** Registers `start` for help and completion only: scripts/telltale.mjs handles it before this program is loaded. */
 export function addStartCommand(program: Command): void {
   addCommand(program, {
     usage: 'start',
@@ -11,8 +11,8 @@ export function addStartCommand(program: Command): void {
   })
     .option('--no-sim', 'without the simulated fleet')
     .option('--demo', 'install the demo even if it was removed or there are other devices')
-    .option('--exit-after <seconds>', 'stop by itself, counted from ready')
+    .option('--exit-after <seconds>', 'stop this many seconds after the platform is ready')
     .action(() => {
-      throw new CommandFailure('here the services are started one by one: see docs/install.md');
+      throw new CommandFailure('this installation starts each service separately: see docs/install.md');
     });
 }

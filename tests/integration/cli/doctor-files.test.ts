@@ -50,11 +50,11 @@ test('every setting that names a file is looked at: its name, the file and what 
   for (const name of files) {
     assertFinds(missing, 'settings', 'problem', {
       found: new RegExp(`^${name}: there is no file ${path('none')}$`),
-      fix: new RegExp(`put it there, or correct ${name}${name === JWKS ? '; "telltale token" makes one' : '$'}`),
+      fix: new RegExp(`create it, or correct ${name}${name === JWKS ? '; "telltale token" makes one' : '$'}`),
     });
     assertFinds(unreadable, 'settings', 'problem', {
       found: new RegExp(`^${name}: ${folder} cannot be read \\(it is a folder.*\\)`),
-      fix: new RegExp(`let the user of the service read it, or correct ${name}`),
+      fix: new RegExp(`make it readable by the service user, or correct ${name}`),
     });
   }
   const named = missing.checks.filter(({ check, found }) => check === 'settings' && found.includes(path('none')));
@@ -70,7 +70,7 @@ test('files that can be read and that their service cannot use', async () => {
   ] as const) {
     const diagnosis = await lookAt({ TELLTALE_BROADCASTER_PUBLIC: 'false', [JWKS]: path(file) });
     assertFinds(diagnosis, 'settings', 'problem', {
-      found: new RegExp(`^${JWKS}: ${path(file)} is no JWKS of P-256 keys with a kid each \\(.*${why}`),
+      found: new RegExp(`^${JWKS}: ${path(file)} is not a JWKS of P-256 keys with a kid each \\(.*${why}`),
       fix: /"telltale token" makes one/,
     });
   }

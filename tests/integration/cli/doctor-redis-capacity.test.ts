@@ -33,7 +33,7 @@ test('a Redis whose memory is full refuses writes, which is a problem; one that 
     await redis.call('config', 'set', 'maxmemory', String(10 * MEGABYTE));
     await assert.rejects(redis.set('x', '1'), /OOM/);
     assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
-      found: /^the memory of Redis is full \(\d+ of 10485760 bytes\): it refuses writes/,
+      found: /^Redis is out of memory \(\d+ of 10485760 bytes\): it rejects writes/,
       fix: /raise maxmemory.*see the backlog and the dead letters/,
     });
     await redis.call('config', 'set', 'maxmemory', '0');
@@ -58,7 +58,7 @@ test('a Redis that cannot write its append-only file refuses writes, which is a 
     await redis.call('config', 'set', 'appendfsync', 'everysec');
     await eventually(() => assert.rejects(redis.set('x', '1'), /MISCONF/));
     assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
-      found: /cannot write its append-only file \(aof_last_write_status err\): it refuses writes/,
+      found: /cannot write its append-only file \(aof_last_write_status err\): it rejects writes/,
       fix: /make room on its disk/,
     });
   } finally {

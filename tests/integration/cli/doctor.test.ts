@@ -84,11 +84,11 @@ test('Redis is away, or refuses the login', async () => {
     diagnose({ ...healthy, REDIS_URL: wrong }),
   ]);
   assertFinds(away, 'redis', 'problem', {
-    found: /does not answer: connect ECONNREFUSED/,
+    found: /is unreachable: connect ECONNREFUSED/,
     fix: /start it, or correct REDIS_URL/,
   });
   assertFinds(refused, 'redis', 'problem', {
-    found: /refuses the login: WRONGPASS/,
+    found: /rejected the credentials: WRONGPASS/,
     fix: /correct the user and the password in REDIS_URL/,
   });
 });
@@ -120,7 +120,7 @@ test('a Redis that evicts and keeps no file', async () => {
 test('the database is away, or refuses the login', async () => {
   const away = `postgres://postgres@127.0.0.1:${await findFreePort()}/telltale`;
   assertFinds(await diagnose({ ...healthy, DATABASE_URL: away }), 'database', 'problem', {
-    found: /does not answer: connect ECONNREFUSED/,
+    found: /is unreachable: connect ECONNREFUSED/,
     fix: /start it, or correct DATABASE_URL/,
   });
   const wrong = new URL(stores.databaseUrl);
@@ -137,7 +137,7 @@ test('a database without our tables, one of an older version, and one without Po
   const bare = await diagnose({ ...healthy, DATABASE_URL: empty.href });
   assertFinds(bare, 'migrations', 'problem', { found: /has no tables of Telltale/, fix: /telltale migrate/ });
   assertFinds(bare, 'postgis', 'problem', {
-    found: /PostGIS is not in this database/,
+    found: /PostGIS is not enabled in this database/,
     fix: /CREATE EXTENSION postgis/,
   });
 
@@ -204,14 +204,14 @@ test('the broker is away, or refuses the login', async () => {
     url.username = '_ingest';
     url.password = 'wrong';
     assertFinds(await diagnose({ ...healthy, MQTT_URL: url.href }), 'broker', 'problem', {
-      found: /refuses the login of MQTT_URL/,
+      found: /rejected the credentials in MQTT_URL/,
       fix: /correct user and password in MQTT_URL/,
     });
   } finally {
     await broker[Symbol.asyncDispose]();
   }
   assertFinds(await diagnose({ ...healthy, MQTT_URL: url.href }), 'broker', 'problem', {
-    found: /does not answer: connect ECONNREFUSED/,
+    found: /is unreachable: connect ECONNREFUSED/,
     fix: /start it, or correct MQTT_URL/,
   });
 });

@@ -110,7 +110,7 @@ test('a device is added with a key pair that is made for it, shown, listed, desc
   assert.deepEqual(await describe('--status', 'Test'), { device: 'dev-1', status: 'Test', tags: ['roof'] });
   assert.deepEqual(await describe('--tag', 'b', 'a'), { device: 'dev-1', status: 'Test', tags: ['a', 'b'] });
   const both = ['devices', 'describe', 'dev-1', '--tag', 'c', '--no-tags'];
-  await assertRefused(2, /--tag gives tags and --no-tags takes all away: keep one/, ...both);
+  await assertRefused(2, /--tag and --no-tags cannot be used together/, ...both);
   assert.deepEqual(await describe('--no-tags'), { device: 'dev-1', status: 'Test', tags: [] });
 
   await json('devices', 'disable', 'dev-1');
@@ -301,8 +301,11 @@ test('a store that does not answer, or is not known, is one line that names what
   const nowhere = { DATABASE_URL: 'postgres://127.0.0.1:1/none', REDIS_URL: 'redis://127.0.0.1:1' };
   for (const [given, message] of [
     [nowhere, /^telltale: the database does not answer \(connect ECONNREFUSED.*\): check DATABASE_URL.*\n$/],
-    [{}, /^telltale: no platform runs here: start one with "npm start", or set DATABASE_URL.*\n$/],
-    [{ REDIS_URL: stores.server.url }, /^telltale: this needs the database: set DATABASE_URL beside REDIS_URL\n$/],
+    [{}, /^telltale: no platform is running here: start one with "npm start", or set DATABASE_URL.*\n$/],
+    [
+      { REDIS_URL: stores.server.url },
+      /^telltale: this command needs the database: set DATABASE_URL as well as REDIS_URL\n$/,
+    ],
     [
       { DATABASE_URL: stores.databaseUrl.replace(/\/[^/]*$/, '/none') },
       /^telltale: database "none" does not exist: check DATABASE_URL/,

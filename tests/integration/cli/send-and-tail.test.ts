@@ -63,7 +63,7 @@ test('a reading that is sent by hand is taken, and what ingest has against one i
   const refused = await send(['temperature', '21.5', 'parsec', '--json']);
   assert.equal(refused.code, 1);
   assert.equal((JSON.parse(refused.stdout) as { status: number }).status, 422);
-  assert.match(refused.stderr, /refuses the reading: schema-invalid/);
+  assert.match(refused.stderr, /rejected the reading: schema-invalid/);
   assert.match((await send(['temperature', '1'], 'tt_none')).stderr, /unauthorized/);
   const without = await send(['temperature', '1'], '');
   assert.deepEqual([without.code, /--api-key-file or --api-key is missing/.test(without.stderr)], [2, true]);
@@ -113,7 +113,7 @@ test('one line an alert for people, and an end after as many as were asked for',
     /^\d{4}-\S+Z {2}raised {2}Minor \(Actual\) {2}Too warm: too-warm at dev-1 {2}temperature 46, limit 30$/,
   );
   const wrong = await runTelltale(['alerts', 'tail', '--min-severity', 'Huge'], {});
-  assert.deepEqual([wrong.code, /--min-severity is one of Extreme/.test(wrong.stderr)], [2, true]);
+  assert.deepEqual([wrong.code, /--min-severity must be one of Extreme/.test(wrong.stderr)], [2, true]);
 });
 
 test('an API key from a file is not among the arguments; two keys, and a file that has none, are refused', async () => {
@@ -124,12 +124,12 @@ test('an API key from a file is not among the arguments; two keys, and a file th
   assert.deepEqual([sent.code, sent.stdout], [0, '202 {"accepted":1}\n'], sent.stderr);
   const both = await runTelltale([...args, '--api-key-file', file, '--api-key', apiKey], {});
   assert.deepEqual([both.code, both.stdout], [2, '']);
-  assert.match(both.stderr, /--api-key and --api-key-file are both given; keep one/);
+  assert.match(both.stderr, /--api-key and --api-key-file cannot be used together/);
   const missing = await runTelltale([...args, '--api-key-file', join(folder, 'none')], { API_KEY: apiKey });
   assert.deepEqual([missing.code, /none cannot be read/.test(missing.stderr)], [1, true]);
   const wrong = await runTelltale([...args, '--api-key-file', join(folder, 'dev-1.pem')], {});
   assert.equal(wrong.code, 1);
-  assert.match(wrong.stderr, /dev-1\.pem is no file with an API key alone\n$/);
+  assert.match(wrong.stderr, /dev-1\.pem must contain only an API key\n$/);
 });
 
 test('a platform that the environment names is not mistaken for the one that runs in the folder', async () => {
@@ -153,13 +153,13 @@ test('a platform that the environment names is not mistaken for the one that run
     assert.deepEqual([sent.code, sent.stdout], [2, '']);
     assert.match(
       sent.stderr,
-      new RegExp(`${names} a platform, and not where its devices post: give --url, or set TELLTALE_INGEST_URL`),
+      new RegExp(`${names} a platform, and not its ingest URL: give --url, or set TELLTALE_INGEST_URL`),
     );
     const heard = await tailIn(stores);
     assert.equal(heard.code, 2);
     assert.match(
       heard.stderr,
-      new RegExp(`${names} a platform, and not where its alerts are told: give --url, or set TELLTALE_ALERTS_URL`),
+      new RegExp(`${names} a platform, and not its alert stream URL: give --url, or set TELLTALE_ALERTS_URL`),
     );
   }
   const elsewhere = { REDIS_URL: 'redis://elsewhere.invalid' };

@@ -99,7 +99,7 @@ test('a metric that began without its unit gets it, and its first reading stays 
   await eventually(async () => assert.deepEqual((await metrics())['temperature'], [null, 21.5]));
   assert.equal(await send('temperature', '22', 'Cel'), '422');
   const { stderr } = await telltale('devices', 'correct-unit', 'room', 'temperature', 'Cel');
-  assert.match(stderr, /is in Cel from now on\. Its readings in no unit stay as they are, as temperature\.before-1/);
+  assert.match(stderr, /is in Cel from now on\. Its readings in no unit are kept as temperature\.before-1/);
   assert.equal(await send('temperature', '22', 'Cel'), '202');
   await eventually(async () => {
     const known = await metrics();

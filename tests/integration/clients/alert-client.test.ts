@@ -291,7 +291,7 @@ test('new filters are said at once, or with the next connection', async () => {
   assert.ok(said?.type === 'subscribe' && said.filters[0]?.min_severity === 'Minor');
 });
 
-test('a closed client stays closed, whenever that is, and an address that is none is an error at once', async () => {
+test('a closed client stays closed, whenever that is, and an invalid URL is an error at once', async () => {
   await using server = await ScriptedAlerts.open();
   const early = watch({ url: server.url });
   early.client.close();

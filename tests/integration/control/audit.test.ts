@@ -87,7 +87,7 @@ test('telltale says whether the chain is whole, and fails when it is not', async
   const listed = await runTelltale(['audit', 'list', '--subject', 'device:dev-1', '--limit', '1'], settings);
   assert.match(listed.stdout, /operator:ana +cli test +device\.change +device:dev-1 +site: "roof" → "cellar"/);
   const { code, stderr } = await runTelltale(['audit', 'list', '--action', 'device.eat'], settings);
-  assert.deepEqual([code, /--action is one of device\.add/.test(stderr)], [2, true]);
+  assert.deepEqual([code, /--action must be one of device\.add/.test(stderr)], [2, true]);
   await stores.database.query(`UPDATE audit_entries SET hash = reverse(hash) WHERE seq = 2`);
   const broken = await runTelltale(['audit', 'verify'], settings);
   assert.equal(broken.code, 1);

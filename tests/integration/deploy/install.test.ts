@@ -13,7 +13,7 @@ import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { checkRedisIsSafe } from '../../../platform/redis/check-redis.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { prepareInstallation } from '../../../cli/system/installation/prepare-installation.ts';
-import { READERS } from '../../../cli/system/installation/secret-files.ts';
+import { CONTAINER_UIDS } from '../../../cli/system/installation/secret-files.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -71,7 +71,7 @@ const secret = (path: string): Promise<string> => readFile(join(secrets, path), 
 test('every secret is long, readable for its user alone, and stays what it is when init runs again', async () => {
   const files = await describeFiles();
   const owner = (uid: number) => (process.getuid?.() === 0 ? uid : process.getuid?.());
-  for (const [reader, uid] of Object.entries(READERS)) {
+  for (const [reader, uid] of Object.entries(CONTAINER_UIDS)) {
     const own = Object.entries(files).filter(([path]) => path.startsWith(`secrets/${reader}/`));
     assert.ok(own.length > 0, reader);
     for (const [path, [text, fileOwner, mode]] of own) {
@@ -82,9 +82,9 @@ test('every secret is long, readable for its user alone, and stays what it is wh
   assert.equal(files['secrets/tokens/signing-key.json']?.[2], 0o600);
   assert.equal(files['secrets/tokens/jwks.json']?.[2], 0o644);
   assert.match(files['logins/passwords']?.[0] ?? '', /^_ingest:\$7\$/);
-  assert.equal((await stat(join(folder, 'volumes/redis'))).uid, owner(READERS.redis));
+  assert.equal((await stat(join(folder, 'volumes/redis'))).uid, owner(CONTAINER_UIDS.redis));
 
-  assert.equal(await init(), 'Every secret is there.');
+  assert.equal(await init(), 'All secrets exist.');
   assert.deepEqual(await describeFiles(), files);
 });
 
@@ -105,8 +105,8 @@ test('what an init that was ended halfway left of the signing keys is mended by 
   if (isRoot) {
     // Written, and not given to the one who reads it.
     await chown(key, 0, 0);
-    assert.equal(await init(), 'Every secret is there.');
-    assert.equal((await stat(key)).uid, READERS.worker);
+    assert.equal(await init(), 'All secrets exist.');
+    assert.equal((await stat(key)).uid, CONTAINER_UIDS.worker);
     assert.equal((await describeFiles())['secrets/tokens/signing-key.json']?.[0], await readFile(key, 'utf8'));
   }
   // The public keys alone are written first.
@@ -115,7 +115,7 @@ test('what an init that was ended halfway left of the signing keys is mended by 
   const published = JSON.parse(await readFile(jwks, 'utf8')) as { keys: { kid: string }[] };
   const { kid } = JSON.parse(await readFile(key, 'utf8')) as { kid: string };
   assert.ok(published.keys.some((each) => each.kid === kid));
-  if (isRoot) assert.equal((await stat(key)).uid, READERS.worker);
+  if (isRoot) assert.equal((await stat(key)).uid, CONTAINER_UIDS.worker);
   await rm(jwks);
   assert.equal(await init(), 'Made tokens/jwks.json.');
   assert.equal((await stat(jwks)).mode & 0o777, 0o644);

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connectAsync } from 'mqtt';
-import { tellBroker } from '../../../cli/fleet/broker-logins/tell-broker.ts';
+import { signalBrokerReload } from '../../../cli/fleet/broker-logins/signal-broker.ts';
 import { writeLogins } from '../../../cli/fleet/broker-logins/write-logins.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { Registry } from '../../support/registry.ts';
@@ -177,11 +177,11 @@ test('a signal ends nobody: neither a broker that is just starting nor a program
   const stranger = spawn('sleep', ['60']);
   try {
     await once(stranger, 'spawn');
-    assert.equal(tellBroker(stranger.pid ?? 0), false);
+    assert.equal(signalBrokerReload(stranger.pid ?? 0), false);
     assert.equal(stranger.signalCode, null);
   } finally {
     stranger.kill();
     await once(stranger, 'exit');
   }
-  assert.equal(tellBroker(stranger.pid ?? 0), false);
+  assert.equal(signalBrokerReload(stranger.pid ?? 0), false);
 });

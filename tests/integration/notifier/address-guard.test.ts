@@ -24,7 +24,7 @@ async function post(guard: AddressGuard, host: string) {
   }
 }
 
-test('nothing is sent to this machine unless it is allowed, however it is written', async () => {
+test('nothing was sent to this machine unless it is allowed, however it is written', async () => {
   const guard = new AddressGuard([]);
   for (const host of ['127.0.0.1', '2130706433', '0x7f.1', '[::ffff:127.0.0.1]', 'localhost']) {
     const sent = await post(guard, host);

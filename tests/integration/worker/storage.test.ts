@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { checkStorage, judgeStorage } from '../../../cli/system/doctor/storage-check.ts';
+import { checkStorage, forecastStorage } from '../../../cli/system/doctor/storage-check.ts';
 import { GROWING_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { AgedRows } from '../../../services/worker/retention/aged-rows.ts';
@@ -95,8 +95,10 @@ test('doctor reports growth per day of uptime, and the days left on a disk that 
 
 test('a filling disk is a warning and then a problem, but a demo below its cap is neither', () => {
   const level = (freeGb: number, rate = {}) =>
-    judgeStorage({ bytes: 1, rate: { bytesPerDay: 1e9, measuredS: 86_400, isTemporary: false, ...rate } }, freeGb * 1e9)
-      .level;
+    forecastStorage(
+      { bytes: 1, rate: { bytesPerDay: 1e9, measuredS: 86_400, isTemporary: false, ...rate } },
+      freeGb * 1e9,
+    ).level;
   assert.deepEqual([level(31), level(29), level(2)], ['ok', 'warning', 'problem']);
   assert.deepEqual(
     [level(2, { measuredS: 120 }), level(2, { isTemporary: true }), level(0.1, { bytesPerDay: 0 })],
@@ -105,7 +107,7 @@ test('a filling disk is a warning and then a problem, but a demo below its cap i
 });
 
 test('doctor advises a retention period only if readings have none', () => {
-  const advise = (days?: number) => JSON.stringify(judgeStorage({ bytes: 1, rate: undefined }, 0, days));
+  const advise = (days?: number) => JSON.stringify(forecastStorage({ bytes: 1, rate: undefined }, 0, days));
   assert.match(advise(), /set a retention period/);
   assert.match(advise(2), /shorten the retention periods: readings are kept for 2 days/);
 });

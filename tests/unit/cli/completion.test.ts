@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { formatBash } from '../../../cli/completion/bash-completion.ts';
+import { formatBashCompletion } from '../../../cli/completion/bash-completion.ts';
 import { walkCommands } from '../../../cli/completion/command-tree.ts';
-import { formatFish } from '../../../cli/completion/fish-completion.ts';
-import { formatZsh } from '../../../cli/completion/zsh-completion.ts';
+import { formatFishCompletion } from '../../../cli/completion/fish-completion.ts';
+import { formatZshCompletion } from '../../../cli/completion/zsh-completion.ts';
 import { createProgram } from '../../../cli/program.ts';
 
 const nodes = walkCommands(createProgram());
@@ -21,7 +21,7 @@ function completeEach(lines: readonly (readonly string[])[], cwd = '/'): readonl
     '_telltale',
     'printf "%s\\n" "${COMPREPLY[@]}" "."',
   ]);
-  const script = [formatBash(nodes), ...asks].join('\n');
+  const script = [formatBashCompletion(nodes), ...asks].join('\n');
   const { stdout, stderr, status } = spawnSync('bash', ['--norc', '-c', script], { encoding: 'utf8', cwd });
   assert.deepEqual([status, stderr], [0, '']);
   const offers = stdout.split(/^\.\n/m).slice(0, -1);
@@ -70,10 +70,10 @@ test('the scripts for zsh and fish are whole', () => {
   const isThere = (shell: string): boolean => spawnSync(shell, ['-c', 'true']).status === 0;
   // Written so that bash, which is everywhere, can read it as well.
   for (const shell of ['bash', ...(isThere('zsh') ? ['zsh'] : [])]) {
-    const { status, stderr } = spawnSync(shell, ['-n'], { input: formatZsh(nodes), encoding: 'utf8' });
+    const { status, stderr } = spawnSync(shell, ['-n'], { input: formatZshCompletion(nodes), encoding: 'utf8' });
     assert.deepEqual([status, stderr], [0, '']);
   }
-  const fish = formatFish(nodes);
+  const fish = formatFishCompletion(nodes);
   if (isThere('fish')) assert.equal(spawnSync('fish', ['-n'], { input: fish }).status, 0);
   for (const line of fish.split('\n')) {
     const quotes = line.replace(/\\./g, '').match(/'/g) ?? [];
@@ -81,7 +81,7 @@ test('the scripts for zsh and fish are whole', () => {
   }
   for (const { path, subcommands, options } of nodes) {
     for (const { name } of subcommands) {
-      assert.ok(formatZsh(nodes).includes(`'${name}:`), name);
+      assert.ok(formatZshCompletion(nodes).includes(`'${name}:`), name);
       assert.ok(fish.includes(`'test (__telltale_path) = "${path}"' -f -a ${name} `), name);
     }
     for (const { name } of options) assert.ok(fish.includes(`= "${path}"' -l ${name.slice(2)} `), `${path} ${name}`);

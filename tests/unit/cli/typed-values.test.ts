@@ -5,14 +5,14 @@ import { parsePosition } from '../../../cli/fleet/devices/position-option.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { formatTable } from '../../../cli/output/table.ts';
 import { readApiKey } from '../../../cli/fleet/send/read-api-key.ts';
-import { measuredOf } from '../../../cli/fleet/send/typed-record.ts';
-import { takeOutcome } from '../../../cli/take-outcome.ts';
+import { toSenmlValue } from '../../../cli/fleet/send/parse-value.ts';
+import { unwrapOutcome } from '../../../cli/unwrap-outcome.ts';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { accept } from '../../../core/result.ts';
 
 const measured = (value: string, unit?: string, isText = false) =>
-  measuredOf({ device: 'dev-1', metric: 'temp', value, unit }, isText);
+  toSenmlValue({ device: 'dev-1', metric: 'temp', value, unit }, isText);
 
 test('what is typed is a number, true, false or a text', () => {
   for (const [value, unit, member] of [
@@ -30,11 +30,11 @@ test('what is typed is a number, true, false or a text', () => {
 });
 
 test('what is nearly a number is refused with the right one', () => {
-  assert.throws(() => measured('45,5', 'Cel'), /45,5 is not a number: write 45\.5; --text sends it as a text/);
+  assert.throws(() => measured('45,5', 'Cel'), /45,5 is not a number: write 45\.5; --text sends it as text/);
   assert.throws(() => measured('\u22125', 'Cel'), /write -5;/);
   assert.throws(() => measured('21.5°C'), /write 21\.5 with the unit Cel;/);
   assert.throws(() => measured('12V'), /write 12 with the unit V;/);
-  assert.throws(() => measured('nan', 'Cel'), /nan is no value: there is nothing to send/);
+  assert.throws(() => measured('nan', 'Cel'), /nan is a missing value: there is nothing to send/);
 });
 
 test('a coordinate in another form is named with what to write', () => {
@@ -48,11 +48,11 @@ test('a coordinate in another form is named with what to write', () => {
   ] as const) {
     assert.throws(
       () => parsePosition({ lat, lon: '1' }),
-      new RegExp(`^UsageFailure: --lat ${lat} is no number of degrees: ${advice}$`),
+      new RegExp(`^UsageFailure: --lat ${lat} is not a number of degrees: ${advice}$`),
     );
   }
   const beyond = parseInput(newDeviceSchema, { device: 'dev-1', ...parsePosition({ lat: '99.1', lon: '19.4' }) });
-  assert.throws(() => takeOutcome(beyond), /--lat 99\.1 is out of range: use degrees from -90 to 90/);
+  assert.throws(() => unwrapOutcome(beyond), /--lat 99\.1 is out of range: use degrees from -90 to 90/);
   assert.throws(() => parsePosition({ lat: '19.4' }), /go together/);
   assert.deepEqual(parsePosition({ lat: '19.4', lon: '-99.1' }), { lat: 19.4, lon: -99.1 });
 });
@@ -61,8 +61,8 @@ test('an API key in a wrong form is described and not shown', () => {
   const secret = 'tt_YuJhitwU0gsw_TXmpx3JsQZvTPC7eyrKpl4QAmGOdb81EIUiY';
   assert.equal(readApiKey({ apiKey: `${secret}\r\n` }), secret);
   for (const [apiKey, form] of [
-    [`${secret}\nolder`, 'it has a line break in it'],
-    [`Key: ${secret}`, 'it has a space in it'],
+    [`${secret}\nolder`, 'it contains a line break'],
+    [`Key: ${secret}`, 'it contains a space'],
   ] as const) {
     assert.throws(
       () => readApiKey({ apiKey }),

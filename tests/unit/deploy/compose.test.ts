@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { SERVICE_NAMES, SERVICES, type Service } from '../../../contracts/services.ts';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
-import { READERS } from '../../../cli/system/installation/secret-files.ts';
+import { CONTAINER_UIDS } from '../../../cli/system/installation/secret-files.ts';
 import { loadComposeFile, readComposeFile, type ComposeService } from '../../support/compose-file.ts';
 
 const compose = loadComposeFile();
@@ -160,7 +160,11 @@ test('no secret stands in the file: it names files of the volume, each of the us
       assert.ok(volumes.includes('secrets:/secrets:ro'), `${name} does not mount ${value}`);
       const reader = value.split('/')[2] ?? '';
       if (reader === 'tokens') continue;
-      assert.equal(user.split(':')[0], String(READERS[reader as keyof typeof READERS]), `${name} ${variable}`);
+      assert.equal(
+        user.split(':')[0],
+        String(CONTAINER_UIDS[reader as keyof typeof CONTAINER_UIDS]),
+        `${name} ${variable}`,
+      );
     }
   }
 });

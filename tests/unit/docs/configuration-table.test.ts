@@ -14,7 +14,7 @@ test('the table of settings is what the schemas say; "npm run docs:configuration
 
 test('every setting says what it means, in one row of one table', () => {
   assert.ok(settings.length > 60);
-  assert.equal(new Set(settings.map(({ name }) => name)).size, settings.length, 'a setting is there twice');
+  assert.equal(new Set(settings.map(({ name }) => name)).size, settings.length, 'a setting appears twice');
   for (const { name, meaning = '' } of settings) {
     assert.ok(meaning.length > 0, `${name} has no description`);
     assert.doesNotMatch(meaning, /[|\n]|\.$/, `${name}: one cell, no sentence`);

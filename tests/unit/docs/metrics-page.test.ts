@@ -15,7 +15,7 @@ test('docs/metrics.md is what the code says; "npm run docs:metrics" writes it', 
 test('metrics have names, units and labels by the conventions of Prometheus', () => {
   const ours = describeMetrics().filter(({ name }) => !/^(nodejs|process)_/.test(name));
   assert.ok(ours.length > 60);
-  assert.equal(new Set(ours.map(({ name }) => name)).size, ours.length, 'a name is there twice');
+  assert.equal(new Set(ours.map(({ name }) => name)).size, ours.length, 'a name appears twice');
   for (const { name, type, labels, help } of ours) {
     assert.match(name, /^[a-z][a-z0-9_]*$/);
     assert.equal(type === 'counter', name.endsWith('_total'), `${name} is a ${type}`);

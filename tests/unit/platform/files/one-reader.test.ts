@@ -6,7 +6,7 @@ const READS_FILES = /\b(readFile|readFileSync|createReadStream)\b/;
 
 /** What reads files by itself: they are written by programs, and not by people. */
 const BY_THEMSELVES = [
-  'cli/fleet/broker-logins/tell-broker.ts', // a process id
+  'cli/fleet/broker-logins/signal-broker.ts', // a process id
   'cli/fleet/broker-logins/write-logins.ts', // what it has written itself
   'cli/system/doctor/files-check.ts', // whether a file can be read at all
   'cli/system/installation/prepare-installation.ts', // a password that was made for the volume

@@ -81,7 +81,7 @@ test('a connection that the server closes leaves a failure', async (t) => {
   );
 });
 
-test('a supply that is too small ends the run with a failure, and nothing is sent twice', async (t) => {
+test('a supply that is too small ends the run with a failure, and nothing was sent twice', async (t) => {
   const { port, seen } = await startServer(t, accept);
   const requests = [requestsOf(0, 5), requestsOf(1, 5)];
   await assert.rejects(load(port, { requests }), { name: 'CommandFailure', message: /ran out.*: 10 were signed/ });

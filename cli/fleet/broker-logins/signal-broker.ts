@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 
-/** SIGHUP is signal 1, the lowest bit of the mask. */
+/** Matches a /proc status whose caught-signals mask includes SIGHUP (signal 1, the lowest bit). */
 const CATCHES_HANGUP = /^SigCgt:\s*[0-9a-f]*[13579bdf]$/m;
 
-/** The process id that is in Mosquitto's file; undefined while there is no file, as of a Mosquitto that was stopped. */
+/** Reads Mosquitto's PID file. Returns undefined if the file does not exist, as when the broker is stopped. */
 export function readPidFile(path: string): number | undefined {
   let text: string;
   try {
@@ -18,10 +18,11 @@ export function readPidFile(path: string): number | undefined {
 }
 
 /**
- * Makes Mosquitto read its files again. False when it was not told, because it is away or has only just begun: then SIGHUP would end
- * it, as it would end another program that has got the number of a Mosquitto that crashed.
+ * Sends SIGHUP so that Mosquitto reloads its files. Returns false without signalling if the process is missing or has
+ * no SIGHUP handler: the signal would kill a broker that is still starting, or an unrelated process that reused the
+ * PID.
  */
-export function tellBroker(pid: number): boolean {
+export function signalBrokerReload(pid: number): boolean {
   try {
     if (process.platform === 'linux' && !CATCHES_HANGUP.test(readFileSync(`/proc/${pid}/status`, 'utf8'))) return false;
     return process.kill(pid, 'SIGHUP');

@@ -5,59 +5,59 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { confirm } from '../../options/confirm.ts';
-import { counted } from '../../output/counted.ts';
-import { tellDone, type OutputOptions } from '../../output/tell.ts';
-import { applyChange, untilProjected, withStores } from '../../stores/with-stores.ts';
-import { takeOutcome } from '../../take-outcome.ts';
+import { countWithVerb } from '../../output/counted.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { applyChange, waitForProjection, withStores } from '../../stores/with-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { hasSelector, selectDevices, validateSelection, type DeviceSelector } from './select-devices.ts';
 
 const PREVIEW_COUNT = 5;
 
-export interface SwitchOptions extends OutputOptions, DeviceSelector {
+export interface DeviceStateOptions extends OutputOptions, DeviceSelector {
   readonly retired?: boolean;
   readonly yes?: boolean;
 }
 
-interface Switch {
+interface StateChange {
   readonly state: 'disabled' | 'enabled' | 'retired';
-  /** Fields of the JSON result. */
+  /** Fields added to the `--json` output. */
   readonly result: object;
   readonly note?: string;
   readonly write: (stores: DatabaseStore, id: string) => Promise<Outcome<RegistryWrite<unknown>>>;
 }
 
-export function disableDevices(ids: readonly string[], options: SwitchOptions): Promise<void> {
-  return switchDevices(ids, options, {
+export function disableDevices(ids: readonly string[], options: DeviceStateOptions): Promise<void> {
+  return setDeviceState(ids, options, {
     state: 'disabled',
     result: { disabled: true },
     write: (stores, id) => control.disableDevice(stores, localOperator(), id),
   });
 }
 
-export function enableDevices(ids: readonly string[], options: SwitchOptions): Promise<void> {
-  return switchDevices(ids, options, {
+export function enableDevices(ids: readonly string[], options: DeviceStateOptions): Promise<void> {
+  return setDeviceState(ids, options, {
     state: 'enabled',
     result: { disabled: false },
     write: (stores, id) => control.enableDevice(stores, localOperator(), id, options.retired),
   });
 }
 
-export function retireDevices(ids: readonly string[], options: SwitchOptions): Promise<void> {
-  return switchDevices(ids, options, {
+export function retireDevices(ids: readonly string[], options: DeviceStateOptions): Promise<void> {
+  return setDeviceState(ids, options, {
     state: 'retired',
     result: { retired: true },
-    note: ': its readings and alerts stay, and its id and keys are not given out again',
+    note: ': its readings and alerts are kept, and its id and keys cannot be reused',
     write: (stores, id) => control.retireDevice(stores, localOperator(), id),
   });
 }
 
-async function switchDevices(ids: readonly string[], options: SwitchOptions, change: Switch): Promise<void> {
+async function setDeviceState(ids: readonly string[], options: DeviceStateOptions, change: StateChange): Promise<void> {
   validateSelection(ids, options);
   const { state, result, note = '', write } = change;
   const [device] = ids;
   if (device !== undefined && ids.length === 1) {
     await applyChange((stores) => write(stores, device));
-    tellDone(options, { device, ...result }, `${device} is ${state}${note}`);
+    printConfirmation(options, { device, ...result }, `${device} is ${state}${note}`);
     return;
   }
   await withStores(async (stores) => {
@@ -65,16 +65,18 @@ async function switchDevices(ids: readonly string[], options: SwitchOptions, cha
     const devices = selected.map((each) => each.device);
     const retired = selected.filter((each) => each.retired_at !== null).map((each) => each.device);
     if (state === 'enabled' && options.retired !== true && retired.length > 0) {
-      throw new CommandFailure(`${counted(retired.length, 'device')} retired (${preview(retired)}): add --retired`);
+      throw new CommandFailure(
+        `${countWithVerb(retired.length, 'device')} retired (${preview(retired)}): add --retired`,
+      );
     }
     if (state === 'retired' && hasSelector(options) && options.yes !== true) {
       await confirm(`retire ${preview(devices)}?`, 'nothing was retired');
     }
     // One transaction per device. Each change is idempotent, so an interrupted command can be repeated.
     let version = '0';
-    for (const id of devices) version = takeOutcome(await write(stores, id)).registryVersion;
-    await untilProjected(stores.redisUrl, version);
-    tellDone(options, { devices, ...result }, `${counted(devices.length, 'device')} ${state}`);
+    for (const id of devices) version = unwrapOutcome(await write(stores, id)).registryVersion;
+    await waitForProjection(stores.redisUrl, version);
+    printConfirmation(options, { devices, ...result }, `${countWithVerb(devices.length, 'device')} ${state}`);
   });
 }
 

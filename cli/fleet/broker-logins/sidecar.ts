@@ -1,21 +1,21 @@
 import { once } from 'node:events';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Registry } from 'prom-client';
-import { readPidFile, tellBroker } from './tell-broker.ts';
-import { findStores } from '../../stores/find-stores.ts';
+import { readPidFile, signalBrokerReload } from './signal-broker.ts';
+import { requireStoreUrls } from '../../stores/find-stores.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { AdminServer } from '../../../platform/http/admin-server.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import { createMetricsRegistry } from '../../../platform/metrics/registry.ts';
 import { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
-import { LoginsFollower } from './logins-follower.ts';
-import { LoginsMetrics } from './logins-metrics.ts';
+import { BrokerLoginSync } from './broker-login-sync.ts';
+import { BrokerLoginMetrics } from './logins-metrics.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { runMain } from '../../../platform/lifecycle/run-main.ts';
 import { createStopRequest } from '../../../platform/lifecycle/stop-request.ts';
 
-const HIGHEST_PORT = 65_535;
+const MAX_PORT = 65_535;
 
 interface BrokerLoginsOptions {
   readonly folder: string;
@@ -27,29 +27,33 @@ interface BrokerLoginsOptions {
 }
 
 function parsePid(text: string): number {
-  if (!/^[1-9][0-9]{0,9}$/.test(text)) throw new InvalidArgumentError('it is a number.');
+  if (!/^[1-9][0-9]{0,9}$/.test(text)) throw new InvalidArgumentError('It must be a positive integer.');
   return Number(text);
 }
 
 function parsePort(text: string): number {
-  if (!/^[1-9][0-9]{0,4}$/.test(text) || Number(text) > HIGHEST_PORT) throw new InvalidArgumentError('it is a port.');
+  if (!/^[1-9][0-9]{0,4}$/.test(text) || Number(text) > MAX_PORT)
+    throw new InvalidArgumentError('It must be a port number.');
   return Number(text);
 }
 
-/** Without a process there is nobody to tell: Mosquitto is made to look by itself. */
-function reloadOf({ pid, pidFile }: BrokerLoginsOptions): () => boolean {
+/**
+ * Returns a function that signals Mosquitto to reload. Without a PID option it does nothing: reloading is then
+ * external.
+ */
+function createReloader({ pid, pidFile }: BrokerLoginsOptions): () => boolean {
   if (pid === undefined && pidFile === undefined) return () => true;
   return () => {
     const current = pid ?? readPidFile(pidFile ?? '');
-    return current !== undefined && tellBroker(current);
+    return current !== undefined && signalBrokerReload(current);
   };
 }
 
-/** Metrics and health, where a port is named. */
+/** Serves metrics and health endpoints if `--admin-port` is set. */
 async function openAdmin(
   { adminHost: host, adminPort: port }: BrokerLoginsOptions,
   registry: Registry,
-  metrics: LoginsMetrics,
+  metrics: BrokerLoginMetrics,
 ) {
   if (port === undefined) return undefined;
   const server = new AdminServer({ host, port, setting: '--admin-port', registry, unready: metrics.unready });
@@ -59,32 +63,33 @@ async function openAdmin(
   return { [Symbol.asyncDispose]: () => server.close() };
 }
 
-/** Runs beside Mosquitto: its logins are those of the registry half a second after a change. */
+/** Sidecar for Mosquitto: applies registry changes to the broker's logins within about half a second. */
 await runMain(async () => {
   const options = new Command('broker-logins')
-    .description('Keeps the logins of the MQTT broker current, until it is stopped.')
+    .description('Keeps the MQTT broker logins in sync with the registry until stopped.')
     .requiredOption('--folder <folder>', 'folder where Mosquitto reads its files "passwords" and "acl"')
-    .requiredOption('--ingest-password-file <file>', 'file with the password of ingest')
-    .option('--pid-file <file>', 'PID file of Mosquitto, which is then told to reload')
-    .option('--pid <number>', 'that process id, where it is always the same', parsePid)
-    .option('--admin-host <address>', 'where metrics and health are', '127.0.0.1')
-    .option('--admin-port <port>', 'their port; none without it', parsePort)
+    .requiredOption('--ingest-password-file <file>', 'file with the MQTT password of the ingest service')
+    .option('--pid-file <file>', 'Mosquitto PID file; the broker is sent SIGHUP to reload')
+    .option('--pid <number>', 'Mosquitto process id, if it is fixed', parsePid)
+    .option('--admin-host <address>', 'bind address of the metrics and health endpoints', '127.0.0.1')
+    .option('--admin-port <port>', 'port of the metrics and health endpoints (default: disabled)', parsePort)
     .parse()
     .opts<BrokerLoginsOptions>();
   const { folder, ingestPasswordFile } = options;
-  const { databaseUrl, redisUrl } = await findStores();
-  if (redisUrl === undefined) throw new CommandFailure('REDIS_URL is not set: it says when the registry has changed.');
+  const { databaseUrl, redisUrl } = await requireStoreUrls();
+  if (redisUrl === undefined)
+    throw new CommandFailure('REDIS_URL is not set: Redis is needed to detect registry changes.');
   const password = readTextFile(ingestPasswordFile).trim();
   const registry = createMetricsRegistry('broker-logins');
-  const metrics = { logins: new LoginsMetrics(registry), redis: new RedisMetrics(registry) };
+  const metrics = { logins: new BrokerLoginMetrics(registry), redis: new RedisMetrics(registry) };
   const stop = createStopRequest();
   await using _admin = await openAdmin(options, registry, metrics.logins);
-  await using _follower = new LoginsFollower({
+  await using _follower = new BrokerLoginSync({
     target: { databaseUrl, folder, ingestHash: hashForMosquitto(password) },
     redisUrl,
-    reload: reloadOf(options),
+    reload: createReloader(options),
     metrics,
-    tell: (line) => process.stderr.write(`${line}\n`),
+    logError: (line) => process.stderr.write(`${line}\n`),
   });
   if (!stop.aborted) await once(stop, 'abort');
   return 0;

@@ -4,35 +4,35 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
 import { refreshLogins, type LoginsTarget } from './refresh-logins.ts';
-import type { LoginsMetrics } from './logins-metrics.ts';
+import type { BrokerLoginMetrics } from './logins-metrics.ts';
 
-/** How long a device that has just enrolled waits for its login. */
+/** Polling interval for the registry version. Bounds how long a newly enrolled device waits for its login. */
 const POLL_MS = 500;
-/** API keys also begin and end by the clock, without a change of the registry. */
-const REFRESH_AT_LEAST_EVERY_MS = 10_000;
+/** API keys also become valid and expire over time without a registry change, so logins are refreshed periodically. */
+const MAX_REFRESH_INTERVAL_MS = 10_000;
 
-export interface LoginsFollowerOptions {
+export interface BrokerLoginSyncOptions {
   readonly target: LoginsTarget;
-  /** Makes the broker read its files again; false when it could not be told, which is tried again. */
+  /** Signals the broker to reload its files. Returns false if it could not be signalled; the reload is then retried. */
   readonly reload: () => boolean;
   readonly redisUrl: string;
-  readonly tell: (line: string) => void;
-  readonly metrics?: { readonly logins: LoginsMetrics; readonly redis: RedisMetrics };
+  readonly logError: (line: string) => void;
+  readonly metrics?: { readonly logins: BrokerLoginMetrics; readonly redis: RedisMetrics };
 }
 
-/** Writes the logins of a broker whenever the registry has changed, and makes it read them. */
-export class LoginsFollower {
-  readonly #options: LoginsFollowerOptions;
+/** Rewrites the broker's login files whenever the registry changes, and signals the broker to reload them. */
+export class BrokerLoginSync {
+  readonly #options: BrokerLoginSyncOptions;
   readonly #redis: Redis;
   readonly #stop = new AbortController();
   readonly #finished: Promise<void>;
   #version: string | null = null;
   #refreshedAtMs = -Infinity;
   #failing = false;
-  /** Whether the broker has to be told. At first, because whoever wrote the files before may not have come to it. */
-  #owesReload = true;
+  /** Starts as true because a previous process may have written the files and exited before signalling the broker. */
+  #needsReload = true;
 
-  constructor(options: LoginsFollowerOptions) {
+  constructor(options: BrokerLoginSyncOptions) {
     this.#options = options;
     const log = createLogger('broker-logins', 'silent');
     this.#redis = openRedis({ url: options.redisUrl, name: 'broker-logins', manner: 'patient' }, log);
@@ -42,7 +42,7 @@ export class LoginsFollower {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
-    // First, because a Redis that is away keeps its callers waiting.
+    // Disconnect first: while Redis is down, queued commands would keep the loop from finishing.
     this.#redis.disconnect();
     await this.#finished;
   }
@@ -59,26 +59,26 @@ export class LoginsFollower {
     }
   }
 
-  /** The first failure of a series; none of those that stopping brings about. */
+  /** Counts every failure but logs only the first of a series. Errors caused by shutdown are ignored. */
   #report(error: unknown): void {
     if (this.#stop.signal.aborted) return;
     this.#options.metrics?.logins.failures.inc();
     if (this.#failing) return;
     this.#failing = true;
-    this.#options.tell(`The logins of the broker could not be written, trying again: ${String(error)}`);
+    this.#options.logError(`Failed to write the broker logins, retrying: ${String(error)}`);
   }
 
   async #refresh(): Promise<void> {
     const version = await this.#redis.get(redisKeys.registryVersion);
-    const isDue = performance.now() - this.#refreshedAtMs >= REFRESH_AT_LEAST_EVERY_MS;
+    const isDue = performance.now() - this.#refreshedAtMs >= MAX_REFRESH_INTERVAL_MS;
     if (version !== this.#version || isDue) {
       const { devices, changed } = await refreshLogins(this.#options.target);
-      this.#owesReload ||= changed;
+      this.#needsReload ||= changed;
       this.#version = version;
       this.#refreshedAtMs = performance.now();
       this.#options.metrics?.logins.refreshed(devices);
     }
-    // A broker that is away reads the files when it starts; one that is just starting may have read the older ones.
-    if (this.#owesReload && this.#options.reload()) this.#owesReload = false;
+    // Retry until the signal is delivered: a broker that is just starting may have read the old files.
+    if (this.#needsReload && this.#options.reload()) this.#needsReload = false;
   }
 }

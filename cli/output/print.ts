@@ -1,0 +1,35 @@
+import { terminal } from '../terminal.ts';
+import { formatJson, printable } from '../../core/text/printable.ts';
+
+export interface OutputOptions {
+  /** Print one JSON object on stdout instead of human-readable text. */
+  readonly json?: boolean;
+}
+
+/**
+ * Prints a command's result on stdout, as JSON or as text.
+ * @param lines the text form, without line endings
+ */
+export function printResult({ json }: OutputOptions, result: object, lines: readonly string[]): void {
+  printLines(json === true ? [formatJson(result)] : lines);
+}
+
+/** Prints lines on stdout, with control characters escaped. */
+export function printLines(lines: readonly string[]): void {
+  terminal().stdout.write(lines.map((line) => `${printable(line)}\n`).join(''));
+}
+
+/** Confirms a change. The text form goes to stderr, which keeps stdout for data; the JSON form goes to stdout. */
+export function printConfirmation({ json }: OutputOptions, result: object, line: string): void {
+  if (json === true) printLines([formatJson(result)]);
+  else printNotice(line);
+}
+
+/** Prints a status message on stderr. */
+export function printNotice(line: string): void {
+  terminal().stderr.write(`${printable(line)}\n`);
+}
+
+export function printWarnings(warnings: readonly string[]): void {
+  for (const warning of warnings) printNotice(`warning: ${warning}`);
+}
