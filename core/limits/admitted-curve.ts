@@ -9,6 +9,10 @@ export class AdmittedCurve {
     this.#retentionMs = retentionMs;
   }
 
+  get total(): number {
+    return this.#sum;
+  }
+
   add(weight: number): void {
     this.#sum += weight;
   }

@@ -5,6 +5,7 @@ interface SenderLoad {
   /** Offered load per second, as an exponential moving average with time constant `RATE_WINDOW_MS`. */
   rate: number;
   atMs: number;
+  readonly firstSeenMs: number;
   /** Negative when the sender has exceeded its share; undefined while it is not throttled. */
   credit: number | undefined;
 }
@@ -20,12 +21,24 @@ const MAX_LAG_MS = 10_000;
 const MAX_ADMIT_FRACTION = 0.95;
 const MIN_ADMIT_FRACTION = 0.2;
 const ZERO_FRACTION_LAG_MS = 2000;
+/** Lag from which the queue is bounded. Lag trails the queue: by the time it is high, too much has been admitted. */
+const BOUND_QUEUE_LAG_MS = 250;
+/** The queue stays bounded for this long after a rejection, because rejected senders return with their backlog. */
+const RECOVERY_MS = 6000;
+/** Queue bound, as the time to process it. */
+const MAX_QUEUE_MS = 400;
+/** A queue of fewer messages is chance, not overload. */
+const MIN_QUEUE_MESSAGES = 10;
+/** Fraction of the throughput whose fair shares are admitted even when the queue is at its bound. */
+const RESERVED_FRACTION = 0.5;
 /** Golden-ratio offsets stagger throttled senders, which would otherwise all pass and be rejected in step. */
 const GOLDEN = 0.618_034;
 
 /**
  * Allocates fair shares of throughput to senders during overload. Throughput is measured: whatever was admitted before
- * `now - lag` has been processed. Loads are in the caller's unit; times are monotonic milliseconds.
+ * `now - lag` has been processed. Two limits apply to heavy senders: a bound on the queue keeps the lag from growing,
+ * and a share below the throughput reduces a lag that is too high already. Loads are in the caller's unit; times are
+ * monotonic milliseconds.
  */
 export class LoadShares {
   readonly #unthrottledRate: number;
@@ -36,6 +49,9 @@ export class LoadShares {
   #startedAtMs: number | undefined;
   #share = Infinity;
   #phase = 0;
+  /** While over `limit` of admitted load is unprocessed, only senders below `reservedShare` are admitted. */
+  #queueBound: { readonly processed: number; readonly limit: number; readonly reservedShare: number } | undefined;
+  #rejectedAtMs = -Infinity;
 
   /** @param unthrottledRate total load per second that is too low to cause lag, and so is never throttled */
   constructor(unthrottledRate = 0) {
@@ -47,6 +63,11 @@ export class LoadShares {
     return this.#share;
   }
 
+  /** Whether a sender was rejected recently. */
+  isShedding(nowMs: number): boolean {
+    return nowMs - this.#rejectedAtMs <= RECOVERY_MS;
+  }
+
   get size(): number {
     return this.#senders.size;
   }
@@ -55,13 +76,15 @@ export class LoadShares {
   tryAdmit(name: string, weight: number, nowMs: number): boolean {
     let sender = this.#senders.get(name);
     if (sender === undefined) {
-      sender = { rate: 0, atMs: nowMs, credit: undefined };
+      sender = { rate: 0, atMs: nowMs, firstSeenMs: nowMs, credit: undefined };
       this.#senders.set(name, sender);
     }
-    const isAllowed = this.#share === Infinity || this.#take(sender, weight, nowMs);
-    sender.rate = rateAt(sender, nowMs) + (weight * 1000) / RATE_WINDOW_MS;
+    const isAllowed =
+      this.#fitsQueue(sender, weight, nowMs) && (this.#share === Infinity || this.#take(sender, weight, nowMs));
+    sender.rate = decayedRate(sender, nowMs) + (weight * 1000) / RATE_WINDOW_MS;
     sender.atMs = nowMs;
     if (isAllowed) this.#admitted.add(weight);
+    else this.#rejectedAtMs = nowMs;
     return isAllowed;
   }
 
@@ -77,6 +100,7 @@ export class LoadShares {
     const done = lagMs > MAX_LAG_MS ? (this.#done.at(-1)?.[1] ?? 0) : this.#admitted.at(nowMs - lagMs);
     this.#done.push([nowMs, done]);
     while ((this.#done[1]?.[0] ?? Infinity) <= nowMs - RATE_WINDOW_MS) this.#done.shift();
+    this.#queueBound = undefined;
     if (!mayThrottle) {
       if (this.#share !== Infinity) for (const sender of this.#senders.values()) sender.credit = undefined;
       this.#share = Infinity;
@@ -92,8 +116,32 @@ export class LoadShares {
       MIN_ADMIT_FRACTION * this.#throughputPerS(RATE_WINDOW_MS),
     );
     const rates = this.#ratesAt(nowMs);
-    const isOverload = rates.reduce((sum, rate) => sum + rate, 0) > this.#unthrottledRate;
-    this.#share = isOverload ? fairShare(rates, allowed) : Infinity;
+    this.#share = this.#isOverload(rates) ? fairShare(rates, allowed) : Infinity;
+  }
+
+  /** Bounds the queue until the next `adjust`, if the lag is rising or senders were rejected recently. */
+  boundQueue(lagMs: number, nowMs: number): void {
+    if (lagMs <= BOUND_QUEUE_LAG_MS && !this.isShedding(nowMs)) return;
+    if (nowMs - (this.#startedAtMs ?? nowMs) < WARM_UP_MS) return;
+    const rates = this.#ratesAt(nowMs);
+    if (!this.#isOverload(rates)) return;
+    const throughput = Math.max(this.#throughputPerS(MEASURE_MS), this.#throughputPerS(RATE_WINDOW_MS));
+    this.#queueBound = {
+      processed: this.#done.at(-1)?.[1] ?? 0,
+      limit: (throughput * MAX_QUEUE_MS) / 1000,
+      reservedShare: fairShare(rates, RESERVED_FRACTION * throughput),
+    };
+  }
+
+  #fitsQueue(sender: SenderLoad, weight: number, nowMs: number): boolean {
+    if (this.#queueBound === undefined) return true;
+    const { processed, limit, reservedShare } = this.#queueBound;
+    const queued = this.#admitted.total - processed;
+    return queued < Math.max(limit, MIN_QUEUE_MESSAGES * weight) || rateAt(sender, nowMs) <= reservedShare;
+  }
+
+  #isOverload(rates: readonly number[]): boolean {
+    return rates.reduce((sum, rate) => sum + rate, 0) > this.#unthrottledRate;
   }
 
   /** Processed load per second over the last `overMs`, or since the first sample. */
@@ -121,9 +169,7 @@ export class LoadShares {
   }
 
   #ratesAt(nowMs: number): number[] {
-    // Bias correction for moving averages that started at zero.
-    const bias = 1 - Math.exp(-(nowMs - (this.#startedAtMs ?? nowMs)) / RATE_WINDOW_MS);
-    return [...this.#senders.values()].map((sender) => rateAt(sender, nowMs) / bias);
+    return [...this.#senders.values()].map((sender) => rateAt(sender, nowMs));
   }
 
   #evictIdle(nowMs: number): void {
@@ -131,6 +177,12 @@ export class LoadShares {
   }
 }
 
-function rateAt({ rate, atMs }: SenderLoad, nowMs: number): number {
+/** A sender's offered rate, corrected for the average having started at zero, which would make newcomers look small. */
+function rateAt(sender: SenderLoad, nowMs: number): number {
+  const ageMs = Math.max(MEASURE_MS, nowMs - sender.firstSeenMs);
+  return decayedRate(sender, nowMs) / (1 - Math.exp(-ageMs / RATE_WINDOW_MS));
+}
+
+function decayedRate({ rate, atMs }: SenderLoad, nowMs: number): number {
   return rate * Math.exp(-Math.max(0, nowMs - atMs) / RATE_WINDOW_MS);
 }

@@ -29,8 +29,7 @@ export class LoadShedder {
   /** Latest lag report by shard, with the time since which its oldest entry has not changed. */
   readonly #reports = new Map<number, DetectionLag & { readonly sinceMs: number }>();
   #behind = 0;
-  /** True while no shard is throttled. */
-  #isUnthrottled = true;
+  #isShedding = false;
   #timer: NodeJS.Timeout | undefined;
   #isPolling = false;
 
@@ -79,17 +78,19 @@ export class LoadShedder {
   }
 
   #adjustShares(lags: ReadonlyMap<number, DetectionLag>, nowMs: number): void {
-    const wasUnthrottled = this.#isUnthrottled;
+    const wasShedding = this.#isShedding;
     this.#behind = 0;
     for (const [shard, shares] of this.#shares.entries()) {
       const lag = lags.get(shard) ?? NO_LAG;
       const isBehind = lag.ms > MAX_LAG_MS;
       if (isBehind) this.#behind += 1;
       const progress = this.#progressOf(shard, lag, nowMs);
-      if (progress !== 'unknown') shares.adjust(lag.ms, isBehind && progress !== 'none', nowMs);
+      if (progress === 'unknown') continue;
+      shares.adjust(lag.ms, isBehind && progress === 'some', nowMs);
+      if (progress === 'some') shares.boundQueue(lag.ms, nowMs);
     }
-    this.#isUnthrottled = this.#shares.every(({ share }) => share === Infinity);
-    if (wasUnthrottled && !this.#isUnthrottled)
+    this.#isShedding = this.#shares.some((shares) => shares.isShedding(nowMs));
+    if (this.#isShedding && !wasShedding)
       this.#log.warn({ shards: this.#behind }, 'detection is behind: throttling the heaviest senders');
   }
 

@@ -85,3 +85,46 @@ test('who gives rules much to do by small packs is refused, and who gives them l
   assert.ok(refused.dear > 100, `${refused.dear} packs were refused`);
   assert.ok(longestUs < 2e6, `the lag grew to ${longestUs / 1e6} s`);
 });
+
+test('at twice the load, with devices that resend their backlog, the lag stays below a second', async () => {
+  const [capacityPerS, stepMs, overloadFromMs, endMs] = [100, 10, 10_000, 60_000];
+  const devices = Array.from({ length: 2 * capacityPerS }, (_, index) => ({
+    id: `sensor-${index}`,
+    fromMs: index < 0.7 * capacityPerS ? 0 : overloadFromMs,
+    phaseMs: ((index * 37) % 100) * stepMs,
+    backlog: 0,
+    retryAtMs: 0,
+  }));
+  /** Admission times of the packs that await detection. */
+  const queue: number[] = [];
+  let report: DetectionLag = { ms: 0, oldest: undefined, ...IDLE };
+  const shedder = new LoadShedder(
+    { read: () => Promise.resolve(new Map([[0, report]])) },
+    1,
+    createLogger('test', 'silent'),
+  );
+  let [maxLagMs, evaluated, rejections, smallRejections] = [0, 0, 0, 0];
+  for (let nowMs = 0; nowMs < endMs; nowMs += stepMs) {
+    for (const device of devices) {
+      if (nowMs >= device.fromMs && nowMs % 1000 === device.phaseMs) device.backlog += 1;
+      if (device.backlog === 0 || nowMs < device.retryAtMs) continue;
+      if (shedder.admits(device.id, PACK_BYTES, nowMs)) {
+        device.backlog -= 1;
+        queue.push(nowMs);
+      } else {
+        rejections += 1;
+        device.retryAtMs = nowMs + 1000 * (1 + (rejections % 5));
+      }
+    }
+    if (nowMs % 1000 === 0 && !shedder.admits('thermometer', 100, nowMs)) smallRejections += 1;
+    if (queue.shift() !== undefined && nowMs >= overloadFromMs) evaluated += 1;
+    const lagMs = nowMs - (queue[0] ?? nowMs);
+    maxLagMs = Math.max(maxLagMs, lagMs);
+    if (nowMs % LOOK_EVERY_MS !== 0) continue;
+    await shedder.poll(nowMs);
+    report = { ms: lagMs, oldest: `${nowMs}-0`, busy: 1, packUs: new Map() };
+  }
+  assert.ok(maxLagMs < 1000, `the lag grew to ${maxLagMs} ms`);
+  assert.ok(evaluated > (0.95 * capacityPerS * (endMs - overloadFromMs)) / 1000, `only ${evaluated} were evaluated`);
+  assert.equal(smallRejections, 0);
+});
