@@ -28,6 +28,9 @@ export type HttpExchange =
   | { readonly kind: 'answered'; readonly reply: TelemetryReply }
   | { readonly kind: 'unanswered'; readonly reason: NoResponseReason; readonly detail: string };
 
+/** Idle connections are dropped before ingest closes them (8 to 12 s), which could lose a request in transit. */
+const MAX_IDLE_MS = 5000;
+
 /** One sender's keep-alive connections, optionally bound to its own source address. */
 export class HttpConnection implements Disposable {
   readonly #url: URL;
@@ -42,7 +45,7 @@ export class HttpConnection implements Disposable {
   ) {
     this.#url = new URL(TELEMETRY_PATH, baseUrl);
     this.#client = baseUrl.protocol === 'https:' ? https : http;
-    this.#agent = new this.#client.Agent({ keepAlive: true, maxSockets });
+    this.#agent = new this.#client.Agent({ keepAlive: true, maxSockets, timeout: MAX_IDLE_MS });
     this.#binding = localAddress === undefined ? {} : { localAddress, family: 4 };
     this.#replyTimeoutMs = replyTimeoutMs;
   }

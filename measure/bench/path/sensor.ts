@@ -17,6 +17,8 @@ const ACCEPTED = 202;
 /** Replay detected: an earlier attempt was admitted, but its response was lost. */
 const REPLAY_DETECTED = 409;
 const RECONNECT_MS = 200;
+/** Ingest's Keep-Alive timeout. A request on a connection that was idle for longer can race with its closing. */
+const MAX_IDLE_MS = 6000;
 
 /** A load-test device that buffers packs until they are acknowledged and sends them in order, one at a time. */
 export class LoadSensor {
@@ -30,6 +32,7 @@ export class LoadSensor {
   #connection: LoadConnection | undefined;
   #nonce = 0;
   #notBeforeMs = 0;
+  #idleSinceMs = Infinity;
   #isEnded = false;
 
   constructor(placed: PlacedSensor, target: LoadTarget, events: SensorEvents) {
@@ -62,6 +65,9 @@ export class LoadSensor {
   /** Connects on demand, because ingest closes idle connections. */
   #flush(): void {
     if (this.#isEnded || this.#waiting.length === 0) return;
+    if (this.#connection?.isIdle === true && performance.now() - this.#idleSinceMs > MAX_IDLE_MS) {
+      this.#connection.abort('idle for too long');
+    }
     if (this.#connection !== undefined) {
       this.#connection.resume();
       return;
@@ -73,6 +79,7 @@ export class LoadSensor {
       ended: () => this.#reconnect(),
     });
     this.#connection = connection;
+    this.#idleSinceMs = Infinity;
     connection.open().then(
       () => connection.start(),
       () => this.#reconnect(),
@@ -99,6 +106,7 @@ export class LoadSensor {
 
   #onReply({ status, retryAfterS = 1 }: HttpReply, sentAtMs: number): void {
     this.#inFlight = undefined;
+    this.#idleSinceMs = performance.now();
     const [second] = this.#waiting;
     if (second === undefined) return;
     if (status === ACCEPTED || status === REPLAY_DETECTED) {

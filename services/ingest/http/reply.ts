@@ -4,6 +4,12 @@ import { problemOf } from '../../../contracts/protocol/problem.ts';
 import { formatRateLimitPolicy, formatRateLimit } from '../../../core/limits/rate-limit-status.ts';
 import type { RegistryResponse, HttpOutcome, IngestOutcome } from '../outcome.ts';
 
+/**
+ * uWebSockets closes an idle connection after 8 to 12 s, which loses a request that is sent at that moment. This hint
+ * makes clients drop their idle connections first.
+ */
+const KEEP_ALIVE = 'timeout=6';
+
 /** Sends the response in one write. The caller must check that the request was not aborted. */
 export function writeResponse(response: HttpResponse, outcome: HttpOutcome, closeConnection: boolean): void {
   response.cork(() => {
@@ -14,7 +20,7 @@ export function writeResponse(response: HttpResponse, outcome: HttpOutcome, clos
     if (outcome.kind === 'accepted') {
       response.writeStatus('202 Accepted').writeHeader('Content-Type', 'application/json');
       writeRateLimit(response, outcome);
-      response.end(`{"accepted":${outcome.readings}}`, closeConnection);
+      end(response, `{"accepted":${outcome.readings}}`, closeConnection);
       return;
     }
     const problem = problemOf(outcome.code, outcome.extras);
@@ -24,7 +30,7 @@ export function writeResponse(response: HttpResponse, outcome: HttpOutcome, clos
     if (outcome.allow !== undefined) response.writeHeader('Allow', outcome.allow);
     if (outcome.retryAfterS !== undefined) response.writeHeader('Retry-After', String(outcome.retryAfterS));
     writeRateLimit(response, outcome);
-    response.end(JSON.stringify(problem), closeConnection);
+    end(response, JSON.stringify(problem), closeConnection);
   });
 }
 
@@ -38,7 +44,7 @@ function writeRegistryResponse(response: HttpResponse, outcome: RegistryResponse
     .writeHeader('Cache-Control', 'no-store');
   if (outcome.location !== undefined) response.writeHeader('Location', outcome.location);
   writeRateLimit(response, outcome);
-  response.end(JSON.stringify(outcome.body), closeConnection);
+  end(response, JSON.stringify(outcome.body), closeConnection);
 }
 
 function writeRateLimit(response: HttpResponse, { rateLimit }: Pick<IngestOutcome, 'rateLimit'>): void {
@@ -46,4 +52,9 @@ function writeRateLimit(response: HttpResponse, { rateLimit }: Pick<IngestOutcom
   response
     .writeHeader('RateLimit-Policy', formatRateLimitPolicy(rateLimit.policy))
     .writeHeader('RateLimit', formatRateLimit(rateLimit));
+}
+
+function end(response: HttpResponse, body: string, closeConnection: boolean): void {
+  if (!closeConnection) response.writeHeader('Keep-Alive', KEEP_ALIVE);
+  response.end(body, closeConnection);
 }
