@@ -64,6 +64,11 @@ export class ClientAddress {
     return source;
   }
 
+  isTrustedProxy(peer: string): boolean {
+    const address = this.#trusted.length === 0 ? undefined : parseAddress(peer);
+    return address !== undefined && isInNetworks(address, this.#trusted);
+  }
+
   find(peer: string, forwardedFor: string): Address | undefined {
     const hops = [...forwardedFor.split(',').map((hop) => hop.trim()), peer];
     let nearest: Address | undefined;

@@ -28,6 +28,7 @@ export interface IngestConfig {
   readonly admission: AdmitOptions;
   readonly ratesPerS: RequestRatesPerS;
   readonly blocking: Pick<SourceBlockerOptions, 'failures' | 'terms'>;
+  readonly maxRejectionDelayMs: number;
   /** How long an enrolment or key request waits for the registry update before it gets 202. */
   readonly registryWaitMs: number;
   /** Undefined if MQTT is not configured. */
@@ -105,6 +106,7 @@ function configOf(settings: IngestSettings): IngestConfig {
         quietMs: OFFENCE_RESET_MS,
       },
     },
+    maxRejectionDelayMs: settings.TELLTALE_INGEST_MAX_REJECTION_DELAY_MS,
     registryWaitMs: settings.TELLTALE_INGEST_REQUEST_WAIT_S * 1000,
     broker: brokerOf(settings),
   };

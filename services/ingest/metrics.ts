@@ -11,6 +11,7 @@ export interface IngestMetrics {
   readonly requestSeconds: Histogram<'transport'>;
   readonly rateLimited: Counter<'policy'>;
   readonly reducedCapacity: Counter<'cause'>;
+  readonly floodRejections: Counter<'result'>;
   readonly clockSkewSeconds: Histogram;
   readonly verifySeconds: Histogram;
   readonly admitSeconds: Histogram;
@@ -64,6 +65,12 @@ export function createIngestMetrics(registry: Registry): IngestMetrics {
       'Messages rejected with `temporary-reduced-capacity`, by cause.',
       'cause',
       CAPACITY_CAUSES,
+    ),
+    floodRejections: metrics.counterOf(
+      'ingest_flood_rejections_total',
+      'Rejections of flooding senders: `delayed`, or `overflow` if sent immediately because too many were held.',
+      'result',
+      ['delayed', 'overflow'],
     ),
     clockSkewSeconds: metrics.histogram(
       'clock_skew_seconds',

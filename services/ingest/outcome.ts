@@ -18,6 +18,8 @@ export type IngestOutcome =
       readonly cause?: CapacityCause;
       /** Value of the Allow header, for `method-not-allowed`. */
       readonly allow?: string;
+      /** Set if the API key is valid and the message was rejected before signature verification. */
+      readonly deviceId?: string;
     });
 
 /** Successful response to an enrolment, key or status request. */

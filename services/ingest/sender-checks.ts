@@ -93,8 +93,8 @@ export class SenderChecks {
     }
     if (device === undefined) return this.#rejectUnknownSender(message);
     const pairBlock = blocker.checkPair(source, device.id, receivedMs);
-    if (pairBlock !== undefined) return pairBlock;
-    if (device.disabled) return rejected('device-disabled');
+    if (pairBlock !== undefined) return attributeTo(device, pairBlock);
+    if (device.disabled) return attributeTo(device, rejected('device-disabled'));
     const claim = message.readClaim();
     const origin = claim.ok ? claim.value : claim.error.origin;
     // The age of a message that a gateway or broker may have buffered is no measure of clock skew.
@@ -104,11 +104,11 @@ export class SenderChecks {
     const rejection = origin === undefined ? undefined : checkClaim(device, origin, message, this.#freshness);
     if (rejection !== undefined) {
       if (rejection.code === 'key-revoked') this.#recordFailure(message, device, rejection, 'key-revoked');
-      return rejection;
+      return attributeTo(device, rejection);
     }
     const requester = { deviceId: device.id, deviceClass: device.class, address: source };
     const verdict = this.#parts.limiter.decide(requester, receivedMs * 1000);
-    if (!verdict.allowed) return quotaExceeded(verdict);
+    if (!verdict.allowed) return attributeTo(device, quotaExceeded(verdict));
     const outcome = claim.ok
       ? await verify(claim.value, device, registryVersion)
       : rejected(claim.error.code, { detail: claim.error.detail });
@@ -148,4 +148,9 @@ export class SenderChecks {
   ): void {
     if (kind !== undefined) this.#parts.blocker.recordFailure({ kind, code, source, claimant: device.id }, receivedMs);
   }
+}
+
+/** Lets the tarpit distinguish this device from other senders at its address. */
+function attributeTo(device: DeviceRecord, rejection: Rejected): Rejected {
+  return Object.assign(rejection, { deviceId: device.id });
 }

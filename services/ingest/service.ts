@@ -23,6 +23,7 @@ import { NetworkBlocks } from './blocking/network-blocks.ts';
 import { SecurityReporter } from './blocking/security-reporter.ts';
 import { HttpEndpoint } from './http/endpoint.ts';
 import { createFindResource } from './http/find-resource.ts';
+import { Tarpit } from './http/tarpit.ts';
 import { HttpServer } from './http/http-server.ts';
 import { createEnrolmentsResource, createKeysResource } from './http/registry-resources.ts';
 import type { FindResource } from './http/resource.ts';
@@ -106,7 +107,13 @@ export async function startIngest(context: Context): Promise<void> {
   const rejections = new RejectionLog(redis, log);
   resources.defer('rejection log', () => rejections.close());
   rejections.start();
-  const server = createServer(context, findResource, new OutcomeObserver('http', metrics, log, rejections), unready);
+  const server = createServer(
+    context,
+    findResource,
+    new OutcomeObserver('http', metrics, log, rejections),
+    metrics,
+    unready,
+  );
   const mqtt = await createIntake(config, { packHandler, metrics, log, refusals: rejections });
   registerIngestGauges(registry, {
     connections: () => server.connections,
@@ -214,13 +221,18 @@ function createServer(
   { config, log }: Context,
   findResource: FindResource,
   observer: OutcomeObserver,
+  { floodRejections }: IngestMetrics,
   unready: () => readonly string[],
 ): HttpServer {
   const { host, port, tls } = config.public;
   const clientAddress = new ClientAddress(config.trustedProxies);
+  const tarpit = {
+    maxDelayMs: config.maxRejectionDelayMs,
+    observe: (result: string) => floodRejections.inc({ result }),
+  };
   return new HttpServer({
     ...{ host, port, portSetting: 'TELLTALE_INGEST_PORT', tls: requireCompleteTls(tls), unready, log },
-    createEndpoint: () => new HttpEndpoint(findResource, clientAddress, observer),
+    createEndpoint: () => new HttpEndpoint(findResource, clientAddress, observer, new Tarpit(tarpit)),
   });
 }
 

@@ -86,6 +86,9 @@ export const ingestSettings = {
     .default(60)
     .describe('length of the first block; each one is twice as long as the one before'),
   TELLTALE_INGEST_BLOCK_LONGEST_S: integerSetting(1, 604_800).default(86_400).describe('maximum length of a block'),
+  TELLTALE_INGEST_MAX_REJECTION_DELAY_MS: integerSetting(0, 5000)
+    .default(5000)
+    .describe('longest delay of a rejection during a [flood](security.md#floods); 0 disables delays'),
   TELLTALE_INGEST_TRUSTED_PROXIES: networksSetting
     .default([])
     .describe('addresses and networks of proxies whose `X-Forwarded-For` is trusted, separated by commas'),

@@ -22,12 +22,15 @@ export class BodyCollector {
     return true;
   }
 
-  bytes(): Uint8Array {
-    const [only] = this.#chunks;
-    if (only !== undefined && this.#chunks.length === 1) return only;
+  /** Returns the body and releases it, so that a delayed response does not retain it. */
+  take(): Uint8Array {
+    const chunks = this.#chunks;
+    this.#chunks = [];
+    const [only] = chunks;
+    if (only !== undefined && chunks.length === 1) return only;
     const all = new Uint8Array(this.#length);
     let at = 0;
-    for (const chunk of this.#chunks) {
+    for (const chunk of chunks) {
       all.set(chunk, at);
       at += chunk.length;
     }

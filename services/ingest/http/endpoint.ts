@@ -9,6 +9,7 @@ import { readHeaders } from './read-headers.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
 import { writeResponse } from './reply.ts';
 import type { BodyHandler, FindResource, HttpResource } from './resource.ts';
+import type { Tarpit, TarpitClient } from './tarpit.ts';
 
 /**
  * Body timeout. It must fire before uWebSockets silently closes a connection that sends under 16 kB/s for 8 to 12 s.
@@ -27,6 +28,8 @@ interface Exchange {
   headers: RequestHeaders | undefined;
   /** The client has disconnected, so `response` must not be used. */
   aborted: boolean;
+  /** Set while the tarpit holds the response. */
+  release: (() => void) | undefined;
 }
 
 /** Validates HTTP framing and size, then passes the request to its resource. */
@@ -34,6 +37,7 @@ export class HttpEndpoint {
   readonly #findResource: FindResource;
   readonly #clientAddress: ClientAddress;
   readonly #observer: OutcomeObserver;
+  readonly #tarpit: Tarpit;
   /** Exchanges whose body is still being received. */
   readonly #receiving = new Set<Exchange>();
   readonly #sweeper: NodeJS.Timeout;
@@ -41,7 +45,8 @@ export class HttpEndpoint {
   #draining = false;
   #whenIdle: (() => void) | undefined;
 
-  constructor(findResource: FindResource, clientAddress: ClientAddress, observer: OutcomeObserver) {
+  constructor(findResource: FindResource, clientAddress: ClientAddress, observer: OutcomeObserver, tarpit: Tarpit) {
+    this.#tarpit = tarpit;
     this.#findResource = findResource;
     this.#clientAddress = clientAddress;
     this.#observer = observer;
@@ -55,7 +60,14 @@ export class HttpEndpoint {
   /** `request` is valid only until this method returns. */
   handle(response: HttpResponse, request: HttpRequest): void {
     const peer = remoteAddressOf(response);
-    const exchange: Exchange = { response, peer, startedMs: Date.now(), headers: undefined, aborted: false };
+    const exchange: Exchange = {
+      response,
+      peer,
+      startedMs: Date.now(),
+      headers: undefined,
+      aborted: false,
+      release: undefined,
+    };
     this.#inFlight += 1;
     response.onAborted(() => this.#abort(exchange));
     const framed = this.#checkFraming(request);
@@ -70,6 +82,7 @@ export class HttpEndpoint {
    */
   async drain(lastRequestReceived: Promise<void>): Promise<void> {
     this.#draining = true;
+    this.#tarpit.releaseAll();
     await lastRequestReceived;
     if (this.#inFlight > 0) {
       await new Promise<void>((resolve) => {
@@ -96,7 +109,7 @@ export class HttpEndpoint {
       const fits = body.add(chunk);
       if (fits && !isLast) return;
       this.#receiving.delete(exchange);
-      if (fits) void this.#decide(exchange, decide(this.#arrivalOf(exchange, headers), body.bytes()));
+      if (fits) void this.#decide(exchange, decide(this.#arrivalOf(exchange, headers), body.take()));
       else this.#rejectAndClose(exchange, tooLarge(resource));
     });
   }
@@ -118,13 +131,27 @@ export class HttpEndpoint {
 
   #respond(exchange: Exchange, outcome: HttpOutcome, closeConnection: boolean): void {
     this.#observer.record(outcome, exchange.startedMs, exchange.headers);
-    if (!exchange.aborted) writeResponse(exchange.response, outcome, closeConnection || this.#draining);
+    if (outcome.kind === 'rejected' && !exchange.aborted && !this.#draining) {
+      const send = (): void => this.#write(exchange, outcome, closeConnection);
+      exchange.release = this.#tarpit.hold(outcome, this.#clientOf(exchange), send);
+    }
+    if (exchange.release === undefined) this.#write(exchange, outcome, closeConnection);
     this.#end();
+  }
+
+  #write({ response, aborted }: Exchange, outcome: HttpOutcome, closeConnection: boolean): void {
+    if (!aborted) writeResponse(response, outcome, closeConnection || this.#draining);
+  }
+
+  #clientOf({ peer, headers }: Exchange): TarpitClient {
+    const source = this.#clientAddress.sourceOf(peer, headers?.forwardedFor ?? '');
+    return { source, proxy: this.#clientAddress.isTrustedProxy(peer) ? peer : undefined };
   }
 
   /** A request with a complete body is still processed: its envelope may already be in the log. */
   #abort(exchange: Exchange): void {
     exchange.aborted = true;
+    exchange.release?.();
     if (this.#receiving.delete(exchange)) this.#end();
   }
 

@@ -18,3 +18,6 @@ describe('TLS', async () => {
 describe('shutdown', async () => {
   await import('../ingest/shutdown.test.ts');
 });
+describe('floods', async () => {
+  await import('../ingest/floods.test.ts');
+});
