@@ -33,7 +33,10 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     .description('Benchmarks one part of the platform on private servers and fails if a target is missed.')
     .argument('[bench]', 'benchmark to run')
     .addOption(new Option('--json', 'print the result as one line of JSON').default(false))
-    .addOption(new Option('--durable', 'PostgreSQL and Redis sync every write, as in an installation').default(false))
+    .addOption(new Option('--durable', 'PostgreSQL and Redis sync every write, as in production').default(true))
+    .addOption(
+      new Option('--no-durable', 'skip the syncs that no device waits for, to compare CPU costs on a slow disk'),
+    )
     .addOption(new Option('--data <folder>', 'recordings, for detection-real, detection-degraded and detection-live'))
     .addOption(new Option('--rules <file>', 'rules for the detection benches (default: deploy/rules/earthquake.json)'))
     .addOption(

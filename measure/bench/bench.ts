@@ -8,7 +8,7 @@ export interface BenchContext {
   readonly stop: AbortSignal;
   /** Prints a progress line. */
   readonly progress: (line: string) => void;
-  /** Makes all servers fsync every write, as in production. */
+  /** Whether all servers fsync every write, as in production; `npm run bench` sets it unless `--no-durable` is given. */
   readonly durable?: boolean | undefined;
   /** Folder of recordings, for the benches that replay them. */
   readonly data?: string | undefined;

@@ -8,10 +8,7 @@ import { createLogger } from '../../platform/log/logger.ts';
 
 const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
 
-/**
- * Starts a private PostgreSQL. Unless `durable`, fsync is off, because a shared disk's latency would hide the code's
- * cost.
- */
+/** Starts a private PostgreSQL, which syncs every commit if `durable`. */
 export function openBenchCluster(
   { guard, durable = false }: Pick<BenchContext, 'guard' | 'durable'>,
   settings: Readonly<Record<string, string>> = {},

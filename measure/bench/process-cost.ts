@@ -35,6 +35,11 @@ export function readEventLoopMs(pid: number): number {
   return readAccounting(`/proc/${pid}/task/${pid}/stat`).ownMs;
 }
 
+/** Cumulative CPU time of the calling thread, in milliseconds. */
+export function readThreadCpuMs(): number {
+  return readAccounting('/proc/thread-self/stat').ownMs;
+}
+
 /** Cumulative CPU time of a process and its children, running or terminated, in milliseconds. */
 export function readProcessTreeCpuMs(pid: number): number {
   const { ownMs, childrenMs } = readAccounting(`/proc/${pid}/stat`);

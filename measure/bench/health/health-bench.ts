@@ -36,7 +36,7 @@ async function readCostMs({ database, redis }: Stores): Promise<number> {
 async function runHealthBench(context: BenchContext): Promise<BenchReport> {
   const folder = join(context.folder, 'redis');
   await mkdir(folder);
-  await using server = await openPrivateRedis(folder, 'everysec', context.guard);
+  await using server = await openPrivateRedis(folder, context.durable === true ? 'always' : 'everysec', context.guard);
   await using cluster = await openBenchCluster(context);
   const url = await createBenchDatabase(cluster, 'health');
   const database = connectBenchDatabase(url);

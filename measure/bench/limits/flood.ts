@@ -1,59 +1,69 @@
-import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { LoadConnection } from '../load/load-connection.ts';
+import { readThreadCpuMs } from '../process-cost.ts';
 
 export interface FloodResult {
+  /** Responses per second. */
   readonly perS: number;
-  /** Replies by status. */
+  /** Responses by status. */
   readonly statuses: ReadonlyMap<number, number>;
+  /** CPU cores that the flood generator used. */
+  readonly cores: number;
+}
+
+export interface FloodSender {
+  readonly localAddress: string;
+  /** Sent in a cycle. */
+  readonly requests: readonly Uint8Array[];
 }
 
 export interface FloodOptions {
   readonly port: number;
-  /** One request per connection, sent repeatedly. */
-  readonly requests: readonly Uint8Array[];
-  readonly firstAddress: number;
+  /** One per connection. */
+  readonly senders: readonly FloodSender[];
 }
 
-/** Closed-loop flood whose connections reconnect when the server closes them. */
+/** Closed-loop flood that ignores Retry-After and reconnects when the server closes a connection. */
 export class Flood {
-  readonly #port: number;
-  readonly #requests: readonly Buffer[];
-  readonly #firstAddress: number;
+  readonly #options: FloodOptions;
   readonly #statuses = new Map<number, number>();
-  #connections: LoadConnection[] = [];
-  #startedMs = 0;
+  readonly #connections = new Set<LoadConnection>();
+  readonly #startedMs = performance.now();
+  readonly #startCpuMs = readThreadCpuMs();
   #stopped = false;
 
-  constructor(options: FloodOptions & { readonly requests: readonly Buffer[] }) {
-    this.#port = options.port;
-    this.#requests = options.requests;
-    this.#firstAddress = options.firstAddress;
+  constructor(options: FloodOptions) {
+    this.#options = options;
   }
 
   async start(): Promise<void> {
-    this.#startedMs = performance.now();
-    await Promise.all(this.#requests.map((request, index) => this.#connect(request, index)));
+    await Promise.all(this.#options.senders.map((sender) => this.#connect(sender)));
   }
 
   stop(): FloodResult {
     this.#stopped = true;
     for (const connection of this.#connections) connection.abort('the time is over');
     const replies = [...this.#statuses.values()].reduce((sum, count) => sum + count, 0);
-    return { perS: (replies * 1000) / (performance.now() - this.#startedMs), statuses: this.#statuses };
+    const elapsedMs = performance.now() - this.#startedMs;
+    const cores = (readThreadCpuMs() - this.#startCpuMs) / elapsedMs;
+    return { perS: (replies * 1000) / elapsedMs, statuses: this.#statuses, cores };
   }
 
-  async #connect(request: Buffer, index: number): Promise<void> {
-    const target = { port: this.#port, localAddress: localAddressOf(this.#firstAddress + index) };
-    const connection = new LoadConnection(target, {
-      next: () => request,
-      replied: ({ status }) => this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1),
-      broken: () => undefined,
-      ended: () => {
-        this.#connections = this.#connections.filter((each) => each !== connection);
-        if (!this.#stopped) void this.#connect(request, index);
+  async #connect(sender: FloodSender): Promise<void> {
+    const requests = sender.requests.map((bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+    let sent = 0;
+    const connection = new LoadConnection(
+      { port: this.#options.port, localAddress: sender.localAddress },
+      {
+        next: () => requests[sent++ % requests.length],
+        replied: ({ status }) => this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + 1),
+        broken: () => undefined,
+        ended: () => {
+          this.#connections.delete(connection);
+          if (!this.#stopped) void this.#connect(sender);
+        },
       },
-    });
-    this.#connections.push(connection);
+    );
+    this.#connections.add(connection);
     await connection.open();
     connection.start();
   }

@@ -1,104 +1,53 @@
-import { Worker } from 'node:worker_threads';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
-import { join, extname } from 'node:path';
+import { extname, join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { createApiKey } from '../../../core/identity/api-key.ts';
-import { randomBytes } from 'node:crypto';
+import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { VerifyRate } from '../ingest/verify-rate.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
+import { ClosedLoop } from '../load/closed-loop.ts';
+import { PacedLoad } from '../load/paced-load.ts';
 import { initShardStreams, projectFleet } from '../load/prepare-log.ts';
 import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
-import { PacedLoad } from '../load/paced-load.ts';
-import type { FloodOptions, FloodResult } from './flood.ts';
+import { openPrivateRedis } from '../private-redis.ts';
+import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
+import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
+import type { FloodOptions, FloodResult, FloodSender } from './flood.ts';
 
-const HONEST_DEVICES = 300;
-const HONEST_CONNECTIONS = 100;
-const HONEST_PER_S = 3000;
+const DEVICES = 1000;
+const CONNECTIONS = 100;
+const CAPACITY_WINDOW_MS = 5000;
+/** Upper bound on the capacity of one event loop, which limits how many requests are pre-signed. */
+const MAX_PER_S = 45_000;
+const VERIFY_SAMPLE_MS = 500;
 const DURATION_S = 20;
-const FLOOD_CONNECTIONS = 32;
-const TARGETS = { share: 0.95, p99Ms: 100 } as const;
+const FLOOD_CONNECTIONS = 256;
+/** Guessed API keys per flood connection. */
+const GUESSES = 64;
+const TARGETS = { share: 0.99, p99Ms: 100 } as const;
 
-/** Half the flood has a valid API key with a bad signature; the other half has unknown API keys. */
-function corruptRequest(request: Buffer, index: number): Buffer {
-  const text = request.toString('latin1');
-  const wrong = text.replace(/Signature: sig1=:[^:]*:/, `Signature: sig1=:${Buffer.alloc(64, 7).toString('base64')}:`);
-  const apiKey = createApiKey(randomBytes).text;
-  return Buffer.from(index % 2 === 0 ? wrong : wrong.replace(/X-API-Key: \S+/, `X-API-Key: ${apiKey}`), 'latin1');
-}
-
-async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
-  const config = loadBenchedConfig();
-  const devices = createBenchFleet(HONEST_DEVICES + 1);
-  const honest = devices.slice(0, HONEST_DEVICES);
-  const redisFolder = join(folder, 'limits');
-  await mkdir(redisFolder);
-  await using redis = await openPrivateRedis(join(redisFolder, 'redis'), 'always', guard);
-  await initShardStreams(redis.client, config.shardCount);
-  await projectFleet(redis.client, devices);
-  await using ingest = await startPrivateIngest(redis.url, redisFolder, guard);
-  const host = `127.0.0.1:${ingest.port}`;
-  const perConnection = (HONEST_PER_S * DURATION_S) / HONEST_CONNECTIONS;
-  progress(`signing ${HONEST_PER_S * DURATION_S} requests`);
-  const requests = await signRequests(honest, { connections: HONEST_CONNECTIONS, requests: perConnection, host, stop });
-  const [floodRequests = []] = await signRequests(devices.slice(HONEST_DEVICES), {
-    connections: 1,
-    requests: FLOOD_CONNECTIONS,
-    host,
-    stop,
-  });
-  progress(
-    `${HONEST_PER_S} honest requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`,
-  );
-  await using flood = await startFlood({
-    port: ingest.port,
-    requests: floodRequests.map(corruptRequest),
-    firstAddress: HONEST_CONNECTIONS,
-  });
-  const load = await new PacedLoad({
-    ...{ port: ingest.port, requests, perS: HONEST_PER_S, warmUpMs: WARM_UP_MS, stop },
-  }).run();
-  const flooded = await flood.stop();
-  const longestFsyncMs = await redis.longestFsyncMs();
-  const share = load.accepted / load.due;
-  const statuses = [...flooded.statuses].map(([status, count]) => `${status}: ${count}`).join(', ');
+/**
+ * Four equal groups: bad signatures with a valid API key, and guessed API keys, each from addresses of their own and
+ * from those of the legitimate devices. An address with legitimate devices is never blocked as a whole.
+ */
+function createFloodSender(valid: Buffer, index: number): FloodSender {
+  const badSignature = `Signature: sig1=:${Buffer.alloc(64, 7).toString('base64')}:`;
+  const forged = valid.toString('latin1').replace(/Signature: sig1=:[^:]*:/, badSignature);
+  const guess = (): string => forged.replace(/X-API-Key: \S+/, `X-API-Key: ${createApiKey(randomBytes).text}`);
+  const requests = index % 2 === 0 ? [forged] : Array.from({ length: GUESSES }, guess);
   return {
-    fields: {
-      honest_accepted_share: Number(share.toFixed(4)),
-      honest_p99_ms: Number(load.p99Ms.toFixed(3)),
-      flood_per_s: Math.round(flooded.perS),
-      fsync_longest_ms: longestFsyncMs,
-    },
-    lines: [
-      `honest   ${load.accepted} of ${load.due} accepted, p99 ${load.p99Ms.toFixed(1)} ms (target ${TARGETS.p99Ms})`,
-      `flood    ${Math.round(flooded.perS)} requests/s, answered ${statuses}`,
-      `disk     the longest sync of the log, warm-up included: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
-    ],
-    problems: [
-      ...(share >= TARGETS.share ? [] : [`the honest share ${share.toFixed(3)} is below ${TARGETS.share}`]),
-      ...(load.p99Ms <= TARGETS.p99Ms
-        ? []
-        : [`the honest p99 of ${load.p99Ms.toFixed(1)} ms is above ${TARGETS.p99Ms}`]),
-      ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
-      ...[...load.refused].map(([status, count]) => `${count} honest requests were answered ${status}`),
-    ],
+    localAddress: localAddressOf(index % 4 < 2 ? CONNECTIONS + index : index % CONNECTIONS),
+    requests: requests.map((text) => Buffer.from(text, 'latin1')),
   };
 }
 
-export const limitsBench: Bench = {
-  name: 'limits',
-  description: 'legitimate devices during a flood of bad signatures and unknown API keys',
-  run: runLimitsBench,
-};
-
-interface RunningFlood extends AsyncDisposable {
-  readonly stop: () => Promise<FloodResult>;
-}
-
-/** Resolves when the flood has connected. */
-async function startFlood(options: FloodOptions): Promise<RunningFlood> {
+/** Starts the flood in a worker thread, and resolves when it has connected. */
+async function startFlood(options: FloodOptions): Promise<AsyncDisposable & { stop: () => Promise<FloodResult> }> {
   const file = new URL(`./flood-thread${extname(import.meta.url)}`, import.meta.url);
   const thread = new Worker(file, { workerData: options });
   await once(thread, 'message');
@@ -113,3 +62,82 @@ async function startFlood(options: FloodOptions): Promise<RunningFlood> {
     },
   };
 }
+
+async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
+  const config = loadBenchedConfig();
+  const [compromised, ...devices] = createBenchFleet(DEVICES + 1);
+  if (compromised === undefined) throw new Error('a fleet without a device');
+  const own = join(folder, 'limits');
+  await mkdir(own);
+  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
+  await initShardStreams(redis.client, config.shardCount);
+  await projectFleet(redis.client, [compromised, ...devices]);
+  await using ingest = await startPrivateIngest(redis.url, own, guard);
+  const { port } = ingest;
+  const host = `127.0.0.1:${port}`;
+  const sign = (total: number): Promise<Buffer[][]> =>
+    signRequests(devices, { connections: CONNECTIONS, requests: Math.ceil(total / CONNECTIONS), host, stop });
+
+  progress('measuring the capacity without a flood');
+  const verifyRate = new VerifyRate(compromised, Date.now());
+  verifyRate.sample(VERIFY_SAMPLE_MS);
+  const maxPerS = Math.min(MAX_PER_S, (config.verify.threads * 1e6) / verifyRate.usEach);
+  const { acceptedPerS: capacityPerS } = await new ClosedLoop({
+    ...{ port, warmUpMs: WARM_UP_MS, windowMs: CAPACITY_WINDOW_MS, stop },
+    requests: await sign((maxPerS * (WARM_UP_MS + CAPACITY_WINDOW_MS)) / 1000),
+  }).run();
+
+  const perS = Math.round(capacityPerS / 2);
+  progress(`${perS} legitimate requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`);
+  const requests = await sign(perS * DURATION_S);
+  const [valid = []] = await signRequests([compromised], { connections: 1, requests: FLOOD_CONNECTIONS, host, stop });
+  const pids = [ingest.pid, await readRedisInfo(redis.client, 'process_id'), process.pid];
+  const readCpu = (): number[] => [readMachineCpuMs(), ...pids.map(readCpuMs)];
+  await using flood = await startFlood({ port, senders: valid.map(createFloodSender) });
+  const [startMs, cpuBefore] = [performance.now(), readCpu()];
+  // Ingest is warm already, so the start of the flood counts towards the latency.
+  const load = await new PacedLoad({ port, requests, perS, warmUpMs: 0, stop }).run();
+  const [machine = 0, ingestCores = 0, redisCores = 0, generatorCores = 0] = readCpu().map(
+    (ms, index) => (ms - (cpuBefore[index] ?? 0)) / (performance.now() - startMs),
+  );
+  const flooded = await flood.stop();
+
+  const elsewhere = Math.max(0, machine - ingestCores - redisCores - generatorCores);
+  const longestFsyncMs = await redis.longestFsyncMs();
+  const share = load.accepted / load.due;
+  const statuses = [...flooded.statuses].map(([status, count]) => `${status}: ${count}`).join(', ');
+  return {
+    fields: {
+      capacity_per_s: Math.round(capacityPerS),
+      honest_per_s: perS,
+      honest_accepted_share: Number(share.toFixed(4)),
+      honest_p99_ms: Number(load.p99Ms.toFixed(3)),
+      flood_per_s: Math.round(flooded.perS),
+      cores_ingest: Number(ingestCores.toFixed(2)),
+      cores_flood_generator: Number(flooded.cores.toFixed(2)),
+      cores_elsewhere: Number(elsewhere.toFixed(2)),
+      fsync_longest_ms: longestFsyncMs,
+    },
+    lines: [
+      `capacity    ${Math.round(capacityPerS)} requests/s without a flood`,
+      `legitimate  ${load.accepted} of ${load.due} accepted at ${perS}/s, p99 ${load.p99Ms.toFixed(1)} ms (target ${TARGETS.p99Ms})`,
+      `flood       ${Math.round(flooded.perS)} responses/s; ${statuses}`,
+      `CPU cores   ingest ${ingestCores.toFixed(2)}, Redis ${redisCores.toFixed(2)}, legitimate load generator ${(generatorCores - flooded.cores).toFixed(2)}, flood generator ${flooded.cores.toFixed(2)}, other programs ${elsewhere.toFixed(2)}`,
+      `disk        longest fsync: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
+    ],
+    problems: [
+      ...(share >= TARGETS.share ? [] : [`the accepted share of ${share.toFixed(3)} is below ${TARGETS.share}`]),
+      ...(load.p99Ms < TARGETS.p99Ms ? [] : [`the p99 of ${load.p99Ms.toFixed(1)} ms is not below ${TARGETS.p99Ms}`]),
+      ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
+      ...[...load.refused].map(([status, count]) =>
+        status === 0 ? `${count} legitimate requests got no response` : `${count} legitimate requests got ${status}`,
+      ),
+    ],
+  };
+}
+
+export const limitsBench: Bench = {
+  name: 'limits',
+  description: 'legitimate devices at half the measured capacity, during a flood of bad signatures and API keys',
+  run: runLimitsBench,
+};
