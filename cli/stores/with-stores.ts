@@ -63,7 +63,7 @@ export async function withConfiguredStores<T>(
 }
 
 export async function withRedis<T>(url: string, use: (redis: Redis) => Promise<T>): Promise<T> {
-  const redis = openRedis({ url, name: 'telltale', manner: 'patient' }, createLogger('telltale', 'silent'));
+  const redis = openRedis({ url, name: 'telltale', mode: 'offline-queue' }, createLogger('telltale', 'silent'));
   try {
     await waitForRedis(redis, PROJECTION_TIMEOUT_MS);
     return await use(redis);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { editDistance } from '../../core/text/closest-word.ts';
 import { explainSettingIssue } from './explain-issue.ts';
 import { readSettingValues, withTrimmedNames, type Environment } from './read-values.ts';
 
@@ -61,17 +62,4 @@ function suggestion(name: string, known: readonly string[]): string {
     .map((candidate) => ({ candidate, distance: editDistance(name, candidate) }))
     .sort((a, b) => a.distance - b.distance)[0];
   return best !== undefined && best.distance <= 4 ? `; did you mean ${best.candidate}?` : '';
-}
-
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i += 1) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j += 1) {
-      const substitution = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, substitution));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
 }

@@ -1,5 +1,6 @@
 import { p256 } from '@noble/curves/nist.js';
-import { SIGNATURE_BYTES, type SignatureVerifier } from './signature-verifier.ts';
+import { SIGNATURE_BYTES } from '../../contracts/protocol/envelope-claim.ts';
+import type { SignatureVerifier } from './signature-verifier.ts';
 
 /** Reference verifier: audited pure JavaScript, but slow. The native verifier is tested against it. */
 export class NobleVerifier implements SignatureVerifier {

@@ -1,7 +1,8 @@
 import { createPublicKey, verify, type KeyObject } from 'node:crypto';
 import { ScanResistantCache } from '../../core/memory/scan-resistant-cache.ts';
 import { coordinatesOf } from './p256-key.ts';
-import { SIGNATURE_BYTES, type SignatureVerifier } from './signature-verifier.ts';
+import { SIGNATURE_BYTES } from '../../contracts/protocol/envelope-claim.ts';
+import type { SignatureVerifier } from './signature-verifier.ts';
 
 /** Verifies with OpenSSL through node:crypto, 32 times as fast as noble. */
 export class NodeVerifier implements SignatureVerifier {

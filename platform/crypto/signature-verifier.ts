@@ -9,5 +9,3 @@ export interface SignatureVerifier {
 }
 
 export type VerifierName = 'node' | 'noble';
-
-export const SIGNATURE_BYTES = 64;

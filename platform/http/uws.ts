@@ -2,7 +2,7 @@ import { cannotListen } from './listen.ts';
 import { loadBinding } from './load-binding.ts';
 import { PortableApp } from './portable/app.ts';
 import { Listening } from './portable/shared-port.ts';
-import type { HttpRequest, HttpResponse, TemplatedApp } from './server-types.ts';
+import type { HttpResponse, TemplatedApp } from './server-types.ts';
 import type { TlsFiles } from './tls-files.ts';
 
 export type { HttpRequest, HttpResponse, TemplatedApp, WebSocket } from './server-types.ts';
@@ -69,14 +69,4 @@ export function stopListening(socket: ListenSocket): void {
 /** Address of the peer, as text; empty when the connection is gone. */
 export function remoteAddressOf(response: HttpResponse): string {
   return Buffer.from(response.getRemoteAddressAsText()).toString('latin1');
-}
-
-/** The first parameter of the route; empty when it has none. */
-export function pathParameterOf(request: HttpRequest): string {
-  return request.getParameter(0) ?? '';
-}
-
-/** The query string, or undefined when the target has no question mark; "?" alone is an empty query. */
-export function queryOf(request: HttpRequest): string | undefined {
-  return request.getQuery();
 }

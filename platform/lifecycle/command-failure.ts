@@ -1,5 +1,5 @@
 interface FailureOptions extends ErrorOptions {
-  /** Of the refusal that it tells of, by contracts/operations/error-codes.ts. */
+  /** Machine-readable error code; see contracts/operations/error-codes.ts. */
   readonly code?: string;
 }
 

@@ -18,7 +18,7 @@ export interface GroupReaderOptions {
    * How often what was read and not acknowledged is looked for. A process that had lost a stream without knowing may have
    * read from it once more and died: what it read is nobody's until somebody looks.
    */
-  readonly lookBackEveryMs?: number;
+  readonly pendingCheckIntervalMs?: number;
 }
 
 /** Names of streams to the fencing tokens by which this process may read them. */
@@ -42,8 +42,8 @@ export class GroupReader {
     handle: (entries: ReadonlyMap<string, readonly StreamEntry[]>) => Promise<void>,
   ): Promise<void> {
     const nowMs = performance.now();
-    const lookBackEveryMs = this.#options.lookBackEveryMs ?? LOOK_BACK_EVERY_MS;
-    if (hasNew(streams, this.#last) || nowMs - this.#lookedBackMs > lookBackEveryMs) {
+    const pendingCheckIntervalMs = this.#options.pendingCheckIntervalMs ?? LOOK_BACK_EVERY_MS;
+    if (hasNew(streams, this.#last) || nowMs - this.#lookedBackMs > pendingCheckIntervalMs) {
       this.#unacknowledgedFirst = true;
       this.#lookedBackMs = nowMs;
     }

@@ -15,7 +15,7 @@ export interface RedisOptions {
    * somebody. `patient`: blocking reads and loops that wait for Redis to come back. `persistent`: the same, and what was under way
    * when a connection broke is sent again, as BullMQ wants it.
    */
-  readonly manner: 'fail-fast' | 'patient' | 'persistent';
+  readonly mode: 'fail-fast' | 'offline-queue' | 'persistent';
 }
 
 const COMMAND_TIMEOUT_MS = 2000;
@@ -40,10 +40,10 @@ export function openRedis(options: RedisOptions, log: Logger): Redis {
  * A connection for Pub/Sub. What is published on one node of a cluster is told on all of them; when the node is lost, the next
  * one of the list is asked.
  */
-export function openSubscriber(options: Omit<RedisOptions, 'manner'>, log: Logger): RedisConnection {
+export function openSubscriber(options: Omit<RedisOptions, 'mode'>, log: Logger): RedisConnection {
   const urls = urlsOf(options.url);
   const [first = ''] = urls;
-  const subscriber = openConnection({ url: first, name: options.name, manner: 'patient' });
+  const subscriber = openConnection({ url: first, name: options.name, mode: 'offline-queue' });
   let turn = 0;
   subscriber.on('close', () => {
     turn += 1;
@@ -59,10 +59,10 @@ function urlsOf(text: string): readonly string[] {
   return text.split(/,(?=rediss?:)/);
 }
 
-function openConnection({ url, name, manner }: RedisOptions): RedisConnection {
+function openConnection({ url, name, mode }: RedisOptions): RedisConnection {
   return new RedisConnection(url, {
-    ...commonOptions(name, manner),
-    enableOfflineQueue: manner !== 'fail-fast',
+    ...commonOptions(name, mode),
+    enableOfflineQueue: mode !== 'fail-fast',
     retryStrategy: waitBefore,
     reconnectOnError: (error) => error.message.startsWith('READONLY'),
   });
@@ -76,17 +76,17 @@ class TimedCluster extends Cluster {
   }
 }
 
-function openCluster(urls: readonly string[], { name, manner }: RedisOptions): Cluster {
+function openCluster(urls: readonly string[], { name, mode }: RedisOptions): Cluster {
   const { credentials, tls } = readUrl(urls[0] ?? '');
-  const isPersistent = manner === 'persistent';
+  const isPersistent = mode === 'persistent';
   return new (isPersistent ? Cluster : TimedCluster)(urls.map(addressOf), {
     // But for jobs no command waits for long: streams of a cluster are read without blocking.
     redisOptions: {
-      ...commonOptions(name, isPersistent ? manner : 'fail-fast'),
+      ...commonOptions(name, isPersistent ? mode : 'fail-fast'),
       ...credentials,
       ...(tls && { tls: {} }),
     },
-    enableOfflineQueue: manner !== 'fail-fast',
+    enableOfflineQueue: mode !== 'fail-fast',
     // Certificates are for names.
     ...(tls && { dnsLookup: (host, callback) => callback(null, host) }),
     clusterRetryStrategy: waitBefore,
@@ -98,16 +98,16 @@ function openCluster(urls: readonly string[], { name, manner }: RedisOptions): C
 
 function commonOptions(
   name: string,
-  manner: RedisOptions['manner'],
+  mode: RedisOptions['mode'],
 ): Pick<
   CommonRedisOptions,
   'connectionName' | 'autoResendUnfulfilledCommands' | 'maxRetriesPerRequest' | 'socketTimeout' | 'commandTimeout'
 > {
   return {
     connectionName: name,
-    socketTimeout: manner === 'persistent' ? PERSISTENT_SILENCE_TIMEOUT_MS : SILENCE_TIMEOUT_MS,
-    ...(manner === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
-    ...(manner === 'persistent' ? SENT_AGAIN : SENT_ONCE),
+    socketTimeout: mode === 'persistent' ? PERSISTENT_SILENCE_TIMEOUT_MS : SILENCE_TIMEOUT_MS,
+    ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
+    ...(mode === 'persistent' ? SENT_AGAIN : SENT_ONCE),
   };
 }
 

@@ -19,7 +19,7 @@ export class DemoControls implements AsyncDisposable {
 
   constructor(redisUrl: string, demo: DemoStatus, simulator: Simulator) {
     const log = createLogger('demo', 'silent');
-    this.#redis = openRedis({ url: redisUrl, name: 'demo', manner: 'patient' }, log);
+    this.#redis = openRedis({ url: redisUrl, name: 'demo', mode: 'offline-queue' }, log);
     this.#subscriber = openSubscriber({ url: redisUrl, name: 'demo-requests' }, log);
     this.#subscriber.on('message', (_channel: string, message: string) => {
       if (message === SHAKE_NOW) simulator.shake();

@@ -81,7 +81,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   );
   observeDatabase(database, metrics);
   resources.defer('database', () => endPostgres(database));
-  const redis = openRedis({ url: config.REDIS_URL, name: 'api', manner: 'fail-fast' }, log);
+  const redis = openRedis({ url: config.REDIS_URL, name: 'api', mode: 'fail-fast' }, log);
   resources.defer('Redis', () => redis.disconnect());
   const stores = {
     database,

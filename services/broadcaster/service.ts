@@ -56,7 +56,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   resources.defer('Redis', () => subscriber.disconnect());
   const redis = connections.watch(
     'broadcaster-stream',
-    openRedis({ url: config.REDIS_URL, name: 'broadcaster-stream', manner: 'fail-fast' }, log),
+    openRedis({ url: config.REDIS_URL, name: 'broadcaster-stream', mode: 'fail-fast' }, log),
   );
   resources.defer('Redis stream', () => redis.disconnect());
   await waitForRedis(subscriber, REDIS_START_TIMEOUT_MS);

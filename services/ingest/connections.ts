@@ -27,7 +27,7 @@ export async function openRedisConnections(
 ): Promise<RedisConnections> {
   const metrics = new RedisMetrics(registry);
   const open = (name: string): Redis => {
-    const connection = openRedis({ url: config.redisUrl, name, manner: 'fail-fast' }, log);
+    const connection = openRedis({ url: config.redisUrl, name, mode: 'fail-fast' }, log);
     resources.defer(`Redis ${name}`, () => connection.disconnect());
     return metrics.watch(name, connection);
   };

@@ -3,7 +3,7 @@ import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { parseApiKey } from '../../core/identity/api-key.ts';
 import { failureOfClaim, failureOfVerification, type AuthFailureKind } from './blocking/failure.ts';
-import type { HostileSources } from './blocking/source-blocker.ts';
+import type { SourceBlocker } from './blocking/source-blocker.ts';
 import { checkClaim, type FreshnessWindow } from './identify/check-claim.ts';
 import type { IdentityCache } from './identify/identity-cache.ts';
 import { quotaExceeded } from './limit/limit-outcome.ts';
@@ -19,7 +19,7 @@ export interface SenderChecksParts {
   readonly registry: { readonly version: number | undefined; advance(version: number): void; check(): Promise<void> };
   readonly identities: IdentityCache;
   readonly limiter: RateLimiter;
-  readonly blocker: HostileSources;
+  readonly blocker: SourceBlocker;
 }
 
 export interface SenderChecksOptions {
@@ -81,7 +81,7 @@ export class SenderChecks {
   ): Promise<Reply | Rejected | StaleRegistry> {
     const { blocker } = this.#parts;
     const { source, receivedMs } = message;
-    const addressBlock = blocker.refuseAddress(source, receivedMs);
+    const addressBlock = blocker.checkAddress(source, receivedMs);
     if (addressBlock !== undefined) return addressBlock;
     let device: DeviceRecord | undefined;
     try {

@@ -18,7 +18,7 @@ import { requireCompleteTls, type IngestConfig } from './config.ts';
 import { watchChunkSwitch } from './chunk-switch.ts';
 import { openRedisConnections, type RedisConnections } from './connections.ts';
 import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
-import { HostileSources } from './blocking/source-blocker.ts';
+import { SourceBlocker } from './blocking/source-blocker.ts';
 import { NetworkBlocks } from './blocking/network-blocks.ts';
 import { SecurityReporter } from './blocking/security-reporter.ts';
 import { HttpEndpoint } from './http/endpoint.ts';
@@ -114,7 +114,7 @@ export async function startIngest(context: Context): Promise<void> {
     metrics,
     unready,
   );
-  const mqtt = await createIntake(config, { packHandler, metrics, log, refusals: rejections });
+  const mqtt = await createIntake(config, { packHandler, metrics, log, rejections });
   registerIngestGauges(registry, {
     connections: () => server.connections,
     inFlight: () => server.inFlight,
@@ -198,12 +198,12 @@ async function startSourceBlocker(
   redis: Redis,
   networks: NetworkBlocks,
   registry: Registry,
-): Promise<HostileSources> {
+): Promise<SourceBlocker> {
   const metrics = createBlockingMetrics(registry);
   const append = (events: readonly SecurityEvent[]): Promise<void> => appendSecurityEvents(redis, events);
   const reporter = new SecurityReporter({ append, metrics, log });
   const parts = { blocks: new SourceBlocks(redis), networks, reporter, metrics };
-  const blocker = new HostileSources(parts, { ...config.blocking, log });
+  const blocker = new SourceBlocker(parts, { ...config.blocking, log });
   resources.defer('source blocker', () => blocker.close());
   await blocker.start();
   return blocker;
@@ -239,7 +239,7 @@ function createServer(
 /** Loads the MQTT client only if a broker is configured. A broker outage does not affect HTTP. */
 async function createIntake(
   { broker }: IngestConfig,
-  dependencies: { packHandler: PackHandler; metrics: IngestMetrics; log: Context['log']; refusals: RejectionLog },
+  dependencies: { packHandler: PackHandler; metrics: IngestMetrics; log: Context['log']; rejections: RejectionLog },
 ): Promise<MqttIntake | undefined> {
   if (broker === undefined) return undefined;
   return (await import('./mqtt/create-intake.ts')).createMqttIntake(broker, dependencies);

@@ -27,7 +27,7 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
     log,
   );
   resources.defer('database', () => endPostgres(database));
-  const redis = openRedis({ url: config.REDIS_URL, name: 'jobs', manner: 'patient' }, log);
+  const redis = openRedis({ url: config.REDIS_URL, name: 'jobs', mode: 'offline-queue' }, log);
   resources.defer('Redis', () => redis.disconnect());
   await waitForRedis(redis, REDIS_START_TIMEOUT_MS);
 
@@ -72,7 +72,7 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
     'people',
     async (job, token) => await jobs.work(job, token),
     server,
-    { concurrency: config.TELLTALE_JOBS_AT_ONCE, mostDeaths: MOST_DEATHS },
+    { concurrency: config.TELLTALE_JOBS_AT_ONCE, maxStalledCount: MOST_DEATHS },
     log,
   );
   resources.defer('jobs', async () => {

@@ -57,9 +57,9 @@ export async function startNotifier({
     log,
   );
   resources.defer('database', () => endPostgres(database));
-  const redis = openRedis({ url: config.REDIS_URL, name: 'notifier', manner: 'patient' }, log);
+  const redis = openRedis({ url: config.REDIS_URL, name: 'notifier', mode: 'offline-queue' }, log);
   resources.defer('Redis', () => redis.disconnect());
-  const reader = openRedis({ url: config.REDIS_URL, name: 'notifier alerts', manner: 'patient' }, log);
+  const reader = openRedis({ url: config.REDIS_URL, name: 'notifier alerts', mode: 'offline-queue' }, log);
   resources.defer('Redis of alerts', () => reader.disconnect());
 
   const stores = { database, keyRing };
@@ -104,7 +104,7 @@ export async function startNotifier({
       runner.abandon().then(async () => await Promise.all([coordinator.close(), queue.close()])),
     );
   });
-  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', manner: 'fail-fast' }, log);
+  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', mode: 'fail-fast' }, log);
   resources.defer('Redis of proofs', () => healthRedis.disconnect());
   const probe = new HealthProbe({
     ...{ stores, redis: healthRedis },

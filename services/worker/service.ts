@@ -142,7 +142,7 @@ async function openContext(
   const metrics = createWorkerMetrics(registry);
   const connections = new RedisMetrics(registry);
   const open = (name: string): Redis => {
-    const connection = openRedis({ url: config.REDIS_URL, name, manner: 'patient' }, log);
+    const connection = openRedis({ url: config.REDIS_URL, name, mode: 'offline-queue' }, log);
     resources.defer(`Redis ${name}`, () => connection.disconnect());
     return connections.watch(name, connection);
   };

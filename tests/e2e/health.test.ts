@@ -82,7 +82,7 @@ before(async () => {
   platform = own('platform', await startPlatform({}, undefined, { database }));
   stores = {
     database: openPostgres({ url: postgres.url, name: 'test', maxConnections: 2 }, log),
-    redis: openRedis({ url: platform.stores.redisUrl, name: 'test', manner: 'patient' }, log),
+    redis: openRedis({ url: platform.stores.redisUrl, name: 'test', mode: 'offline-queue' }, log),
   };
   resources.defer('database', () => endPostgres(stores.database));
   resources.defer('Redis', () => stores.redis.disconnect());

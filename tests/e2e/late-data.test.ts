@@ -42,7 +42,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
   const { databaseUrl, redisUrl } = platform.stores;
   const log = createLogger('test', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'test', maxConnections: 2 }, log);
-  const redis = openRedis({ url: redisUrl, name: 'test', manner: 'patient' }, log);
+  const redis = openRedis({ url: redisUrl, name: 'test', mode: 'offline-queue' }, log);
   const telltale = async (...args: string[]): Promise<string> => {
     const run = await runTelltale(args, { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl });
     assert.equal(run.code, 0, run.stderr);

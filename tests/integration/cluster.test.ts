@@ -37,7 +37,7 @@ test('on a Redis Cluster readings are stored and alerts raised, also after a mas
   await using made = await createTestDatabase();
   const log = createLogger('test', 'silent');
   const database = openPostgres({ url: made.url, name: 'test', maxConnections: 2 }, log);
-  const redis = openRedis({ url: cluster.url, name: 'test', manner: 'patient' }, log);
+  const redis = openRedis({ url: cluster.url, name: 'test', mode: 'offline-queue' }, log);
   try {
     const devices = onePerShard();
     const registry = new Registry(database);
@@ -102,8 +102,8 @@ test('on a Redis Cluster readings are stored and alerts raised, also after a mas
 
 test('a cluster of which no node answers is not waited for', async () => {
   const url = `redis://127.0.0.1:${await findFreePort()},redis://127.0.0.1:${await findFreePort()}`;
-  for (const manner of ['patient', 'fail-fast'] as const) {
-    const redis = openRedis({ url, name: 'test', manner }, createLogger('test', 'silent'));
+  for (const mode of ['offline-queue', 'fail-fast'] as const) {
+    const redis = openRedis({ url, name: 'test', mode }, createLogger('test', 'silent'));
     try {
       await assert.rejects(redis.get('key'));
     } finally {

@@ -85,7 +85,7 @@ export class AdmissionLogs {
 
 export async function openAdmissionLogs(): Promise<AdmissionLogs> {
   const server = await startRedis();
-  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  const redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
   // Hundreds of runs of a property with a log each, and none of them needs to survive.
   await redis.config('SET', 'appendfsync', 'no');

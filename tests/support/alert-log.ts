@@ -12,7 +12,7 @@ export class TestAlertLog implements Disposable {
   #causes = 0;
 
   constructor(redisUrl: string) {
-    this.redis = openRedis({ url: redisUrl, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+    this.redis = openRedis({ url: redisUrl, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
     this.#log = new AlertLog(this.redis);
   }
 

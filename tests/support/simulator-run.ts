@@ -33,7 +33,7 @@ export async function runSimulator(
 ): Promise<SimulatorEnd> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-simulator-'));
   await using server = await startRedis();
-  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  const redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   try {
     const fleetArgs = ['--fleet', folder, ...args.filter((_, index) => isFleetOption(args, index))];
     await runProgram('firmware-sim/main.js', ['manifest', ...fleetArgs, '--out', join(folder, 'manifest.json')], {});

@@ -30,7 +30,7 @@ export class WorkerStores {
   }
 
   openRedis(name: string): Redis {
-    const redis = openRedis({ url: this.server.url, name, manner: 'patient' }, this.log);
+    const redis = openRedis({ url: this.server.url, name, mode: 'offline-queue' }, this.log);
     this.#resources.defer(name, () => redis.disconnect());
     return redis;
   }

@@ -35,7 +35,7 @@ export class BrokerLoginSync {
   constructor(options: BrokerLoginSyncOptions) {
     this.#options = options;
     const log = createLogger('broker-logins', 'silent');
-    this.#redis = openRedis({ url: options.redisUrl, name: 'broker-logins', manner: 'patient' }, log);
+    this.#redis = openRedis({ url: options.redisUrl, name: 'broker-logins', mode: 'offline-queue' }, log);
     options.metrics?.redis.watch('broker-logins', this.#redis);
     this.#finished = this.#run(this.#stop.signal);
   }

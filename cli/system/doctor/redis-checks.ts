@@ -33,7 +33,7 @@ export async function checkRedis(url: string | undefined, shardsSetting: string 
       projected: undefined,
     };
   }
-  const redis = openRedis({ url, name: 'doctor', manner: 'patient' }, createLogger('doctor', 'silent'));
+  const redis = openRedis({ url, name: 'doctor', mode: 'offline-queue' }, createLogger('doctor', 'silent'));
   let lastError = '';
   redis.on('error', (error: Error) => (lastError = error.message));
   try {

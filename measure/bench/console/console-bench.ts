@@ -65,7 +65,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
     const next = (now) => { window.frames_ms.push(now - before); before = now; requestAnimationFrame(next); };
     requestAnimationFrame(next);
   })()`);
-  const alerts = openRedis({ url: redis.url, name: 'bench', manner: 'patient' }, log);
+  const alerts = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, log);
   const storm = new AlertStorm(alerts);
   const startMs = performance.now();
   while (performance.now() - startMs < STORM_S * 1000) {

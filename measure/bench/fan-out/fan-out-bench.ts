@@ -59,7 +59,7 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
   const own = join(folder, 'fan-out');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  const client = openRedis({ url: redis.url, name: 'bench', manner: 'patient' }, createLogger('bench', 'silent'));
+  const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();
     progress(`${SOCKETS} sockets on the broadcaster`);

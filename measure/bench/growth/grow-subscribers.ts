@@ -32,7 +32,7 @@ export async function measureSubscriberScaling({
   const own = join(folder, 'subscribers');
   await mkdir(own);
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  const client = openRedis({ url: redis.url, name: 'bench', manner: 'patient' }, createLogger('bench', 'silent'));
+  const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();
     await using broadcaster = await startPrivateService({

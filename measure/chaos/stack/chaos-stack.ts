@@ -207,7 +207,7 @@ export class ChaosStack implements AsyncDisposable {
 
   async withRedis<T>(use: (redis: Redis) => Promise<T>): Promise<T> {
     const { url } = this.redis;
-    const redis = openRedis({ url, name: 'chaos', manner: 'patient' }, createLogger('chaos', 'silent'));
+    const redis = openRedis({ url, name: 'chaos', mode: 'offline-queue' }, createLogger('chaos', 'silent'));
     try {
       await waitForRedis(redis, REDIS_DEADLINE_MS);
       return await use(redis);
@@ -219,7 +219,7 @@ export class ChaosStack implements AsyncDisposable {
   /** Runs CONFIG SET on every Redis server. */
   async configureRedis(name: string, value: string): Promise<void> {
     for (const url of this.redis.serverUrls) {
-      const server = openRedis({ url, name: 'chaos', manner: 'patient' }, createLogger('chaos', 'silent'));
+      const server = openRedis({ url, name: 'chaos', mode: 'offline-queue' }, createLogger('chaos', 'silent'));
       try {
         await server.config('SET', name, value);
       } finally {

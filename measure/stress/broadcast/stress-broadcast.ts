@@ -160,7 +160,7 @@ async function findRedis(): Promise<string> {
 }
 
 async function withRedis<T>(url: string, use: (redis: Redis) => Promise<T>): Promise<T> {
-  const redis = openRedis({ url, name: 'stress', manner: 'patient' }, createLogger('stress', 'silent'));
+  const redis = openRedis({ url, name: 'stress', mode: 'offline-queue' }, createLogger('stress', 'silent'));
   try {
     await waitForRedis(redis, 10_000);
     return await use(redis);

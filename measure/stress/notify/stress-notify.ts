@@ -79,7 +79,7 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
 
   const log = createLogger('stress', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'stress', maxConnections: 1 }, log);
-  const client = openRedis({ url: redis.url, name: 'stress', manner: 'patient' }, log);
+  const client = openRedis({ url: redis.url, name: 'stress', mode: 'offline-queue' }, log);
   using subscriber = new BroadcastClient(`ws://127.0.0.1:${port}/ws/alerts`, undefined);
   try {
     await subscriber.untilLive(false);

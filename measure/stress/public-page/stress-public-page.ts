@@ -48,7 +48,7 @@ export async function stressPublicPage(options: PublicPageOptions, context: Benc
   await using database = await PostgresServer.prepare(guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   const postgres = new BreakableProcess('postgres', database.start, progress);
-  const client = openRedis({ url: redis.url, name: 'stress', manner: 'patient' }, createLogger('stress', 'silent'));
+  const client = openRedis({ url: redis.url, name: 'stress', mode: 'offline-queue' }, createLogger('stress', 'silent'));
   try {
     await postgres.start();
     await database.createDatabase();

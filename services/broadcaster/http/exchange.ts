@@ -1,4 +1,4 @@
-import { pathParameterOf, queryOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
+import type { HttpRequest, HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import type { TokenAccount } from '../access/token-verifier.ts';
 import type { Audience } from '../views/audience.ts';
@@ -31,9 +31,9 @@ export class HttpExchange {
 
   constructor(response: HttpResponse, request: HttpRequest, policy: ConnectionPolicy) {
     this.response = response;
-    this.query = queryOf(request);
+    this.query = request.getQuery();
     this.lastEventId = request.getHeader('last-event-id');
-    this.parameter = pathParameterOf(request);
+    this.parameter = request.getParameter(0) ?? '';
     this.#policy = policy;
     this.#allowedOrigin = policy.allowedOrigin(request);
     this.#authorization = request.getHeader('authorization');

@@ -2,7 +2,6 @@ import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alert
 import { SocketOpener } from '../../../platform/http/socket-opener.ts';
 import {
   compressionOf,
-  queryOf,
   type HttpRequest,
   type HttpResponse,
   type TemplatedApp,
@@ -124,7 +123,7 @@ export class AlertSockets {
       .map((each) => each.trim());
     const token = offered.find((each) => each.startsWith(BEARER_SUBPROTOCOL_PREFIX));
     const hasSubprotocol = offered.includes(SUBPROTOCOL);
-    const wantsAuth = new URLSearchParams(queryOf(request)).get('auth') === 'required';
+    const wantsAuth = new URLSearchParams(request.getQuery()).get('auth') === 'required';
     const key = request.getHeader('sec-websocket-key');
     const extensions = request.getHeader('sec-websocket-extensions');
     this.#options.session.policy.admit(response, request, {

@@ -5,9 +5,8 @@ import type { FailurePolicy } from '../../../core/limits/failure-score.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
-import type { Rejected } from '../outcome.ts';
+import { rejected, type Rejected } from '../outcome.ts';
 import { ActiveBlocks, type ExpiredBlock } from './active-blocks.ts';
-import { blockedOutcome } from './blocked.ts';
 import type { AuthFailure } from './failure.ts';
 import type { BlockingMetrics } from './blocking-metrics.ts';
 import type { NetworkBlocks } from './network-blocks.ts';
@@ -39,7 +38,7 @@ const MAX_GRACE_MS = 10_000;
  * Rejects sources that failed too often or that an operator has blocked. Per-message checks use memory only. New blocks
  * are written to Redis, which shares them between processes and across restarts.
  */
-export class HostileSources {
+export class SourceBlocker {
   readonly #parts: SourceBlockerParts;
   readonly #options: SourceBlockerOptions;
   readonly #admissions = new RecentAdmissions();
@@ -81,7 +80,7 @@ export class HostileSources {
   }
 
   /** Runs before any lookup, so that a blocked address cannot learn which API keys are valid. */
-  refuseAddress(source: string | undefined, nowMs: number): Rejected | undefined {
+  checkAddress(source: string | undefined, nowMs: number): Rejected | undefined {
     if (source === undefined) return undefined;
     const byOperatorUntilMs = this.#parts.networks.blockedUntil(source, nowMs);
     if (byOperatorUntilMs !== undefined)
@@ -216,4 +215,20 @@ export class HostileSources {
 
 function describe({ address, claimant }: BlockedSource): { readonly address: string; readonly device: string | null } {
   return { address, device: claimant === null || claimant.startsWith('@') ? null : claimant };
+}
+
+/** Upper bound of Retry-After for long blocks. */
+const MAX_RETRY_AFTER_S = 86_400;
+const PERMANENT_RETRY_AFTER_S = 3600;
+/** Jitter spreads retries, but keeps them within the grace period after a block. */
+const JITTER_S = 4;
+
+/**
+ * Builds the `blocked` rejection.
+ * @param untilMs end of the block in Unix milliseconds; Infinity if permanent
+ */
+function blockedOutcome(detail: string, untilMs: number, nowMs: number): Rejected {
+  const remainingS = untilMs === Infinity ? PERMANENT_RETRY_AFTER_S : Math.ceil((untilMs - nowMs) / 1000);
+  const retryAfterS = Math.max(1, Math.min(MAX_RETRY_AFTER_S, remainingS)) + Math.floor(Math.random() * JITTER_S);
+  return { ...rejected('blocked', { detail }), retryAfterS };
 }

@@ -1,5 +1,5 @@
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
-import { queryOf, remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
+import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
 import { accept, reject, type Result } from '../../../core/result.ts';
 import type { OutcomeObserver } from '../outcome-observer.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from '../outcome.ts';
@@ -173,7 +173,7 @@ export class HttpEndpoint {
   #checkFraming(request: HttpRequest): Result<FramedRequest, Rejected> {
     const fail = (code: ProblemCode, detail?: string) =>
       reject(rejected(code, detail === undefined ? undefined : { detail }));
-    if (queryOf(request) !== undefined) return fail('malformed-request', 'no query string is accepted');
+    if (request.getQuery() !== undefined) return fail('malformed-request', 'no query string is accepted');
     const headers = readHeaders(request);
     if (!headers.ok && headers.error.code === 'malformed-request')
       return fail('malformed-request', headers.error.detail);

@@ -11,7 +11,6 @@ import {
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { HttpEndpoint } from './endpoint.ts';
-import { OpenConnections } from './open-connections.ts';
 import { addPublicRoutes } from './public-routes.ts';
 
 export interface HttpServerOptions {
@@ -129,5 +128,34 @@ export class HttpServer {
     }
     log.info('a renewed certificate is in use');
     for (const generation of older) void this.#retire(generation);
+  }
+}
+
+/** Counts the open connections of a uWebSockets app. */
+class OpenConnections {
+  #count = 0;
+  #onAllClosed: (() => void) | undefined;
+
+  constructor(app: TemplatedApp) {
+    app.filter((_response, change) => {
+      this.#count += Number(change);
+      if (this.#count === 0) this.#onAllClosed?.();
+    });
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Resolves when all connections have closed or the timeout has passed. */
+  async waitUntilClosed(timeoutMs: number): Promise<void> {
+    if (this.#count === 0) return;
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, timeoutMs);
+      this.#onAllClosed = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
   }
 }

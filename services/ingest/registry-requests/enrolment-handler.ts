@@ -14,7 +14,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { RequestArrival } from '../http-request.ts';
-import type { HostileSources } from '../blocking/source-blocker.ts';
+import type { SourceBlocker } from '../blocking/source-blocker.ts';
 import { checkFreshness, type FreshnessWindow } from '../identify/check-claim.ts';
 import { quotaExceeded } from '../limit/limit-outcome.ts';
 import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
@@ -27,7 +27,7 @@ import type { RegistryRequests } from './registry-requests.ts';
 export interface EnrolmentHandlerParts {
   readonly redis: Redis;
   readonly limiter: RateLimiter;
-  readonly blocker: Pick<HostileSources, 'refuseAddress'>;
+  readonly blocker: Pick<SourceBlocker, 'checkAddress'>;
   readonly verifier: SignatureVerifier;
   readonly requests: RegistryRequests;
 }
@@ -54,7 +54,7 @@ export class EnrolmentHandler {
   }
 
   async handle(arrival: RequestArrival, content: Uint8Array): Promise<HttpOutcome> {
-    const blocked = this.#parts.blocker.refuseAddress(arrival.source, arrival.receivedMs);
+    const blocked = this.#parts.blocker.checkAddress(arrival.source, arrival.receivedMs);
     if (blocked !== undefined) return blocked;
     const body = parseRequestBody(content, enrolmentRequestSchema);
     if (!body.ok) return body.error;

@@ -17,7 +17,7 @@ import {
 } from '../../../contracts/redis/registry-request.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { HostileSources } from '../blocking/source-blocker.ts';
+import type { SourceBlocker } from '../blocking/source-blocker.ts';
 import type { RequestArrival } from '../http-request.ts';
 import { quotaExceeded } from '../limit/limit-outcome.ts';
 import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
@@ -27,7 +27,7 @@ import { reducedCapacity, rejected, type HttpOutcome, type CapacityCause } from 
 export interface RegistryRequestsParts {
   readonly redis: Redis;
   readonly limiter: RateLimiter;
-  readonly blocker: Pick<HostileSources, 'refuseAddress'>;
+  readonly blocker: Pick<SourceBlocker, 'checkAddress'>;
   readonly registry: { advance(version: number): void };
 }
 
@@ -97,7 +97,7 @@ export class RegistryRequests {
 
   /** Returns the status of a request. */
   async read(kind: RegistryRequestKind, id: string, { source, receivedMs }: RequestArrival): Promise<HttpOutcome> {
-    const blocked = this.#parts.blocker.refuseAddress(source, receivedMs);
+    const blocked = this.#parts.blocker.checkAddress(source, receivedMs);
     if (blocked !== undefined) return blocked;
     const verdict = this.#parts.limiter.decideAnonymous(source, receivedMs * 1000);
     if (!verdict.allowed) return quotaExceeded(verdict);

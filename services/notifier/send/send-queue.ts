@@ -27,7 +27,7 @@ export class SendQueue {
     this.#runner = runner;
     this.#queue = openJobQueue('notifications', server, JOB_OPTIONS, log);
     // A redelivered stalled job is already claimed, so it does nothing.
-    const options = { concurrency: MAX_JOBS, mostDeaths: 1 };
+    const options = { concurrency: MAX_JOBS, maxStalledCount: 1 };
     this.#worker = openJobWorker<SendJob>(
       'notifications',
       async ({ data }) => await runner.run(data),

@@ -19,7 +19,7 @@ const tell = (message: StoringNews | StoringReply): void => port.postMessage(mes
 
 const connections: Redis[] = [];
 function open(name: string): Redis {
-  const redis = openRedis({ url: config.REDIS_URL, name, manner: 'patient' }, log);
+  const redis = openRedis({ url: config.REDIS_URL, name, mode: 'offline-queue' }, log);
   const report = (event?: 'close' | 'end') => () =>
     tell({ kind: 'connection', name, status: redis.status, ...(event !== undefined && { event }) });
   redis.on('ready', report()).on('close', report('close')).on('end', report('end'));

@@ -11,7 +11,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 
 /** As the API has them. */
 async function openStores(stores: WorkerStores) {
-  const redis = openRedis({ url: stores.server.url, name: 'test', manner: 'fail-fast' }, stores.log);
+  const redis = openRedis({ url: stores.server.url, name: 'test', mode: 'fail-fast' }, stores.log);
   await waitForRedis(redis, 5000);
   return { redis, keyRing: KeyRing.parse(KeyRing.createKey('test')), [Symbol.dispose]: () => redis.disconnect() };
 }

@@ -30,7 +30,7 @@ function textsOf(document: Document, namespace: string, name: string): readonly 
 test('active alerts are in an Atom feed, each with its CAP message, which is there for a while after the end', async () => {
   await using server = await startRedis();
   await using broadcaster = await startBroadcasterHere(server.url);
-  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  const redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   const base = `http://127.0.0.1:${broadcaster.port}`;
   const load = async (path: string): Promise<{ status: number; type: string | null; text: string }> => {
     const response = await fetch(path.startsWith('http') ? path : `${base}${path}`);

@@ -15,7 +15,7 @@ import { startBroadcasterHere } from '../../support/running-broadcaster.ts';
 import { FENCE } from '../../support/held.ts';
 
 function connect(url: string): Redis {
-  return openRedis({ url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  return openRedis({ url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
 }
 
 async function raiseMany(log: AlertLog, count: number): Promise<void> {

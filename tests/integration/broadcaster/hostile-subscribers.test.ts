@@ -25,7 +25,7 @@ function residentMb(pid: number): number {
 test('half a handshake, connections that break and other paths harm nobody else', async () => {
   await using server = await startRedis();
   await using broadcaster = await startBroadcasterProcess(server.url);
-  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, log);
+  const redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, log);
   try {
     const innocent = await broadcaster.connect();
     const broken = await broadcaster.connect();
@@ -48,7 +48,7 @@ test('half a handshake, connections that break and other paths harm nobody else'
 test('subscribers that never read are closed and counted once each, memory stays bounded, and the others get everything', async () => {
   await using server = await startRedis();
   await using broadcaster = await startBroadcasterProcess(server.url);
-  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, log);
+  const redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, log);
   try {
     const reader = await broadcaster.connect();
     const deaf = await Promise.all(Array.from({ length: 5 }, () => broadcaster.connect()));

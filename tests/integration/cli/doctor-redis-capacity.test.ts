@@ -12,7 +12,7 @@ import { startRedis, type TestRedis } from '../../support/redis.ts';
 const MEGABYTE = 1024 * 1024;
 
 const open = ({ url }: TestRedis): Redis =>
-  openRedis({ url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  openRedis({ url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
 
 test('a Redis whose memory is full refuses writes, which is a problem; one that is nearly full is a warning', async () => {
   await using server = await startRedis();

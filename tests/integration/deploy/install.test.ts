@@ -238,7 +238,7 @@ test('Redis starts with its configuration, asks for the password and is what ser
   const running = await startRedis('redis', port);
   const url = new URL(await secret('worker/redis-url'));
   const redis = openRedis(
-    { url: `redis://:${url.password}@127.0.0.1:${port}`, name: 'test', manner: 'patient' },
+    { url: `redis://:${url.password}@127.0.0.1:${port}`, name: 'test', mode: 'offline-queue' },
     createLogger('test', 'silent'),
   );
   const stranger = new Redis(port);

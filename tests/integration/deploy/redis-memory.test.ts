@@ -23,7 +23,7 @@ let server: TestRedis;
 let redis: Redis;
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await redis.config('SET', 'appendfsync', 'no');
 });
 after(async () => {

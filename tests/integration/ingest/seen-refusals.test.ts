@@ -38,7 +38,10 @@ test('an operator sees why a device is refused, how often, and nothing that is s
   });
   const { stdout } = await telltale('devices', 'show', device.id);
   assert.match(stdout, /schema-invalid +1 +\S+Z +\/0\/u "°C" is not a SenML unit: write Cel/);
-  assert.match(stdout, /unauthorized +2 +\S+Z +somebody with an API key that is not known signs in its name/);
+  assert.match(
+    stdout,
+    /unauthorized +2 +\S+Z +unknown API key: it is corrupted, or another sender is using this device id/,
+  );
   const { refusals } = JSON.parse((await telltale('devices', 'show', device.id, '--json')).stdout) as {
     refusals: object[];
   };

@@ -16,7 +16,7 @@ let refusesAbsent: Promise<void>;
 
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
   refusesAbsent = assertRefuses({ REDIS_URL: `redis://127.0.0.1:${await findFreePort()}` }, /REDIS_URL/);
   refusesAbsent.catch(() => undefined);

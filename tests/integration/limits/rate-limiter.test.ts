@@ -18,7 +18,7 @@ const opened: RateLimiter[] = [];
 
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'fail-fast' }, log);
+  redis = openRedis({ url: server.url, name: 'test', mode: 'fail-fast' }, log);
   await waitForRedis(redis, 10_000);
 });
 afterEach(() => {
@@ -321,7 +321,7 @@ test('a refusal costs no call', async () => {
 });
 
 test('without Redis limits hold within the process', async () => {
-  const away = openRedis({ url: server.url, name: 'test', manner: 'fail-fast' }, log);
+  const away = openRedis({ url: server.url, name: 'test', mode: 'fail-fast' }, log);
   away.disconnect();
   const burst = hourly('burst', 3);
   const limits = openLimiter(ofDevice(burst), away);

@@ -218,7 +218,7 @@ test('a zone’s mail server never gets the address of an account outside the zo
 
 test('one step can commit as many fields as an earthquake has subscribers in a city', async () => {
   await using server = await startRedis();
-  const redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  const redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   using _connection = { [Symbol.dispose]: () => redis.disconnect() };
   const store = new NotifierStore(redis, 'process');
   await store.heartbeat('term');

@@ -13,7 +13,7 @@ test('a connection that breaks is down and counted until it is back, and one tha
   const metrics = new RedisMetrics(registry);
   const log = createLogger('test', 'silent');
   const [used, ended] = ['used', 'ended'].map((name) =>
-    metrics.watch(name, openRedis({ url: server.url, name, manner: 'patient' }, log)),
+    metrics.watch(name, openRedis({ url: server.url, name, mode: 'offline-queue' }, log)),
   );
   assert.ok(used !== undefined && ended !== undefined);
   try {

@@ -51,7 +51,7 @@ test('two platforms on one server, each in a database of its own, hear nothing o
     const subscriber = openSubscriber({ url, name: 'test' }, log);
     subscriber.on('message', (channel) => told.push(`${database} ${channel}`));
     await subscriber.subscribe(channelIn(subscriber, redisChannels.alerts));
-    const redis = openRedis({ url, name: 'test', manner: 'patient' }, log);
+    const redis = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
     platforms.push(redis);
     opened.push(subscriber, redis);
   }
@@ -80,7 +80,7 @@ test('a user with the rights that the documentation names runs workers and jobs'
     'people',
     ({ data }) => Promise.resolve(done.push(data.n)),
     server,
-    { concurrency: 1, mostDeaths: 1, limiter: { max: 10, duration: 1000 } },
+    { concurrency: 1, maxStalledCount: 1, limiter: { max: 10, duration: 1000 } },
     log,
   );
   await waitForRedis(asking.redis, 5000);
@@ -90,7 +90,7 @@ test('a user with the rights that the documentation names runs workers and jobs'
 
 test('without the right to publish nothing is half done, a worker says so in one line, and doctor what to do', async () => {
   const url = await createUser('mute', / \+publish/);
-  const redis = openRedis({ url, name: 'test', manner: 'patient' }, log);
+  const redis = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
   await assert.rejects(new AlertLog(redis).append(transitionRequest('raised', 1), FENCE), /NOPERM/);
   redis.disconnect();
   assert.equal(await stores.redis.xlen(redisKeys.alerts), 0);
@@ -99,7 +99,7 @@ test('without the right to publish nothing is half done, a worker says so in one
     /may not do what Telltale does: PUBLISH tt:\{alerts\}/,
   );
   // Ingest tells nobody: a user of its own that may not publish is enough for it.
-  const narrow = openRedis({ url, name: 'test', manner: 'patient' }, log);
+  const narrow = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
   await checkRedisIsSafe(narrow, 'ingest');
   narrow.disconnect();
   assertFinds(await diagnose({ REDIS_URL: url }), 'redis', 'problem', {

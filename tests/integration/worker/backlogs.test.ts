@@ -12,7 +12,7 @@ let redis: Redis;
 
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
 });
 after(async () => {

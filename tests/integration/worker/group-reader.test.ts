@@ -16,7 +16,7 @@ let last = 0;
 
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
 });
 after(async () => {
@@ -115,7 +115,14 @@ test("a stream that was somebody else's meanwhile is read from what that one lef
 
 test('what somebody read who had lost the stream without knowing, and died, is found after a while', async () => {
   await begin();
-  const options = { reader: redis, group: GROUP, consumer: 'same', field: FIELD, count: () => 10, lookBackEveryMs: 50 };
+  const options = {
+    reader: redis,
+    group: GROUP,
+    consumer: 'same',
+    field: FIELD,
+    count: () => 10,
+    pendingCheckIntervalMs: 50,
+  };
   using clock = new ManualClock('performance.now');
   const reader = new GroupReader(options);
   await drain(reader, 2);

@@ -23,7 +23,7 @@ let clock: ManualClock;
 
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, log);
+  redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, log);
   await waitForRedis(redis, 10_000);
   await redis.config('SET', 'appendfsync', 'no');
 });

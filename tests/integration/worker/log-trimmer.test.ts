@@ -20,7 +20,7 @@ const registry = new Registry();
 
 before(async () => {
   server = await startRedis();
-  redis = openRedis({ url: server.url, name: 'test', manner: 'patient' }, createLogger('test', 'silent'));
+  redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
   await redis.config('SET', 'appendfsync', 'no');
   trimmer = new LogTrimmer(redis, { metrics: createWorkerMetrics(registry), log: createLogger('test', 'silent') });
