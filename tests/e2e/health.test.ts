@@ -153,7 +153,7 @@ test('a new installation has set-up steps and no problem', async () => {
   const diagnosis = await doctor();
   assert.ok(diagnosis.ok, JSON.stringify(diagnosis));
   assertFinds(diagnosis, 'health', 'warning', {
-    found: /^set-up step: no notification channel yet/,
+    found: /^setup step: no notification channel yet/,
     fix: /add a channel/,
   });
   await untilDetection('unavailable');

@@ -30,7 +30,7 @@ test('commands in a second terminal describe the running installation', async (t
     assert.ok(ok, JSON.stringify(checks));
     const found = (name: string) => checks.flatMap((each) => (each.check === name ? each.found : [])).join('\n');
     assert.equal(found('settings'), 'the running services accepted their settings');
-    assert.match(found('health'), /^set-up step: no notification channel yet/m);
+    assert.match(found('health'), /^setup step: no notification channel yet/m);
     assert.match(found('exposure'), /every alert needs a token/);
     assert.doesNotMatch(found('exposure'), /get every alert/);
   }

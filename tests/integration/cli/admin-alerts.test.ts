@@ -72,14 +72,14 @@ test('an operator gives a device a status and tags, mutes a rule, and looks afte
       /Severe \(Test\) {2}Strong motion: strong-motion at dev-1, acknowledged by ana/,
     );
     await succeed('alert', 'cancel', id, '--by', 'ana');
-    assert.equal(await succeed('alerts'), 'no alert is active');
+    assert.equal(await succeed('alerts'), 'no active alerts');
     assert.deepEqual(await told(), ['raised Test -', 'updated Test ana', 'cancelled Test ana']);
 
     for (const [args, message] of [
       [['alert', 'cancel', id, '--by', 'ana'], /has already ended/],
       [['alert', 'cancel', 'nobody', '--by', 'ana'], /no alert has the id nobody/],
       [['alert', 'cancel', id], /--by/],
-      [['alert', 'acknowledge', id, '--by', 'two words'], /--by is a name/],
+      [['alert', 'acknowledge', id, '--by', 'two words'], /--by must be a name/],
       [['alert', 'acknowledge', id, '--by', 'ana', '--note', 'two\nlines'], /--note must be one line/],
       [['mute', 'strong-motion'], /--for <duration> is missing/],
       [['mute', 'strong-motion', '--for', 'soon'], /soon/],

@@ -216,7 +216,7 @@ test('what a back-test says of stored readings is what detection said when they 
     assert.deepEqual([backtest.rules, backtest.devices], [RULES.length, DEVICES]);
 
     const table = await run('--rule', file, ...period);
-    assert.match(table.lines, /^time +after +what +severity +rule +subject +why$/m);
+    assert.match(table.lines, /^time +delay +transition +severity +rule +subject +evidence$/m);
     assert.match(table.lines, new RegExp(`${backtest.raised} alerts would have been raised`));
 
     const one = join(folder, 'rule.json');

@@ -50,7 +50,7 @@ test('every setting that names a file is looked at: its name, the file and what 
   for (const name of files) {
     assertFinds(missing, 'settings', 'problem', {
       found: new RegExp(`^${name}: there is no file ${path('none')}$`),
-      fix: new RegExp(`create it, or correct ${name}${name === JWKS ? '; "telltale token" makes one' : '$'}`),
+      fix: new RegExp(`create it, or correct ${name}${name === JWKS ? '; "telltale token" creates one' : '$'}`),
     });
     assertFinds(unreadable, 'settings', 'problem', {
       found: new RegExp(`^${name}: ${folder} cannot be read \\(it is a folder.*\\)`),
@@ -71,7 +71,7 @@ test('files that can be read and that their service cannot use', async () => {
     const diagnosis = await lookAt({ TELLTALE_BROADCASTER_PUBLIC: 'false', [JWKS]: path(file) });
     assertFinds(diagnosis, 'settings', 'problem', {
       found: new RegExp(`^${JWKS}: ${path(file)} is not a JWKS of P-256 keys with a kid each \\(.*${why}`),
-      fix: /"telltale token" makes one/,
+      fix: /"telltale token" creates one/,
     });
   }
   await writeFile(path('marked.pem'), `\ufeff${await readFile(path('ingest.pem'), 'utf8')}`);
@@ -89,7 +89,7 @@ test('files that can be read and that their service cannot use', async () => {
     fix,
   });
   assertFinds(await lookAt({ [CERT]: path('ingest.pem') }), 'settings', 'problem', {
-    found: new RegExp(`of ${CERT} and ${KEY} one is missing`),
+    found: new RegExp(`${CERT} and ${KEY} must both be set`),
     fix: /set both or none/,
   });
 });

@@ -59,7 +59,7 @@ test('a Redis that cannot write its append-only file refuses writes, which is a 
     await eventually(() => assert.rejects(redis.set('x', '1'), /MISCONF/));
     assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
       found: /cannot write its append-only file \(aof_last_write_status err\): it rejects writes/,
-      fix: /make room on its disk/,
+      fix: /free disk space/,
     });
   } finally {
     redis.disconnect();

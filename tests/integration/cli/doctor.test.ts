@@ -48,8 +48,8 @@ test('a platform to which nothing is wrong is well, one line a check, and the ex
     checks.filter(({ level }) => level !== 'ok').map(({ level, found }) => `${level} ${found.split(':', 2).join(':')}`),
     [
       'warning unknown: the alert path is not checked',
-      'warning set-up step: no notification channel yet',
-      'warning set-up step: no rule for real alerts yet',
+      'warning setup step: no notification channel yet',
+      'warning setup step: no rule for real alerts yet',
     ],
   );
   const { code, stdout } = await runTelltale(['doctor'], healthy, {});
@@ -69,11 +69,11 @@ test('devices whose clocks are more than 10 s off are named, by doctor and in th
       [device, offsetMs, device === 'silent-1' ? 25 : 0],
     );
   }
-  const found = /^clocks of devices are more than 10 s off: behind-1 90 s behind, ahead-1 12 s ahead$/;
+  const found = /^device clocks are more than 10 s off: behind-1 90 s behind, ahead-1 12 s ahead$/;
   assertFinds(await diagnose(healthy), 'device-clocks', 'warning', { found, fix: /"telltale devices clocks"/ });
   const { code, stderr } = await runTelltale(['devices', 'list'], healthy);
   assert.equal(code, 0);
-  assert.match(stderr, /^warning: clocks of devices .*: behind-1 90 s behind, ahead-1 12 s ahead; /);
+  assert.match(stderr, /^warning: device clocks .*: behind-1 90 s behind, ahead-1 12 s ahead; /);
   await stores.database.query('DELETE FROM device_clocks');
 });
 
@@ -126,7 +126,7 @@ test('the database is away, or refuses the login', async () => {
   const wrong = new URL(stores.databaseUrl);
   wrong.password = 'wrong';
   assertFinds(await diagnose({ ...healthy, DATABASE_URL: wrong.href }), 'database', 'problem', {
-    found: /refuses the login/,
+    found: /database authentication failed/,
     fix: /correct DATABASE_URL/,
   });
 });
@@ -135,7 +135,7 @@ test('a database without our tables, one of an older version, and one without Po
   const empty = new URL(stores.databaseUrl);
   empty.pathname = '/postgres';
   const bare = await diagnose({ ...healthy, DATABASE_URL: empty.href });
-  assertFinds(bare, 'migrations', 'problem', { found: /has no tables of Telltale/, fix: /telltale migrate/ });
+  assertFinds(bare, 'migrations', 'problem', { found: /has no Telltale tables/, fix: /telltale migrate/ });
   assertFinds(bare, 'postgis', 'problem', {
     found: /PostGIS is not enabled in this database/,
     fix: /CREATE EXTENSION postgis/,
@@ -147,7 +147,7 @@ test('a database without our tables, one of an older version, and one without Po
   await admin.query('DROP EXTENSION postgis CASCADE');
   const older = await diagnose({ ...healthy, DATABASE_URL: database.url });
   assertFinds(older, 'migrations', 'problem', { found: /missing: 0011_dashboard_indexes/, fix: /telltale migrate/ });
-  assertFinds(older, 'postgis', 'problem', { found: /PostGIS is not in/, fix: /CREATE EXTENSION postgis/ });
+  assertFinds(older, 'postgis', 'problem', { found: /PostGIS is not enabled in/, fix: /CREATE EXTENSION postgis/ });
   await admin.query(
     `INSERT INTO schema_migrations (name, run_on) VALUES ('0011_dashboard_indexes', now()), ('9999_later', now())`,
   );
@@ -181,12 +181,12 @@ test('our clock is further off than a device may be early', async () => {
   await using ahead = await buildOtherTime(45);
   const diagnosis = await diagnose({ ...healthy, ...ahead.environment }, {});
   const fix = /by NTP/;
-  assertFinds(diagnosis, 'redis-clock', 'problem', { found: /clock of Redis is 4[45]\.\d s behind ours/, fix });
+  assertFinds(diagnosis, 'redis-clock', 'problem', { found: /clock of Redis is 4[45]\.\d s behind this machine/, fix });
   assertFinds(diagnosis, 'database-clock', 'problem', { found: /clock of the database is 4[45]\.\d s behind/, fix });
   await using little = await buildOtherTime(-5);
   const milder = await diagnose({ ...healthy, ...little.environment }, {});
   assert.ok(milder.ok);
-  assertFinds(milder, 'redis-clock', 'warning', { found: /Redis is [45]\.\d s ahead of ours/, fix });
+  assertFinds(milder, 'redis-clock', 'warning', { found: /Redis is [45]\.\d s ahead of this machine/, fix });
 });
 
 test('dead letters wait', async () => {
@@ -229,7 +229,7 @@ test('settings that no service starts with: another number of shards, an unknown
     fix: /set TELLTALE_SHARDS=4/,
   });
   assertFinds(diagnosis, 'settings', 'problem', {
-    found: /TELLTALE_INGEST_PROT is no setting/,
+    found: /TELLTALE_INGEST_PROT is not a setting/,
     fix: /did you mean TELLTALE_INGEST_PORT\?/,
   });
   assertFinds(diagnosis, 'settings', 'problem', {

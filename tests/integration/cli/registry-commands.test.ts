@@ -87,7 +87,7 @@ test('a device is added with a key pair that is made for it, shown, listed, desc
   await assertRefused(1, /dev-1\.pem already exists/, 'devices', 'add', 'dev-9', '--new-key', 'dev-1.pem');
   await assertRefused(1, /already exists/, 'devices', 'add', 'dev-1', '--new-key', 'again.pem');
   await assert.rejects(stat(join(folder, 'again.pem')), 'no key of nobody is left behind');
-  await assertRefused(2, /--public-key <file> is missing, or --new-key/, 'devices', 'add', 'dev-2');
+  await assertRefused(2, /specify exactly one of --public-key <file> and --new-key/, 'devices', 'add', 'dev-2');
   await assertRefused(2, /is not a device id/, 'devices', 'add', 'two words', '--new-key', 'x.pem');
 
   const { devices, total } = await json('devices', 'list', '--tag', 'roof');
@@ -103,7 +103,7 @@ test('a device is added with a key pair that is made for it, shown, listed, desc
   assert.deepEqual((await json('devices', 'list', '--tag', 'cellar'))['devices'], []);
   assert.match(
     (await telltale('devices', 'list')).stdout,
-    /^device +status +position +heard +site +zones +tags\ndev-1 +Actual +19\.5000,-99\.5000 +never/,
+    /^device +status +position +last seen +site +zones +tags\ndev-1 +Actual +19\.5000,-99\.5000 +never/,
   );
 
   const describe = (...args: readonly string[]) => json('devices', 'describe', 'dev-1', ...args);
@@ -202,7 +202,7 @@ test('zones come from GeoJSON, all of a file or none, and devices and rules see 
   await write('crossed.json', { type: 'FeatureCollection', features: [square('hill', 19, 47), bow] });
   await assertRefused(
     1,
-    /nothing is imported\n {2}"bow": Self-intersection at \[0\.5, 0\.5\]; redraw/,
+    /nothing was imported\n {2}"bow": Self-intersection at \[0\.5, 0\.5\]; redraw/,
     'zones',
     'import',
     'crossed.json',
@@ -253,7 +253,7 @@ test('rules are applied, listed, muted, and tried on readings in a file', async 
   await writeFile(join(folder, 'bad.jsonl'), `${reading(10, 1)}\n{"device": 1}`);
   await assertRefused(
     1,
-    /bad\.jsonl, line 2: no reading\. It should look like/,
+    /bad\.jsonl, line 2: invalid reading\. It should look like/,
     'rules',
     'test',
     'rule.json',
@@ -300,7 +300,7 @@ test('what the database keeps is shown, and dropped when somebody says so', asyn
 test('a store that does not answer, or is not known, is one line that names what to set', async () => {
   const nowhere = { DATABASE_URL: 'postgres://127.0.0.1:1/none', REDIS_URL: 'redis://127.0.0.1:1' };
   for (const [given, message] of [
-    [nowhere, /^telltale: the database does not answer \(connect ECONNREFUSED.*\): check DATABASE_URL.*\n$/],
+    [nowhere, /^telltale: cannot reach the database \(connect ECONNREFUSED.*\): check DATABASE_URL.*\n$/],
     [{}, /^telltale: no platform is running here: start one with "npm start", or set DATABASE_URL.*\n$/],
     [
       { REDIS_URL: stores.server.url },

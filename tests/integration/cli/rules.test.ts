@@ -189,7 +189,7 @@ test('a rule is deleted once somebody says so, and what it has raised is cancell
   await alerts.append(raised, { lease: 'operator', token: 0 });
   const asked = await telltale('rules', 'delete', 'gone');
   assert.deepEqual(
-    [asked.code, /\(1 alert is active, and cancelled with it\)\? Add --yes/.test(asked.stderr)],
+    [asked.code, /\(1 alert is active and will be cancelled\)\? Add --yes/.test(asked.stderr)],
     [2, true],
     asked.stderr,
   );

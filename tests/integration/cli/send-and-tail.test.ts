@@ -68,7 +68,7 @@ test('a reading that is sent by hand is taken, and what ingest has against one i
   const without = await send(['temperature', '1'], '');
   assert.deepEqual([without.code, /--api-key-file or --api-key is missing/.test(without.stderr)], [2, true]);
   const away = await send(['temperature', '1'], apiKey, `http://127.0.0.1:${await findFreePort()}`);
-  assert.match(away.stderr, /does not answer \(.*\): is the platform running\?/);
+  assert.match(away.stderr, /is unreachable \(.*\): check that the platform is running/);
 });
 
 test('readings that are sent one after the other, as fast as one can, have nonces of their own', async () => {
@@ -98,7 +98,7 @@ test('whoever tails has each alert once, also those that come while the server i
   await send(['temperature', '20', 'Cel']);
   await platform.start('broadcaster');
   await eventually(() => assert.deepEqual(told(), ['raised dev-1 1', 'cleared dev-1 2']));
-  assert.match(running.lastLines(Infinity).join('\n'), /trying again/);
+  assert.match(running.lastLines(Infinity).join('\n'), /retrying/);
   assert.deepEqual(await running.stop(10_000, 'SIGINT'), { code: 0, signal: null });
 });
 
@@ -165,7 +165,7 @@ test('a platform that the environment names is not mistaken for the one that run
   const elsewhere = { REDIS_URL: 'redis://elsewhere.invalid' };
   assert.equal((await sendIn({ ...elsewhere, TELLTALE_INGEST_URL: platform.ingestUrl })).code, 0);
   const away = await sendIn({ TELLTALE_INGEST_URL: `http://${nobody}` });
-  assert.match(away.stderr, new RegExp(`http://${nobody} does not answer`), 'the variable comes before what runs here');
+  assert.match(away.stderr, new RegExp(`http://${nobody} is unreachable`), 'the variable comes before what runs here');
   const no = await sendIn({ TELLTALE_INGEST_URL: 'nowhere' });
   assert.deepEqual([no.code, /TELLTALE_INGEST_URL: must be an http:\/\/ or https:\/\/ URL/.test(no.stderr)], [1, true]);
 

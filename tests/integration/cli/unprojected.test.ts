@@ -26,7 +26,7 @@ test('what is shown only once is shown, and a key that is registered stays, when
     ]);
     for (const { code, stdout, stderr } of [withoutWorker, withoutRedis]) {
       assert.equal(code, 1, stderr);
-      assert.match(stderr, /It is written; do not do it again\. But the services do not know it yet: /);
+      assert.match(stderr, /The change is saved, so do not repeat it, but the services have not received it yet: /);
       assert.ok(!stderr.includes('secret'), stderr);
       assert.ok(parseApiKey(stdout.trim()) !== undefined, stdout);
     }

@@ -91,7 +91,7 @@ test('telltale says whether the chain is whole, and fails when it is not', async
   await stores.database.query(`UPDATE audit_entries SET hash = reverse(hash) WHERE seq = 2`);
   const broken = await runTelltale(['audit', 'verify'], settings);
   assert.equal(broken.code, 1);
-  assert.match(broken.stderr, /the audit breaks at entry 2, after 1 entry, starting at entry 1/);
+  assert.match(broken.stderr, /the audit log's hash chain breaks at entry 2, after 1 entry, starting at entry 1/);
   await stores.database.query(`UPDATE audit_entries SET hash = reverse(hash) WHERE seq = 2`);
 });
 

@@ -135,7 +135,7 @@ test('no start leaves the Redis that has the data, and none is without the nodes
     /COMPOSE_PROFILES, which is "", does not start its nodes.*REDIS_MODE=redis-cluster and COMPOSE/,
   );
   await refuses({ ...cluster, COMPOSE_PROFILES: 'demo' }, /which is "demo", does not start/);
-  await refuses({ COMPOSE_PROFILES: 'demo,cluster' }, /nobody would use the nodes/);
+  await refuses({ COMPOSE_PROFILES: 'demo,cluster' }, /the cluster nodes would be unused/);
   await init({ ...cluster, COMPOSE_PROFILES: 'demo, cluster' }, at);
   await refuses({}, /has its data in "redis-cluster", and REDIS_MODE is "redis".*Write REDIS_MODE=redis-cluster/);
   await init({ ...cluster, COMPOSE_PROFILES: 'cluster' }, at);

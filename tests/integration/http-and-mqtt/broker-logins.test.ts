@@ -239,7 +239,7 @@ test('the admin command writes the files and tells Mosquitto', async () => {
   await broker.ingest('by-command-ingest');
   await writeFile(join(folder, 'gone'), `${HIGHEST_PID}\n`);
   const nobody = runProgram('scripts/admin.js', [...command, '--pid-file', join(folder, 'gone')], settings);
-  await assert.rejects(nobody, /the logins are written\. No Mosquitto runs/);
+  await assert.rejects(nobody, /the logins were written, but Mosquitto is not running/);
   await writeFile(join(folder, 'password'), 'short');
   await assert.rejects(runProgram('scripts/admin.js', command, settings), /at least 16 characters/);
 });

@@ -169,7 +169,7 @@ test('logins that do not follow the registry are seen at the admin port', async 
   });
   const ready = await ask('/readyz');
   assert.equal(ready.status, 503);
-  assert.match(await ready.text(), /not been compared with the registry yet/);
+  assert.match(await ready.text(), /not been synced with the registry yet/);
   assert.equal((await ask('/healthz')).status, 200);
 });
 

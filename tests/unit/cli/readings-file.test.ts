@@ -56,17 +56,17 @@ test('what is not clear is refused with its line, its name, its value and the re
   for (const [text, why] of [
     [
       `${line({})}\n${line({ time: '2026-11-22T10:00:00' })}`,
-      /^r, line 2: no reading\. It should.*\n.*"time" "2026-11-22T10:00:00" has no time zone: add Z/,
+      /^r, line 2: invalid reading\. It should.*\n.*"time" "2026-11-22T10:00:00" has no time zone: add Z/,
     ],
     [
       line({ time: '22.11.2026 10:00' }),
-      /^r, line 1: no reading\. It should.*\n.*"time" "22\.11\.2026 10:00" is not a timestamp: write it as 2026-11-22T10:00:00Z$/,
+      /^r, line 1: invalid reading\. It should.*\n.*"time" "22\.11\.2026 10:00" is not a timestamp: write it as 2026-11-22T10:00:00Z$/,
     ],
-    [line({ time: '2026-02-30T10:00:00Z' }), /is no date of the calendar/],
+    [line({ time: '2026-02-30T10:00:00Z' }), /is not a valid date and time/],
     [line({ time: 5e9 }), /"time" 5000000000 is not a Unix time before 2100$/],
     [
       line({ value: 'open' }),
-      /^r, line 1: no reading\. It should.*\n.*"value" "open" is not a number; rules compare only numbers$/,
+      /^r, line 1: invalid reading\. It should.*\n.*"value" "open" is not a number; rules compare only numbers$/,
     ],
     [line({ value: undefined }), /"value" is missing$/],
     [
@@ -74,25 +74,25 @@ test('what is not clear is refused with its line, its name, its value and the re
       /"units" is not a field of a reading: expected device, metric, time, value, unit, lat, lon$/,
     ],
     [line({ unit: 'degrees' }), /"unit" "degrees" is not a SenML unit such as Cel/],
-    [line({ lat: 1, lon: 2 }), /"value" 21\.5 is in one reading with lat and lon/],
-    [`[${line({})}, 7]`, /^r, reading 2: no reading\. It should look like/],
+    [line({ lat: 1, lon: 2 }), /"value" 21\.5 cannot be combined with lat and lon/],
+    [`[${line({})}, 7]`, /^r, reading 2: invalid reading\. It should look like/],
     [
       '{"device": "dev-1", "value": 21,5}',
-      /^r, line 1: no reading\. It should.*\n.*a decimal point is needed, not a comma/,
+      /^r, line 1: invalid reading\. It should.*\n.*a decimal point is needed, not a comma/,
     ],
     [line({}).replace('}', ', "value": 3}'), /"value" appears twice/],
     [
       table('dev-1;t;2026-11-22T10:00:00Z;1,234'),
-      /^r, line 2: no reading\. It should.*\n.*"value" "1,234" is not clear: write a decimal point/,
+      /^r, line 2: invalid reading\. It should.*\n.*"value" "1,234" is not clear: write a decimal point/,
     ],
     [
       table('dev-1;t;2026-11-22T10:00:00Z;1.5', 'dev-1;t;2026-11-22T10:00:00Z;2,5'),
-      /^r, line 3: no reading\. It should.*\n.*"value" "2,5" is not clear/,
+      /^r, line 3: invalid reading\. It should.*\n.*"value" "2,5" is not clear/,
     ],
     [table('dev-1;t;2026-11-22T10:00:00Z;1.031,5'), /"1\.031,5" is not clear: write a decimal point/],
-    ['device,metric,time,value,units\ndev-1,t,1,2,Cel', /"units" is no member of a reading/],
+    ['device,metric,time,value,units\ndev-1,t,1,2,Cel', /"units" is not a field of a reading/],
     [line({ metric: 'Temp °C' }), /"metric" "Temp °C" is not a valid metric name$/],
-    ['Readings of November\n', /^r, line 1: no reading\..*\n.*begins with the line device,metric,time,value$/],
+    ['Readings of November\n', /^r, line 1: invalid reading\..*\n.*begins with the line device,metric,time,value$/],
   ] as const) {
     assert.throws(() => parseReadingsFile(text, 'r'), { name: 'CommandFailure', message: why });
   }
