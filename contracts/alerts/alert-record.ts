@@ -1,10 +1,7 @@
 import { z } from 'zod';
 import { transitionSchema, type Transition } from './alert-transition.ts';
 
-/**
- * A value in the Redis hash of alert records: an alert's latest transition and history, retained for a while after it
- * ends.
- */
+/** An alert's latest transition and history in Redis, retained for a while after the alert ends. */
 const alertRecordSchema = z.object({
   /** The latest transition. */
   transition: transitionSchema,

@@ -95,10 +95,7 @@ export const serverMessageSchema = z.discriminatedUnion('type', [
   /** The replay is complete; further alerts arrive in real time. */
   z.object({ type: z.literal('live'), ...streamPosition.shape }),
   alertMessageSchema,
-  /**
-   * Transitions may have been missed. Alerts after this cursor follow; `GET /v1/alerts/active` returns the current
-   * state.
-   */
+  /** Transitions were possibly missed. Alerts continue after this cursor; refetch `/v1/alerts/active`. */
   z.object({ type: z.literal('gap'), reason: gapReasonSchema, ...streamPosition.shape }),
   z.object({
     type: z.literal('heartbeat'),

@@ -35,9 +35,7 @@ export const transitionSchema = z.object({
 });
 export type Transition = z.infer<typeof transitionSchema>;
 
-/**
- * Stream entry field with the audit context of an operator's transition. Never published, as it contains an IP address.
- */
+/** Stream entry field with an operator's audit context. Never published: it contains an IP address. */
 export const AUDIT_CONTEXT_FIELD = 'asked';
 
 const auditContextSchema = z.object({

@@ -19,10 +19,7 @@ export function leastSeriousStatus(...statuses: readonly CapStatus[]): CapStatus
   return STATUSES[Math.max(0, ...statuses.map((status) => STATUSES.indexOf(status)))] ?? 'Actual';
 }
 
-/**
- * The most serious status that at least `minCount` devices support, so that a few test devices do not downgrade an
- * actual alert.
- */
+/** The most serious status that `minCount` devices support, so a few test devices cannot downgrade an alert. */
 export function quorumStatus(statuses: readonly CapStatus[], minCount: number): CapStatus {
   const found = STATUSES.find(
     (_, rank) => statuses.filter((status) => STATUSES.indexOf(status) <= rank).length >= minCount,

@@ -1,8 +1,6 @@
 import type { Evidence } from './alert.ts';
 
-/**
- * Unit suffix by rule kind. Other kinds measure ratios, station counts or seconds, which are not in the rule's unit.
- */
+/** Unit suffix by rule kind. Other kinds measure ratios, counts or seconds, not the rule's unit. */
 const UNIT_SUFFIXES: ReadonlyMap<string, string> = new Map([
   ['threshold', ''],
   ['rate', ' per s'],

@@ -1,6 +1,4 @@
-/**
- * Matches earthquakes to zones and areas by expected shaking. Shared by stream filters, tokens and notification routes.
- */
+/** Matches earthquakes to zones and areas by expected shaking, for stream filters, tokens and routes. */
 import { z } from 'zod';
 import type { Position } from '../geo/position.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';

@@ -1,7 +1,4 @@
-/**
- * Prepares the readings around an alert for plotting, with the baseline (such as gravity) removed. Times are Unix
- * milliseconds.
- */
+/** Prepares readings for plotting, with the baseline (such as gravity) removed. Times are Unix milliseconds. */
 
 /** Aggregate of one device's metric over one time step. */
 export interface MetricStep {

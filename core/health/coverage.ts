@@ -79,10 +79,7 @@ export class RuleCoverage {
 
 const targetOf = ({ id, zones, tags }: FleetDevice) => ({ device: id, zones, tags });
 
-/**
- * Finds the rules that select a device by id or tag. Zone-only scopes are excluded, as a zone contains devices of every
- * kind.
- */
+/** Finds the rules that select a device by id or tag. Zones are ignored: they contain devices of every kind. */
 function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) => Iterable<DeviceRule> {
   const [byId, byTag] = [new Map<string, DeviceRule[]>(), new Map<string, DeviceRule[]>()];
   for (const rule of rules) {

@@ -124,10 +124,7 @@ export interface FindingOf<Code extends FindingCode> {
   readonly code: Code;
   readonly level: FindingLevel;
   readonly facts: FindingFacts[Code];
-  /**
-   * Whether the rule cannot work at all. Set where `level` does not imply it: for an exercise rule, or one device of
-   * many.
-   */
+  /** Whether the rule cannot fire at all, where `level` does not imply it (exercise rule, one device of many). */
   readonly isTotal?: boolean | undefined;
   /** Absent if the finding concerns the whole installation. */
   readonly subject?: FindingSubject | undefined;

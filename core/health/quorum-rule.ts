@@ -106,10 +106,7 @@ function explainLayout(rule: QuorumRule, stations: readonly QuorumStation[]): Fi
   return { code: 'too-far-apart', level: 'problem', facts: { votes, needed, withinKm: rule.within_m / 1000 } };
 }
 
-/**
- * Explains why a correctly configured network cannot reach its quorum now: the first filter that leaves too few
- * stations.
- */
+/** Explains why a valid network cannot reach its quorum now: the first filter that leaves too few stations. */
 export function checkStationAvailability(
   rule: QuorumRule,
   stations: readonly QuorumStation[],
@@ -145,10 +142,7 @@ function areClocksAlike(stations: readonly QuorumStation[], states: DeviceStates
   return highestMs - lowestMs <= 2 * CLOCK_RESOLUTION_MS;
 }
 
-/**
- * An adaptive quorum requires an extra vote only where it has spare stations, so only its time window can cause a
- * fault.
- */
+/** An adaptive quorum adds a vote only where it has spare stations, so only its time window can cause a fault. */
 function adaptTo(rule: QuorumRule, stations: readonly QuorumStation[]): QuorumRule {
   const around = stations[0]?.position;
   if (rule.adaptive !== true || around === undefined) return rule;
@@ -157,10 +151,7 @@ function adaptTo(rule: QuorumRule, stations: readonly QuorumStation[]): QuorumRu
 
 const sampleOfStations = (stations: readonly QuorumStation[]) => sampleDevices(stations.map(({ record }) => record));
 
-/**
- * Only differences between clocks matter. A station that is out of sync cannot vote, and also counts against
- * `fraction`.
- */
+/** Checks relative clock offsets. A station that is out of sync cannot vote, and counts against `fraction`. */
 function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], states: DeviceStates): readonly Finding[] {
   const toleranceMs = Math.max(CLOCK_RESOLUTION_MS, toleranceS(rule) * 1000);
   const measured = stations.flatMap((station) => {

@@ -32,10 +32,7 @@ interface Input {
 /** Bounds the sensor states that one check reads. */
 const MAX_POSSIBLE_SWITCHES = 250;
 
-/**
- * Determines whether and where each rule can fire, for one registry version. Caches results that depend only on the
- * registry.
- */
+/** Determines whether and where each rule can fire. Caches its results for one registry version. */
 export class RuleModel {
   readonly registry: RegistrySnapshot;
   /** The enabled rules that raise alerts, by id. Trigger rules are checked through their quorums. */

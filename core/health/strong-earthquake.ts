@@ -18,10 +18,7 @@ function outlineOf(zone: Zone): ZoneOutline | undefined {
   return outlines.get(zone);
 }
 
-/**
- * Expected shaking of a hypothetical M7 earthquake anywhere in the network. Used to check routes for zones without
- * sensors.
- */
+/** Shaking of a hypothetical M7 anywhere in the network, to check routes for zones without sensors. */
 export function strongEarthquakeShaking(
   stations: readonly { readonly position: Position }[],
   zones: ReadonlyMap<string, Zone>,

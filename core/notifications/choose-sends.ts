@@ -28,10 +28,7 @@ interface Choice {
   readonly wakeMs: number;
 }
 
-/**
- * Picks the oldest due delivery for each destination that has none in flight. A route's summary items are picked
- * together.
- */
+/** Picks the oldest due delivery for each idle destination. A route's summary items are picked together. */
 export function chooseSends(
   deliveries: readonly Delivery[],
   alerts: readonly TrackedAlert[],
@@ -88,9 +85,7 @@ export function chooseSends(
   return { sends, wakeMs };
 }
 
-/**
- * A receiver may have a single on/off state, so a late all-clear waits until any newer alert sent to it has ended too.
- */
+/** A receiver may have one on/off state, so a late all-clear waits until any newer alert sent to it ends. */
 function wouldEndLaterAlert(
   { alert, channel }: Delivery,
   all: readonly Delivery[],

@@ -79,9 +79,7 @@ export class DeliveryPlan {
     return recipient === FIXED_RECIPIENT || everyChannel ? all.filter((each) => each.channel === channel.id) : all;
   }
 
-  /**
-   * Plans a notification on the chain's first channel, and on each next one while the earlier ones are failing or slow.
-   */
+  /** Plans a notification on the chain's first channel, and on the next while earlier ones fail or are slow. */
   want(
     scope: DeliveryScope,
     chain: FallbackChain,

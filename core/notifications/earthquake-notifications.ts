@@ -1,6 +1,4 @@
-/**
- * Decides which notifications are required while an earthquake is active and its estimate changes about once a second.
- */
+/** Decides what to send while an earthquake is active and its estimate changes about once a second. */
 import { peakWarnedIntensity, warnedIntensityInZones } from '../alerts/warned-area.ts';
 import { intensityClass, WARNING_INTENSITY } from '../seismology/intensity.ts';
 import type { Shaking } from '../seismology/shaking.ts';

@@ -117,10 +117,7 @@ export const stateNotification = (
   reason,
 });
 
-/**
- * The deliveries since the last end that was sent. A lost alert that is raised again counts as new for those
- * recipients.
- */
+/** The deliveries since the last end notification, so that a lost alert that is raised again counts as new. */
 export function deliveriesSinceLastEnd({ latest }: TrackedAlert, history: readonly Delivery[]): readonly Delivery[] {
   const ends = history.filter((each) => endsAlert(each) && isDeliverySettled(each) && each.version < latest.version);
   const endedAt = Math.max(0, ...ends.map(({ version }) => version));

@@ -38,9 +38,7 @@ export interface PlanContext {
   readonly sentVersions: ReadonlyMap<string, number>;
 }
 
-/**
- * An earthquake warning delayed by more than this is dropped; the earthquake is reported as past once the alert ends.
- */
+/** A warning delayed longer than this is dropped; the earthquake is reported once its alert ends. */
 export const MAX_WARNING_AGE_MS = 10 * 60_000;
 /** Maximum time that an end notification waits for a mute, a schedule or a disabled channel. */
 export const MAX_HOLD_MS = 7 * 86_400_000;
@@ -159,9 +157,7 @@ class RoutePlanner {
     );
   }
 
-  /**
-   * Recipients who are only in the warned area cannot acknowledge the alert, so they get no escalations or reminders.
-   */
+  /** Recipients who are only in the warned area cannot acknowledge, so get no escalations or reminders. */
   #escalationFor(
     hop: ChannelRecipient,
     request: Parameters<typeof nextEscalationOrReminder>[2],

@@ -159,9 +159,7 @@ function hopTo(
     : [{ channel, recipient: `account:${person.id}` }];
 }
 
-/**
- * Resolves an audience to accounts. A zone admin's route reaches only global accounts and those of the admin's zones.
- */
+/** Resolves an audience to accounts. A zone admin's route reaches only global accounts and those zones' own. */
 function findPeople(
   routing: Routing,
   { reach, route }: RoutingRoute,

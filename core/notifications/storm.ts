@@ -15,10 +15,7 @@ export type StormWindows = ReadonlyMap<string, StormWindow>;
 const PAST_GATHER_MS = 5000;
 const PAST_SPACING_MS = 60_000;
 
-/**
- * Counts a notification against the route's storm limit. Returns when its summary is due, or null to send it
- * immediately.
- */
+/** Counts a notification against the storm limit. Returns when its summary is due, or null to send it now. */
 export function applyStormLimit(
   windows: { get(key: string): StormWindow | undefined; set(key: string, window: StormWindow): void },
   routing: RoutingRoute,

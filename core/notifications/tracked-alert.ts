@@ -156,9 +156,7 @@ type Level = Pick<AlertSnapshot, 'severity' | 'status'>;
 export const isMoreSevere = (level: Level, than: Level): boolean =>
   !isSeverityAtLeast(than.severity, level.severity) || (level.status === 'Actual' && than.status !== 'Actual');
 
-/**
- * Whether this is an earthquake or another located quorum alert, whose warning is valid only while the waves travel.
- */
+/** Whether this is a located quorum alert, such as an earthquake: valid only while the waves travel. */
 export const isWaveWarning = ({ ruleKind, latest: { evidence } }: TrackedAlert): boolean =>
   ruleKind === 'quorum' && (evidence.origin !== undefined || evidence.shaking !== undefined);
 
@@ -216,10 +214,7 @@ function toSnapshot(change: AlertChange, previous: AlertSnapshot | undefined): A
   };
 }
 
-/**
- * Release 38b2dba drops `shaking` from the transitions that it writes. Keep the earlier value, so that no warning is
- * withdrawn.
- */
+/** Release 38b2dba drops `shaking` from transitions. Keeping the earlier value avoids withdrawing a warning. */
 function mergeEvidence(before: Evidence, next: Evidence): Evidence {
   if (next.shaking !== undefined && next.readings.length === 0) return { ...next, readings: before.readings };
   if (next.readings.length === 0) return before;
@@ -231,10 +226,7 @@ function unacknowledgedOf({ version, decidedMs, acknowledged }: AlertSnapshot): 
   return acknowledged.untilMs === null ? null : { version, sinceMs: acknowledged.untilMs, isExpiry: true };
 }
 
-/**
- * Only an operator or a quorum recount marks a false alarm. Detection also cancels alerts when the configuration
- * changes.
- */
+/** Only an operator or a quorum recount marks a false alarm; other cancellations are configuration changes. */
 function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): EndCause | null {
   if (kind !== 'cancelled') return kind === 'cleared' ? 'resolved' : null;
   if (actor !== 'detection') return actor === REMOVAL_ACTOR ? 'unwatched' : 'false-alarm';

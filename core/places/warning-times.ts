@@ -1,18 +1,12 @@
 import { distanceM, type Position } from '../geo/position.ts';
 
-/**
- * A possible epicentre, and the seconds from origin time to detection for an earthquake there; Infinity if
- * undetectable.
- */
+/** A possible epicentre, and its detection time in seconds after the origin time (Infinity: never). */
 export interface PossibleSource {
   readonly position: Position;
   readonly detectedS: number;
 }
 
-/**
- * Range of warning times at a place for epicentres in one distance band. 0 means that the S wave arrives before the
- * warning.
- */
+/** Warning times at a place for epicentres in one distance band. 0: the S wave arrives first. */
 export interface WarningBand {
   readonly from_km: number;
   readonly to_km: number;

@@ -39,10 +39,7 @@ const RECONNECT = { min_ms: 1000, max_ms: 30_000 };
 const MAX_QUEUE_WAIT_S = 8;
 /** Batching delay per open connection; a small fraction of the time that a fan-out takes. */
 const BATCH_MS_PER_CONNECTION = 0.0005;
-/**
- * On restart, reconnects are spread over this multiple of the time needed to admit all clients, so that few are
- * rejected.
- */
+/** On restart, reconnects are spread over this multiple of the time needed to admit all clients. */
 const SPREAD_MARGIN = 1.5;
 
 export async function startBroadcaster({ config, log, resources }: ServiceContext<BroadcasterConfig>): Promise<void> {

@@ -45,10 +45,7 @@ export class AlertBoard {
     return this.#alerts;
   }
 
-  /**
-   * False while alerts may be missing: until the first snapshot, and from a gap or filter change until the next
-   * snapshot.
-   */
+  /** False while alerts may be missing: from the start, a gap or a filter change until the next snapshot. */
   get isComplete(): boolean {
     return this.#isComplete;
   }

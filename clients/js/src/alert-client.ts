@@ -46,10 +46,7 @@ export interface AlertClientOptions {
   readonly url: string;
   /** An alert is delivered if it matches any filter. Default: all alerts with status `Actual`. */
   readonly filters?: readonly AlertFilter[];
-  /**
-   * Access token, sent on every connection. A function is called on each connection and shortly before the token
-   * expires.
-   */
+  /** Access token for every connection. A function is called per connection and shortly before expiry. */
   readonly token?: string | (() => string | Promise<string>);
   /** Stream position to resume from: later transitions are replayed first. An invalid value causes a `gap` event. */
   readonly resume?: Place | null;

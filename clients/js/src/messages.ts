@@ -6,9 +6,7 @@ export type Severity = 'Extreme' | 'Severe' | 'Moderate' | 'Minor' | 'Unknown';
 export type CapStatus = 'Actual' | 'Exercise' | 'Test';
 export type RuleKind = 'threshold' | 'rate' | 'deviation' | 'absence' | 'geofence' | 'quorum';
 
-/**
- * All given fields must match. An omitted field matches everything, except `status`, which defaults to `['Actual']`.
- */
+/** All given fields must match. Omitted fields match everything, but `status` defaults to `['Actual']`. */
 export interface AlertFilter {
   readonly zones?: readonly string[];
   /** Bounding box in degrees: west, south, east, north. */

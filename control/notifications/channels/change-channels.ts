@@ -53,10 +53,7 @@ export async function addChannel(
   });
 }
 
-/**
- * Derives an id from the name. Ids keep only Latin letters, so names in other scripts get a numeric suffix to avoid
- * collisions.
- */
+/** Derives an id from the name. Non-Latin letters are dropped, so such names get a suffix against collisions. */
 async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise<string> {
   const derived = idFromName(name);
   if (derived !== 'unnamed' && !/(?!\p{Script=Latin})\p{L}/u.test(name)) return derived;

@@ -97,10 +97,7 @@ const describe = (row: DrillRow): Drill => ({
 
 type ParticipantRow = Omit<DrillParticipant, 'reached_at'> & { readonly reached_at: Date | null };
 
-/**
- * Loads participants, unreached ones first. If several channels were tried, shows the one that was confirmed or
- * delivered.
- */
+/** Loads participants, unreached first, each with the channel that was confirmed or delivered. */
 async function loadParticipants(database: Pool, { zones }: Actor, id: string): Promise<DrillParticipant[]> {
   const { rows } = await database.query<ParticipantRow>(
     `SELECT json_build_object('handle', a.handle, 'name', a.name) AS person,

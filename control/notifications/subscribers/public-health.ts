@@ -14,10 +14,7 @@ const DETECTION = { yes: 'available', no: 'unavailable', unknown: 'unknown' } as
 
 type PublicState = Pick<PublicPage, 'detection' | 'proved_at' | 'stations_online'>;
 
-/**
- * Detection status for the public page. Cached with stale-while-revalidate, so that no warning waits for a health
- * check.
- */
+/** Detection status for the public page. Stale-while-revalidate, so no warning waits for a health check. */
 export class PublicHealth {
   readonly #monitor: HealthMonitor;
   #state: PublicState = { detection: 'unknown', proved_at: null, stations_online: null };

@@ -28,10 +28,7 @@ const actorFrom = (from: string | null): Actor => ({ ...SYSTEM_ACTOR, via: 'api'
 /** Token for the confirm and unsubscribe links in a subscriber's emails. */
 export const createSubscriberToken = (keyRing: KeyRing, id: string): string => signLinkToken(keyRing, PURPOSE, id);
 
-/**
- * Double opt-in: sends a confirmation email. An existing subscription of the address stays active until the new one is
- * confirmed.
- */
+/** Double opt-in: sends a confirmation email. An existing subscription stays active until it is confirmed. */
 export async function subscribe(
   { database, keyRing }: ChannelStores,
   { email, position, radius_km: radiusKm, min_intensity: minIntensity, language, time_zone: timeZone }: NewSubscription,

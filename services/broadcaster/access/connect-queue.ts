@@ -1,8 +1,5 @@
 const TICK_MS = 20;
-/**
- * Share of the queue that one address may fill at normal priority. Generous, as many phones share a carrier NAT
- * address.
- */
+/** Share of the queue that one address may fill at normal priority. Many phones share a carrier NAT address. */
 const MAX_SHARE_PER_ADDRESS = 1 / 16;
 
 export interface ConnectQueueSettings {

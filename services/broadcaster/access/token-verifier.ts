@@ -33,10 +33,7 @@ const zonesSchema = z
   .nullish()
   .transform((zones) => (zones ? new Set(zones) : undefined));
 
-/**
- * Verifies ES256 JWTs (RFC 7518) with `sub`, `exp` and the audience against a JWKS file, which is reloaded when it
- * changes.
- */
+/** Verifies ES256 JWTs (`sub`, `exp`, `aud`) against a JWKS file, which is reloaded when it changes. */
 export class TokenVerifier {
   readonly #settings: TokenSettings;
   readonly #log: Logger;

@@ -41,10 +41,7 @@ interface IndexedBox {
   readonly set: FilterSet;
 }
 
-/**
- * All filter sets in use, indexed by area and zone, so that the cost of an alert does not grow with subscribers
- * elsewhere.
- */
+/** Filter sets in use, indexed by area and zone, so that subscribers elsewhere add no cost to an alert. */
 export class FilterSets {
   readonly #sets = new Map<string, FilterSet>();
   readonly #boxes = new RBush<IndexedBox>();

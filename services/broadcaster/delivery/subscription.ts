@@ -18,10 +18,7 @@ export interface SubscriberTransport {
   /** Called when the replay is complete up to `at`. */
   onLive(at: Cursor): void;
   onGap(reason: GapReason, at: Cursor): void;
-  /**
-   * Called if the subscriber may be ahead of this process, which cannot reach Redis. Another broadcaster may be able to
-   * serve it.
-   */
+  /** Called if Redis is unreachable and the subscriber may be ahead. It should try another broadcaster. */
   onBehind(): void;
 }
 
@@ -228,10 +225,7 @@ export class Subscription {
     return this.#ranges[0]?.after ?? this.#window.end;
   }
 
-  /**
-   * If the subscription has already begun, first replays the entries before its start position, then continues where it
-   * was.
-   */
+  /** A running subscription first replays the entries before its start position, then continues. */
   #startFrom(cursor: Cursor): void {
     if (compareCursors(cursor, this.#from) >= 0 && this.#hasBegun) return;
     if (this.#isLive && this.#set !== undefined) {

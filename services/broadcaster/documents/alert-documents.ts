@@ -75,10 +75,7 @@ export class AlertDocuments {
     });
   }
 
-  /**
-   * The CAP message for the alert's latest transition; undefined if the alert is unknown, expired or hidden from the
-   * audience.
-   */
+  /** The CAP message for the latest transition; undefined if the alert is unknown, expired or not visible. */
   async cap(alertId: string, audience: Audience): Promise<string | undefined> {
     const { records, registry } = await this.#read();
     const record = records.find(({ transition }) => transition.alert_id === alertId);

@@ -25,9 +25,7 @@ export interface EventStreamOptions {
   readonly onClosed: () => void;
 }
 
-/**
- * A connection that is congested for this long is closed. uWebSockets would close it slightly later, without a reason.
- */
+/** Closes a congested connection after this long, just before uWebSockets would without giving a reason. */
 const STUCK_AFTER_MS = 8000;
 
 /** One connection of `/alerts/stream` (server-sent events, HTML Standard section 9.2). */

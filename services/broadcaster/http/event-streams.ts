@@ -133,9 +133,7 @@ export class EventStreams implements FanOutTarget {
   }
 }
 
-/**
- * `EventSource` never reconnects after an HTTP error, so a temporary rejection is sent as a 200 with a `retry` delay.
- */
+/** `EventSource` never reconnects after an HTTP error, so temporary rejections are a 200 with `retry`. */
 function rejectWithRetry(exchange: HttpExchange, { status, detail, afterS }: ConnectionRejection): void {
   if (afterS === undefined) exchange.reject(status, detail);
   else exchange.end('200 OK', 'text/event-stream', `retry: ${afterS * 1000}\n: ${detail}\n\n`);

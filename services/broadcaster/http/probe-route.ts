@@ -4,10 +4,7 @@ import type { ConnectionPolicy } from '../access/connection-policy.ts';
 import type { ReceivedProbes } from '../stream/received-probes.ts';
 import { HttpExchange } from './exchange.ts';
 
-/**
- * `GET /v1/proofs/{nonce}`: lets the health probe check whether its nonce reached this broadcaster. Reveals nothing
- * else.
- */
+/** `GET /v1/proofs/{nonce}`: reports only whether a health probe's nonce reached this broadcaster. */
 export function addProbeRoute(app: TemplatedApp, probes: Pick<ReceivedProbes, 'has'>, policy: ConnectionPolicy): void {
   app.get(probeStatusPath(':nonce'), (response, request) => {
     const exchange = new HttpExchange(response, request, policy);

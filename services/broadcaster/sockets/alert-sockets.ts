@@ -34,10 +34,7 @@ export class AlertSockets {
   readonly #sockets = new Set<WebSocket<SocketData>>();
   /** Sessions that still need periodic timeout checks. */
   readonly #timedSessions = new Set<SocketSession>();
-  /**
-   * Sockets over the backpressure limit. Tracked so that each counts once, although every further message is reported
-   * as dropped.
-   */
+  /** Sockets over the backpressure limit, tracked so that each counts once in the metric. */
   readonly #slow = new WeakSet<WebSocket<SocketData>>();
   readonly #opener = new SocketOpener<SocketData>((socket) => this.#open(socket));
 

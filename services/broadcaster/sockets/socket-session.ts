@@ -293,9 +293,7 @@ export class SocketSession implements SubscriberTransport {
     this.#subscription.limitTo(account.zones);
   }
 
-  /**
-   * A method rather than a comparison, because handling a message changes the fields and TypeScript would narrow them.
-   */
+  /** A method, because handling a message changes these fields and TypeScript would narrow them. */
   #canHandleMessages(): boolean {
     return !this.#isClosed && !this.#isVerifying;
   }

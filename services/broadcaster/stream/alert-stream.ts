@@ -100,10 +100,7 @@ export class AlertStream {
     clearTimeout(this.#batchTimer);
   }
 
-  /**
-   * Reads new entries from the stream. Resolves after a read that started after this call; false if Redis did not
-   * respond.
-   */
+  /** Reads new stream entries. Resolves after a read that began after this call; false if Redis failed. */
   async refresh(): Promise<boolean> {
     return await new Promise((resolve) => {
       this.#waiting.push(resolve);

@@ -6,10 +6,7 @@ import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 
 const MAX_NONCES = 100;
 
-/**
- * Nonces of recent health probes. They arrive on the same Redis connection as alerts, and are never sent to
- * subscribers.
- */
+/** Nonces of recent health probes. They share the alerts' Redis connection but never reach subscribers. */
 export class ReceivedProbes {
   readonly #nonces = new Set<string>();
 

@@ -38,10 +38,7 @@ export class AlertViews {
     return [...new Set(all)].flatMap((position) => position ?? []);
   }
 
-  /**
-   * The audience's view; undefined for anonymous clients if the alert is private. Zone access is checked by the
-   * filters.
-   */
+  /** The audience's view; undefined for anonymous clients and a private alert. Filters check zone access. */
   for(audience: Audience): AlertView | undefined {
     const quorum = this.#quorum;
     if (audience === 'public') return quorum?.publicView && this.#serialise(quorum.publicView);

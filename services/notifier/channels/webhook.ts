@@ -64,20 +64,14 @@ const classifyResponse = (reply: HttpReply): Sent =>
     ? failed(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
     : classifyReply(reply);
 
-/**
- * URL parts to redact from errors, as receivers may echo them: the password, the query, and the last or any long path
- * segment.
- */
+/** URL parts to redact from errors: the password, the query, and the last or any long path segment. */
 function secretsIn({ password, pathname, searchParams }: URL): readonly string[] {
   const segments = pathname.split('/').filter(Boolean);
   const likely = segments.filter((segment, index) => index === segments.length - 1 || segment.length >= 12);
   return [...[password, ...likely].flatMap((part) => [part, unescape(part)]), ...searchParams.values()];
 }
 
-/**
- * Signs with node:crypto: the standardwebhooks package hashes in JavaScript, which would dominate the cost of a
- * message.
- */
+/** Signs with node:crypto: the standardwebhooks package hashes in JavaScript, which is too slow. */
 function sign(secrets: readonly WebhookSecret[], id: string, body: string): Readonly<Record<string, string>> {
   const nowMs = Date.now();
   const timestamp = String(Math.floor(nowMs / 1000));

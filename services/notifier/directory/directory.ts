@@ -14,9 +14,7 @@ import {
   type SubscriberEntry,
 } from './parts.ts';
 
-/**
- * In-memory copy of the routes, channels, accounts and subscribers in Redis. Keeps the last copy if Redis loses them.
- */
+/** In-memory copy of the routes, channels, accounts and subscribers in Redis. Survives their loss there. */
 export class NotifierDirectory {
   /** Revision of the loaded directory; undefined before the first load. */
   revision: string | undefined;

@@ -5,10 +5,7 @@ import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/rou
 import type { RoutingAccount, Subscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
-/**
- * The directory is the data that the notifier needs from PostgreSQL, projected into Redis as JSON rows. Secrets stay
- * encrypted.
- */
+/** The directory: the notifier's PostgreSQL data, projected into Redis as JSON. Secrets stay encrypted. */
 
 export interface AccountEntry extends RoutingAccount {
   readonly language: Language | null;

@@ -50,10 +50,7 @@ export class AlertFeed {
     this.cursor = cursor;
   }
 
-  /**
-   * True while the dispatcher's state may be outdated, so nothing must be sent: an alert shown as active may have
-   * ended.
-   */
+  /** True while nothing must be sent, because an alert that the dispatcher shows as active may have ended. */
   get isIncomplete(): boolean {
     return this.#isBehind || this.#pauses > 0;
   }

@@ -28,19 +28,13 @@ export interface StoredProgress {
   readonly progress: AlertProgress;
 }
 
-/**
- * How long an ended alert is retained after its last notification, so that late history is not mistaken for a new
- * alert.
- */
+/** Retention of an ended alert after its last notification, so that late history does not look like a new alert. */
 const LINGER_MS = 60_000;
 
 export const hasWaitingDeliveries = ({ deliveries }: LogPartition): boolean =>
   [...deliveries.values()].some(({ state }) => state === 'waiting');
 
-/**
- * The coordinator's in-memory copy of the alerts and notification logs in Redis. Every write is also recorded in
- * `UncommittedChanges`.
- */
+/** In-memory copy of the alerts and notification logs in Redis. Writes are recorded in `UncommittedChanges`. */
 export class AlertLogs {
   readonly #changes: UncommittedChanges;
   readonly #series = new Map<string, AlertSeries>();
@@ -82,10 +76,7 @@ export class AlertLogs {
     return this.#series.get(`${rule}|${subject}`)?.alerts.at(-1);
   }
 
-  /**
-   * Adds or replaces an alert. Any earlier alert of the series that is still active missed its end, and is ended as
-   * lost.
-   */
+  /** Adds or replaces an alert. Earlier alerts of the series that are still active are ended as lost. */
   putAlert(alert: TrackedAlert, nowMs: number): AlertSeries {
     // A past alert gets its own series, as it is not ordered with the live ones.
     const key = alert.isPast === true ? alert.id : `${alert.rule}|${alert.subject}`;

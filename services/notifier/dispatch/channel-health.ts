@@ -22,9 +22,7 @@ export interface ChannelHealth {
 
 /** Seconds between retries on a failing channel, however many messages wait for it. */
 const RETRY_GAPS_S = [1, 2, 5, 10] as const;
-/**
- * Maximum pause of a whole channel. A longer `Retry-After` applies only to the recipient and alert that received it.
- */
+/** Maximum pause of a channel. A longer `Retry-After` applies only to its recipient and alert. */
 const MAX_PAUSE_S = 60;
 
 /** Initial health for a new channel, or a new version of its settings. */

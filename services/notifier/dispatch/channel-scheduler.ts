@@ -99,10 +99,7 @@ export class ChannelScheduler<T extends QueuedMessage> {
   }
 }
 
-/**
- * When the channel next has capacity for this priority; Infinity until a send ends. One slot is reserved for urgent
- * messages.
- */
+/** When the channel has capacity for this priority; Infinity until a send ends. Reserves one urgent slot. */
 function openAtMs(
   { inFlight, starts }: Lane<QueuedMessage>,
   { concurrency, isFailing, rate }: ChannelState,

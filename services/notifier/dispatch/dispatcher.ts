@@ -114,10 +114,7 @@ export class Dispatcher {
     if (alert?.end === null) this.#put(endAsLost(alert, nowMs), nowMs);
   }
 
-  /**
-   * Merges an alert's deliveries from PostgreSQL. Redis takes precedence, except for completed deliveries and resend
-   * requests.
-   */
+  /** Merges deliveries from PostgreSQL. Redis takes precedence, except for completed ones and resends. */
   merge({ alert, deliveries, progress }: StoredHistory, nowMs: number): void {
     const routes = this.logs.partitionOf({ alert, recipient: '' });
     if (routes === undefined) return;

@@ -140,9 +140,7 @@ export class JobsInFlight {
     for (const message of messages.keys()) this.finish({ job: id, message, atMs: nowMs, wasStarted });
   }
 
-  /**
-   * The messages' alerts, with only the versions that they carry: an earthquake has many, of several kilobytes each.
-   */
+  /** The messages' alerts with only the versions sent: an earthquake has many, of several kilobytes each. */
   #alertsOf(messages: SendJob['messages']): SendJob['alerts'] {
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
     const carried = new Set(items.map(({ alert, version }) => `${alert}|${version}`));

@@ -35,10 +35,7 @@ export class LiveRouting {
     this.#health.set(health.channel, health);
   }
 
-  /**
-   * Picks up changes and returns their type. `configuration` may affect any alert, `health` only those with waiting
-   * deliveries.
-   */
+  /** Picks up changes. `configuration` may affect any alert, `health` only those with waiting deliveries. */
   update(nowMs: number): 'configuration' | 'health' | undefined {
     const { directory, registry } = this.#sources;
     const inputs = [directory.revision, registry.mutes];

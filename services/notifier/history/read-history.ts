@@ -25,9 +25,7 @@ type DeliveryRow = Omit<Delivery, keyof DeliveryDetails | 'note' | 'route' | 'in
 const usOf = (column: string): string => `round(extract(epoch FROM ${column}) * 1000000)`;
 const roundedMsOf = (column: string): string => `round(${unixMsSql(column)})`;
 
-/**
- * Selects the transitions that matter for notifications: the first of each severity, operator actions and the last 20.
- */
+/** Selects an alert's first transition of each severity, its operator actions and its last 20 versions. */
 const SELECT_CHANGES = `
   SELECT json_strip_nulls(json_build_object(
     'alert_id', a.id, 'rule', a.rule_id, 'rule_kind', coalesce(a.rule_kind, 'unknown'), 'subject', a.subject, 'version', t.version,
@@ -62,9 +60,7 @@ export async function findUnfinishedAlerts(database: Pool): Promise<readonly str
   return rows.map(({ id }) => id);
 }
 
-/**
- * Alerts with a waiting delivery that the coordinator did not write: a resend, or one planned by an earlier release.
- */
+/** Alerts with a waiting delivery from elsewhere: a resend, or one planned by an earlier release. */
 export async function findAlertsToImport(database: Pool): Promise<readonly string[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT DISTINCT alert_id AS id FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL AND alert_id IS NOT NULL`,
@@ -137,10 +133,7 @@ function toHistory(
   return { alert, changes, isActive, deliveries, progress: { evaluated: last?.version ?? 0, routes: open } };
 }
 
-/**
- * Rows written by release 38b2dba lack the details, so defaults reproduce its behaviour. An imported retry is due
- * immediately.
- */
+/** Rows from release 38b2dba lack details, so defaults match its behaviour. Imported retries are due now. */
 function toDelivery(row: DeliveryRow, step: number, status: Delivery['status']): Delivery {
   const { about, createdMs: _createdMs, route = null, note = null, insteadOf = null, ...columns } = row;
   const { purpose, kind, state, attempts, version } = columns;

@@ -38,9 +38,7 @@ export interface AlertContent {
   /** What the recipient should do. */
   readonly instruction: string | undefined;
   readonly began: string;
-  /**
-   * True for an active earthquake whose waves may still be travelling. Only then are arrival times and a map included.
-   */
+  /** True while an active earthquake's waves may be travelling. Enables arrival times and the map. */
   readonly isWarning: boolean;
   /** Undefined for other kinds of alert, and for a false alarm. */
   readonly earthquake: EarthquakeFacts | undefined;

@@ -5,10 +5,7 @@ export type Urgency = 'emergency' | 'high' | 'normal' | 'quiet';
 
 interface Circumstances {
   readonly isEarthquake: boolean;
-  /**
-   * True for an earthquake warning that arrives after the shaking. A delayed alert whose condition still holds is not
-   * stale.
-   */
+  /** True for an earthquake warning that arrives after the shaking, but not for other delayed alerts. */
   readonly isStale: boolean;
 }
 

@@ -37,10 +37,7 @@ export async function writeNotice(stores: ChannelStores, message: OutboxMessage,
   }
 }
 
-/**
- * Describes the subscription's warning condition. Undefined for a request from an earlier release, which stored only
- * the place.
- */
+/** Describes the subscription's warning condition; undefined for requests stored by an earlier release. */
 function describeCondition(place: string, { about, language }: OutboxMessage): string | undefined {
   const texts = EARTHQUAKE_TEXTS[language];
   const [minimum, radiusKm] = [about?.['min_intensity'], about?.['radius_km']];

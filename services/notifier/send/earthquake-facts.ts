@@ -94,9 +94,7 @@ export function findEarthquakeFacts(
   };
 }
 
-/**
- * Detects duplicates such as the zone "Foggia city" and the town Foggia, which would show two estimates for one place.
- */
+/** Detects duplicates such as the zone "Foggia city" and the town Foggia, which would get two estimates. */
 const isNamedAfter = ({ name, outline }: ZoneShape, place: Place): boolean =>
   toWords(name).includes(toWords(place.name)) && outline.distanceM(place.position) < IN_PLACE_M;
 

@@ -162,10 +162,7 @@ export class JobRunner {
   }
 }
 
-/**
- * Strips control characters and lone surrogates: errors quote remote servers, and PostgreSQL rejects NUL and invalid
- * Unicode.
- */
+/** Strips control characters and lone surrogates from remote error text, as PostgreSQL rejects some. */
 export const sanitiseSendResult = (sent: Sent): Sent =>
   JSON.parse(JSON.stringify(sent), (_key, value: unknown) =>
     typeof value === 'string' ? value.replace(/[\p{Cc}\p{Cs}]+/gu, ' ') : value,
