@@ -27,15 +27,15 @@ export interface WorkerMetrics {
   readonly rowsDeleted: Counter<'table'>;
 }
 
-/** What is read when it is scraped. */
-export interface WorkerReadings {
-  /** Of what this worker has. */
+/** Callbacks that supply gauge values at scrape time. */
+export interface WorkerGauges {
+  /** Leases held by this worker, by kind. */
   readonly leases: () => Samples<'lease'>;
   readonly pendingEntries: () => Samples<'stream' | 'shard'>;
   readonly lagSeconds: () => Samples<'stream' | 'shard'>;
   readonly deadLetters: () => Samples<'shard'>;
   readonly detectLagSeconds: () => Samples<'shard'>;
-  /** Empty for a worker that does not lead. */
+  /** Empty unless this worker holds the lease on the trigger stream. */
   readonly associateLagSeconds: () => Samples<never>;
   readonly projectionStaleSeconds: () => number;
   readonly registryVersion: () => number;
@@ -53,116 +53,97 @@ export function createWorkerMetrics(registry: Registry): WorkerMetrics {
     readingsStored: metrics.counter('persist_rows_total', 'Readings stored.'),
     readingsKnown: metrics.counter('persist_known_rows_total', 'Readings that were already stored.'),
     persistSeconds: metrics.histogram('persist_batch_duration_seconds', 'Time to store a batch.', PERSIST_S),
-    persistRows: metrics.histogram('persist_batch_rows', 'Readings of a batch.', PERSIST_ROWS),
+    persistRows: metrics.histogram('persist_batch_rows', 'Readings per batch.', PERSIST_ROWS),
     deadLetters: metrics.counterOf(
       'dlq_entries_total',
       'Entries that cannot be stored, by reason.',
       'reason',
       DEAD_LETTER_REASONS,
     ),
-    logTrimmed: metrics.counter(
-      'log_trimmed_entries_total',
-      'Log entries deleted because they are stored and checked by rules.',
-    ),
+    logTrimmed: metrics.counter('log_trimmed_entries_total', 'Log entries trimmed after being stored and evaluated.'),
     logLost: metrics.counter(
       'log_lost_entries_total',
-      'Acknowledged entries that waited to be stored when their log was last seen before it was lost.',
+      'Accepted messages that had not been stored at the last check before their log was lost.',
     ),
     leasesLost: metrics.counter('leases_lost_total', 'Leases that expired before this worker renewed them.'),
-    transitions: metrics.counter('alert_transitions_total', 'Changes of alerts that were published.', [
+    transitions: metrics.counter('alert_transitions_total', 'Alert transitions published.', [
       'rule_kind',
       'kind',
       'severity',
     ]),
-    transitionsStored: metrics.counter('alert_transitions_stored_total', 'Changes of alerts stored in the database.'),
-    triggers: metrics.counter('triggers_total', 'Triggers of rules, which are votes for quorums.', ['rule']),
+    transitionsStored: metrics.counter('alert_transitions_stored_total', 'Alert transitions stored in the database.'),
+    triggers: metrics.counter('triggers_total', 'Station triggers emitted for quorum rules, by rule.', ['rule']),
     detectSeconds: metrics.histogram(
       'alert_decision_seconds',
-      'Time from the arrival of a reading to the change of an alert that it caused.',
+      'Time from the arrival of a reading to the alert transition it caused.',
       DECISION_S,
     ),
-    zonePacks: metrics.counter(
-      'zone_packs_total',
-      'Packs from the devices of a zone. There is one series for each zone.',
-      ['zone'],
-    ),
+    zonePacks: metrics.counter('zone_packs_total', 'Messages received from the devices in each zone.', ['zone']),
     requests: metrics.counter(
       'registry_requests_total',
-      'Enrolments and new keys of devices, by outcome: `done`, or the error code.',
+      'Device enrolments and key rotations, by outcome: `done`, or the error code.',
       ['kind', 'outcome'],
     ),
     securityEvents: metrics.counter('security_events_stored_total', 'Security events stored in the database.'),
-    projections: metrics.counter('projections_total', 'Versions of the registry that this worker copied to Redis.'),
-    partitionsDropped: metrics.counter(
-      'retention_dropped_partitions_total',
-      'Partitions dropped because they are older than what is kept.',
-      ['table'],
-    ),
-    rowsDeleted: metrics.counter(
-      'retention_deleted_rows_total',
-      'Rows deleted because they are older than what is kept.',
-      ['table'],
-    ),
+    projections: metrics.counter('projections_total', 'Registry versions that this worker copied to Redis.'),
+    partitionsDropped: metrics.counter('retention_dropped_partitions_total', 'Partitions dropped by retention.', [
+      'table',
+    ]),
+    rowsDeleted: metrics.counter('retention_deleted_rows_total', 'Rows deleted by retention.', ['table']),
   };
 }
 
-export function registerWorkerReadings(registry: Registry, readings: WorkerReadings): void {
+export function registerWorkerGauges(registry: Registry, gauges: WorkerGauges): void {
   const metrics = new MetricSet(registry);
   metrics.readings(
     'leases_held',
-    'Leases of this worker: shards (`shard`), and streams that one worker at a time takes care of.',
+    'Leases held by this worker: shards (`shard`) and global streams.',
     ['lease'],
-    readings.leases,
+    gauges.leases,
   );
   metrics.readings(
     'stream_pending_entries',
-    'Entries that still have to be processed, in the streams of this worker.',
+    'Unprocessed entries in the streams that this worker holds.',
     ['stream', 'shard'],
-    readings.pendingEntries,
+    gauges.pendingEntries,
   );
   metrics.readings(
     'stream_lag_seconds',
-    'Age of the oldest entry that still has to be processed; 0 if there is none.',
+    'Age of the oldest unprocessed entry; 0 if there is none.',
     ['stream', 'shard'],
-    readings.lagSeconds,
+    gauges.lagSeconds,
   );
-  metrics.readings(
-    'dlq_waiting_entries',
-    'Dead letters in the shards of this worker.',
-    ['shard'],
-    readings.deadLetters,
-  );
+  metrics.readings('dlq_waiting_entries', 'Dead letters in the shards of this worker.', ['shard'], gauges.deadLetters);
   metrics.readings(
     'detect_lag_seconds',
-    'Time since rules had last seen the whole log of a shard, or since this worker took it over; normally below 2.',
+    'Time since rule evaluation last caught up with a shard, or since this worker acquired it; normally below 2.',
     ['shard'],
-    readings.detectLagSeconds,
+    gauges.detectLagSeconds,
   );
   metrics.readings(
     'associate_lag_seconds',
-    'Time since the search for quorums had last seen all triggers; only from the worker that runs it.',
+    'Time since quorum evaluation last caught up with the triggers; reported only by the worker that runs it.',
     [],
-    readings.associateLagSeconds,
+    gauges.associateLagSeconds,
   );
   metrics.reading(
     'device_clocks_off',
-    'Devices heard within a day whose clocks are more than 10 s off; the same from each worker.',
-    readings.clocksOff,
+    'Devices seen in the last day whose clock is off by more than 10 s; every worker reports the same value.',
+    gauges.clocksOff,
   );
-  metrics.reading('log_shards', 'Number of shards.', readings.shards);
+  metrics.reading('log_shards', 'Number of shards.', gauges.shards);
   metrics.reading(
     'projection_stale_seconds',
     'Time since the copy of the registry in Redis was last up to date.',
-    readings.projectionStaleSeconds,
+    gauges.projectionStaleSeconds,
   );
-  metrics.reading(
-    'registry_version',
-    'Version of the registry in the database, as last read.',
-    readings.registryVersion,
-  );
+  metrics.reading('registry_version', 'Version of the registry in the database, as last read.', gauges.registryVersion);
 }
 
-/** @param receivedUs when the reading that caused it was accepted; undefined when time alone did */
+/**
+ * Records an alert transition in the metrics.
+ * @param receivedUs arrival time of the reading that caused it; undefined for timer-driven transitions
+ */
 export function observeTransition(
   metrics: WorkerMetrics,
   { rule_kind, kind, severity, decided_us: decidedUs }: Transition,
@@ -172,10 +153,10 @@ export function observeTransition(
   if (receivedUs !== undefined) metrics.detectSeconds.observe((decidedUs - receivedUs) / 1e6);
 }
 
-/** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
+/** Registers all of the worker's metrics without values, for generating docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createWorkerMetrics(registry);
-  registerWorkerReadings(registry, UNREAD);
+  registerWorkerGauges(registry, UNREAD);
   new LoopMetrics(registry);
   new PoolMetrics(registry);
 }

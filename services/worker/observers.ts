@@ -1,7 +1,7 @@
 import type { Logger } from '../../platform/log/logger.ts';
 import type { WorkerMetrics } from './metrics.ts';
 
-/** To whom the parts of a worker tell what they do. */
+/** The metrics and logger passed to the worker's components. */
 export interface WorkerObservers {
   readonly metrics: WorkerMetrics;
   readonly log: Logger;

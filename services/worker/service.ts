@@ -29,39 +29,39 @@ import { passUnderLease } from './lease/leased-pass.ts';
 import { Leases } from './lease/leases.ts';
 import { BacklogMonitor } from './log/backlog-monitor.ts';
 import { startLogLoops } from './log/log-loops.ts';
-import { createWorkerMetrics, registerWorkerReadings } from './metrics.ts';
+import { createWorkerMetrics, registerWorkerGauges } from './metrics.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
-import { Storing } from './persist/storing.ts';
-import { PositionFollower } from './project/position-follower.ts';
-import { Projector } from './project/projector.ts';
-import { CarryOutLoop } from './requests/carry-out-loop.ts';
+import { StorageThread } from './persist/storage-thread.ts';
+import { MobilePositionUpdater } from './project/position-follower.ts';
+import { RegistryProjector } from './project/projector.ts';
+import { RegistryRequestLoop } from './requests/registry-request-loop.ts';
 import { createRetentionLoops } from './retention/retention-loops.ts';
 import { StoreSecurityEventsLoop } from './security/store-security-events-loop.ts';
 import type { WorkerContext, WorkerLoop } from './worker-context.ts';
 
 const REDIS_START_TIMEOUT_MS = 20_000;
-/** A change of the registry reaches Redis within this time. */
-const PROJECT_EVERY_MS = 250;
-const PRUNE_ALERTS_EVERY_MS = 60_000;
-const STORE_PAST_ALERTS_EVERY_MS = 500;
-const KEEP_EVIDENCE_EVERY_MS = 2000;
-const WATCH_CLOCKS_EVERY_MS = 60_000;
-/** What statistics are behind. */
-const STORE_FIGURES_EVERY_MS = 5000;
-/** Below the time between two scrapes. */
-const MEASURE_EVERY_MS = 2000;
+/** Upper bound on the delay before a registry change reaches Redis. */
+const PROJECTION_INTERVAL_MS = 250;
+const PRUNE_ALERTS_INTERVAL_MS = 60_000;
+const PAST_ALERTS_INTERVAL_MS = 500;
+const EVIDENCE_INTERVAL_MS = 2000;
+const CLOCK_CHECK_INTERVAL_MS = 60_000;
+/** Upper bound on how stale the fleet statistics are. */
+const STATISTICS_INTERVAL_MS = 5000;
+/** Shorter than the Prometheus scrape interval. */
+const BACKLOG_INTERVAL_MS = 2000;
 /**
- * How far behind its newest report a mobile device may be in the registry. Ingest and detection read every device anew after
- * each change of the registry, so that this is also how often a fleet that moves makes them.
+ * How stale a mobile device's registry position may be. Each update makes ingest and detection reload their device
+ * caches.
  */
-const FOLLOW_POSITIONS_EVERY_MS = 10_000;
+const MOBILE_POSITIONS_INTERVAL_MS = 10_000;
 
 /**
- * A server that does not answer holds nobody up who wants to stop: what was not finished is done again by whoever has the shards
- * next. The rest of the time to stop is for what is closed afterwards, each pool of database connections by itself.
+ * Time allowed for loops to finish at shutdown; the shards' next owner redoes unfinished work. The rest of the shutdown
+ * deadline is for closing connection pools.
  */
-const FINISH_WITHIN_MS = 2500;
+const LOOP_SHUTDOWN_TIMEOUT_MS = 2500;
 
 export async function startWorker(service: ServiceContext<WorkerConfig>): Promise<void> {
   const { config, log, resources, fail } = service;
@@ -70,9 +70,9 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const { leases } = context;
   const detection = createDetection(context, await openRegistryView(service, context));
   const { redis, shards, metrics, connections, pools } = context;
-  const storing = new Storing({ metrics, connections, pools, fail });
-  resources.defer('storing', () => storing.close());
-  const projector = new Projector(redis, context.databases.read, shards.length, context);
+  const storage = new StorageThread({ metrics, connections, pools, fail });
+  resources.defer('storing', () => storage.close());
+  const projector = new RegistryProjector(redis, context.databases.read, shards.length, context);
   const backlogs = new BacklogMonitor(redis, leases, shards);
   const clocks = new ClocksWatch(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
@@ -80,10 +80,10 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     ...(await startLogLoops(context)),
     ...createRegistryLoops(context, projector),
     ...createAuditLoops(context),
-    { name: 'measure backlogs', pauseMs: MEASURE_EVERY_MS, pass: () => backlogs.refresh() },
-    { name: 'watch clocks', pauseMs: WATCH_CLOCKS_EVERY_MS, pass: () => clocks.look() },
+    { name: 'measure backlogs', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlogs.refresh() },
+    { name: 'watch clocks', pauseMs: CLOCK_CHECK_INTERVAL_MS, pass: () => clocks.look() },
     { name: 'leases', pauseMs: leases.checkIntervalMs, pass: () => leases.check() },
-    ...createPersistLoops(context, storing, {
+    ...createPersistLoops(context, storage, {
       detectLagMs: detection.maxLagMs,
       storeLagS: () => backlogs.storeLagS,
     }),
@@ -91,7 +91,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     ...detection.loops,
     ...createStreamLoops(context),
   ].map((options) => ({ name: options.name, loop: new RunLoop({ ...options, log, metrics: loopMetrics }) }));
-  registerWorkerReadings(registry, {
+  registerWorkerGauges(registry, {
     leases: () => leases.held,
     pendingEntries: () => backlogs.pendingEntries,
     lagSeconds: () => backlogs.lagSeconds,
@@ -106,7 +106,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const open = new Set(loops.map(({ name }) => name));
   const finish = async (): Promise<void> => {
     const closed = new Map(loops.map(({ name, loop }) => [name, loop.close().finally(() => open.delete(name))]));
-    // Shards are handed over as soon as detection has ended: what is on its way to the database may take longer.
+    // Hand over the shards as soon as detection has stopped; database writes may take longer.
     try {
       await Promise.all([...detection.loops.map(({ name }) => closed.get(name)), closed.get('leases')]);
       await detection.checkpoint();
@@ -116,8 +116,8 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     }
   };
   const end = async (): Promise<void> => {
-    await within(FINISH_WITHIN_MS, finish());
-    if (open.size > 0) log.warn({ loops: [...open] }, 'stopped in the middle of work, which is done again');
+    await within(LOOP_SHUTDOWN_TIMEOUT_MS, finish());
+    if (open.size > 0) log.warn({ loops: [...open] }, 'stopped with unfinished work, which will be retried');
   };
   resources.defer('loops', end, () => [...open]);
 
@@ -130,7 +130,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   });
   resources.defer('admin server', () => admin.close());
   await admin.listen();
-  // Once nothing can keep this worker from starting any more: one that cannot start takes no shards from others.
+  // Acquire leases last, so that a worker that fails to start takes no shards from others.
   await leases.check();
   for (const { loop } of loops) loop.start();
 }
@@ -186,45 +186,45 @@ async function openRegistryView(
   return view;
 }
 
-/** What brings the registry from the database to Redis, and what devices say of themselves into it. */
-function createRegistryLoops({ databases }: WorkerContext, projector: Projector): readonly WorkerLoop[] {
-  const follower = new PositionFollower(databases.write);
+/** Creates the loops that project the registry to Redis and update mobile devices' positions. */
+function createRegistryLoops({ databases }: WorkerContext, projector: RegistryProjector): readonly WorkerLoop[] {
+  const positions = new MobilePositionUpdater(databases.write);
   return [
-    { name: 'project', pauseMs: PROJECT_EVERY_MS, pass: () => projector.check() },
-    { name: 'follow positions', pauseMs: FOLLOW_POSITIONS_EVERY_MS, pass: () => follower.check() },
+    { name: 'project', pauseMs: PROJECTION_INTERVAL_MS, pass: () => projector.check() },
+    { name: 'follow positions', pauseMs: MOBILE_POSITIONS_INTERVAL_MS, pass: () => positions.check() },
   ];
 }
 
-/** The streams that are not a shard's, each worked on by one worker. */
+/** Creates the loops for the global (unsharded) streams, each run by the worker that holds its lease. */
 function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
   const { redis, openRedis: open, databases, leases } = context;
   const { write } = databases;
   const alertStore = new AlertStore(write);
   const alerts = new StoreAlertsLoop({ reader: open('worker-alerts'), redis }, alertStore, context);
-  const requests = new CarryOutLoop({ reader: open('worker-requests'), redis }, { database: write }, context);
+  const requests = new RegistryRequestLoop({ reader: open('worker-requests'), redis }, { database: write }, context);
   const events = new StoreSecurityEventsLoop(
     { reader: open('worker-security'), redis },
     new SecurityEventStore(write),
     context,
   );
   const prune = new AlertPruner(redis);
-  const figures = new StatisticsLoop(redis, context.shards, new StatisticsStore(write), new PartitionCreator(write));
+  const statistics = new StatisticsLoop(redis, context.shards, new StatisticsStore(write), new PartitionCreator(write));
   const evidence = new EvidenceLoop({ redis, ...databases }, context.shards);
   return [
     {
       name: 'prune alerts',
-      pauseMs: PRUNE_ALERTS_EVERY_MS,
+      pauseMs: PRUNE_ALERTS_INTERVAL_MS,
       pass: passUnderLease(leases, 'alerts', () => prune.pass()),
     },
     { name: 'store alerts', pass: passUnderLease(leases, 'alerts', (token) => alerts.pass(token)) },
     {
       name: 'store past alerts',
-      pauseMs: STORE_PAST_ALERTS_EVERY_MS,
+      pauseMs: PAST_ALERTS_INTERVAL_MS,
       pass: passUnderLease(leases, 'alerts', () => storePastAlerts(redis, alertStore, context.log)),
     },
     {
       name: 'keep evidence',
-      pauseMs: KEEP_EVIDENCE_EVERY_MS,
+      pauseMs: EVIDENCE_INTERVAL_MS,
       pass: passUnderLease(leases, 'alerts', (_token, stop) => evidence.pass(stop)),
     },
     {
@@ -234,8 +234,8 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     { name: 'store security events', pass: passUnderLease(leases, 'security', (token) => events.pass(token)) },
     {
       name: 'store figures',
-      pauseMs: STORE_FIGURES_EVERY_MS,
-      pass: passUnderLease(leases, 'registry', () => figures.pass()),
+      pauseMs: STATISTICS_INTERVAL_MS,
+      pass: passUnderLease(leases, 'registry', () => statistics.pass()),
     },
   ];
 }

@@ -6,7 +6,7 @@ const READ_COUNT = 200;
 const CONSUMER = 'worker';
 
 export interface StreamConnections {
-  /** Blocks while it reads. */
+  /** Dedicated connection for blocking reads. */
   readonly reader: Redis;
   readonly redis: Redis;
 }
@@ -14,14 +14,14 @@ export interface StreamConnections {
 interface StoredStream<Item> {
   readonly name: string;
   readonly group: string;
-  /** The field of an entry that is read. */
+  /** Name of the entry field that holds the payload. */
   readonly field: string;
-  /** Undefined for what cannot be read, which it has reported then. */
+  /** Parses an entry. Logs and returns undefined if it is malformed. */
   readonly parse: (entry: StreamEntry) => Item | undefined;
   readonly store: (items: readonly Item[]) => Promise<void>;
 }
 
-/** Brings what comes in one stream to the database, and acknowledges it once it is there. */
+/** Copies a Redis stream to the database, acknowledging entries after they are stored. */
 export class StoreStreamLoop<Item> {
   readonly #redis: Redis;
   readonly #stream: StoredStream<Item>;
@@ -34,13 +34,13 @@ export class StoreStreamLoop<Item> {
     this.#reader = new GroupReader({ reader, group, consumer: CONSUMER, field, count: () => READ_COUNT });
   }
 
-  /** @param token fencing token by which this worker has the stream */
+  /** @param token this worker's fencing token for the stream */
   async pass(token: number): Promise<void> {
     const { name } = this.#stream;
-    await this.#reader.pass(new Map([[name, token]]), (streams) => this.#keep(streams.get(name) ?? []));
+    await this.#reader.pass(new Map([[name, token]]), (streams) => this.#storeAndAcknowledge(streams.get(name) ?? []));
   }
 
-  async #keep(entries: readonly StreamEntry[]): Promise<void> {
+  async #storeAndAcknowledge(entries: readonly StreamEntry[]): Promise<void> {
     const { name, group, parse, store } = this.#stream;
     await store(entries.map(parse).filter((item) => item !== undefined));
     await this.#redis.xack(name, group, ...entries.map(({ id }) => id));

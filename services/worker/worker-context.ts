@@ -8,24 +8,24 @@ import type { WorkerDatabases } from './databases.ts';
 import type { Leases } from './lease/leases.ts';
 import type { WorkerMetrics } from './metrics.ts';
 
-/** What the parts of one worker share. */
+/** Dependencies shared by the components of a worker. */
 export interface WorkerContext {
   readonly config: WorkerConfig;
   readonly log: Logger;
   readonly metrics: WorkerMetrics;
-  /** Watches connections to Redis. */
+  /** Metrics for Redis connections. */
   readonly connections: RedisMetrics;
-  /** Watches pools of database connections. */
+  /** Metrics for database connection pools. */
   readonly pools: PoolMetrics;
-  /** For commands that are answered at once. */
+  /** Shared connection for non-blocking commands. */
   readonly redis: Redis;
-  /** A connection of its own, for whoever waits on it; it is closed when the worker stops. */
+  /** Opens a dedicated connection for blocking commands. It is closed when the worker stops. */
   readonly openRedis: (name: string) => Redis;
   readonly databases: WorkerDatabases;
   readonly leases: Leases;
-  /** All there are, whoever has them. */
+  /** All shard numbers, including those held by other workers. */
   readonly shards: readonly number[];
 }
 
-/** Work that is done over and over. */
+/** A named task that the worker runs repeatedly. */
 export type WorkerLoop = Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>;

@@ -5,7 +5,7 @@ import { bumpTrustVersion } from '../../platform/postgres/registry-version.ts';
 import { Registry } from './registry.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
 import { LogInitialiser } from '../../services/worker/log/log-initialiser.ts';
-import { Projector } from '../../services/worker/project/projector.ts';
+import { RegistryProjector } from '../../services/worker/project/projector.ts';
 import { projectNow } from './projecting.ts';
 import type { SignedDevice } from './signed-device.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
@@ -15,12 +15,12 @@ import { unheardObservers } from './worker-observers.ts';
 export class IngestRegistry {
   readonly #stores: WorkerStores;
   readonly #registrations: Registry;
-  readonly #projector: Projector;
+  readonly #projector: RegistryProjector;
 
   constructor(stores: WorkerStores) {
     this.#stores = stores;
     this.#registrations = new Registry(stores.database);
-    this.#projector = new Projector(stores.redis, stores.database, SHARD_COUNT, unheardObservers());
+    this.#projector = new RegistryProjector(stores.redis, stores.database, SHARD_COUNT, unheardObservers());
   }
 
   async beginLogs(): Promise<void> {

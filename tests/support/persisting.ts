@@ -11,7 +11,7 @@ import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { PersistLoop, type PersistOptions } from '../../services/worker/persist/persist-loop.ts';
 import { PositionsStore } from '../../services/worker/persist/positions-store.ts';
 import { ReadingsStore } from '../../services/worker/persist/readings-store.ts';
-import { StrayReports } from '../../services/worker/security/stray-reports.ts';
+import { MovedDeviceReporter } from '../../services/worker/security/moved-device-reporter.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 import { EVERY_SHARD } from './held.ts';
@@ -39,7 +39,7 @@ export function createPersisting(
     new PackStore({
       readings: createReadingsStore(database),
       positions: new PositionsStore(database, new PartitionCreator(database)),
-      strays: new StrayReports(stores.redis, stores.log),
+      strays: new MovedDeviceReporter(stores.redis, stores.log),
       clocks,
     }),
     { readCount: 128, batchReadings: 10_000, batchMs: 0, ...options },

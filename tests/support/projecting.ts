@@ -3,7 +3,7 @@ import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord, type DeviceRecord } from '../../contracts/redis/registry.ts';
 import { bumpRegistryVersion } from '../../platform/postgres/registry-version.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
-import { Projector } from '../../services/worker/project/projector.ts';
+import { RegistryProjector } from '../../services/worker/project/projector.ts';
 import { loadRegistryVersions } from '../../services/worker/project/registry-source.ts';
 import { eventually } from './eventually.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
@@ -20,15 +20,15 @@ export const PROJECTED_HASHES = [
   redisKeys.ruleExtensions,
 ];
 
-export function createProjector(stores: WorkerStores): Projector {
-  return new Projector(stores.openRedis('test-projector'), stores.database, SHARD_COUNT, unheardObservers());
+export function createProjector(stores: WorkerStores): RegistryProjector {
+  return new RegistryProjector(stores.openRedis('test-projector'), stores.database, SHARD_COUNT, unheardObservers());
 }
 
 /**
  * Returns when the projection has all that the database has now. A projector gives way to another one that is at work on
  * the same change, so that its check may return before the change is known.
  */
-export async function projectNow(stores: WorkerStores, projector: Projector): Promise<void> {
+export async function projectNow(stores: WorkerStores, projector: RegistryProjector): Promise<void> {
   const { version } = await loadRegistryVersions(stores.database);
   await eventually(async () => {
     await projector.check();

@@ -1,13 +1,13 @@
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
-import { CarryOutLoop } from '../../services/worker/requests/carry-out-loop.ts';
+import { RegistryRequestLoop } from '../../services/worker/requests/registry-request-loop.ts';
 import { createProjector } from './projecting.ts';
 import type { WorkerStores } from './worker-stores.ts';
 import { TOKEN } from './held.ts';
 import { unheardObservers } from './worker-observers.ts';
 
-export function createCarryOut(stores: WorkerStores): CarryOutLoop {
+export function createCarryOut(stores: WorkerStores): RegistryRequestLoop {
   const connections = { reader: stores.openRedis('test-requests'), redis: stores.redis };
-  return new CarryOutLoop(connections, stores, unheardObservers());
+  return new RegistryRequestLoop(connections, stores, unheardObservers());
 }
 
 /** What of a worker serves requests to the registry: carries them out, and projects what they change. */

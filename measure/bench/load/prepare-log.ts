@@ -5,7 +5,7 @@ import type { ApiKeyRecord, DeviceRecordJson } from '../../../contracts/redis/re
 import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { apiKeyRegistration, keyRegistration } from '../../../tests/support/registrations.ts';
-import { ProjectionWrite, type Triple } from '../../../services/worker/project/projection-write.ts';
+import { ProjectionWrite, type HashFieldUpdate } from '../../../services/worker/project/projection-write.ts';
 import { BENCH_METRIC, BENCH_UNIT } from './bench-fleet.ts';
 import { uncompressedPoint } from '../../../firmware-sim/fleet/manifest.ts';
 
@@ -26,7 +26,7 @@ export async function projectFleet(redis: Redis, devices: readonly FleetDevice[]
   const folder = new URL('../../../services/worker/project/', import.meta.url);
   const script = defineScript(redis, 'ttProject', 'project.lua', folder.href);
   const write = new ProjectionWrite(script, redisChannels.registryChanged, 'bench', '');
-  const triples = devices.flatMap((device): Triple[] => {
+  const triples = devices.flatMap((device): HashFieldUpdate[] => {
     const { id, hash } = apiKeyRegistration(device.api_key);
     const apiKey: ApiKeyRecord = { device: device.id, hash: Buffer.from(hash).toString('base64url'), ...ALWAYS_VALID };
     return [
@@ -34,7 +34,7 @@ export async function projectFleet(redis: Redis, devices: readonly FleetDevice[]
       [2, id, JSON.stringify(apiKey)],
     ];
   });
-  if (!(await write.parts(triples)) || !(await write.finish(REGISTRY_VERSION))) {
+  if (!(await write.apply(triples)) || !(await write.finish(REGISTRY_VERSION))) {
     throw new Error('this Redis has a projection already');
   }
 }

@@ -14,7 +14,7 @@ import { DowntimeWatch } from './downtime-watch.ts';
 import { HeldDetections, type DetectCollaborators, type Detection } from './held-detections.ts';
 import type { DetectPlace } from './lag-reports.ts';
 import { readLogTime } from './log-time.ts';
-import { ShortTurns } from '../short-turns.ts';
+import { TimeSlicer } from '../time-slicer.ts';
 import { toPastAlertEntry } from './past-alerts.ts';
 import { readPacks, type LoggedPack } from './read-packs.ts';
 import type { RegistryView } from './registry-view.ts';
@@ -206,7 +206,7 @@ export class DetectLoop {
   ): Promise<boolean> {
     const { detector } = work.detection;
     const packs = new Map<string, number>();
-    const turns = new ShortTurns();
+    const turns = new TimeSlicer();
     let isWhole = entries.length < READ_COUNT;
     let workedMs = 0;
     for (const logged of readPacks(entries, this.#registry)) {

@@ -3,7 +3,7 @@ import { heldShards } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { LogInitialiser } from './log-initialiser.ts';
 import { LogTrimmer } from './log-trimmer.ts';
-import { LossWatch } from './loss-watch.ts';
+import { LogLossDetector } from './log-loss-detector.ts';
 
 const INIT_INTERVAL_MS = 1000;
 const TRIM_INTERVAL_MS = 1000;
@@ -23,7 +23,7 @@ export async function startLogLoops({
 }: WorkerContext): Promise<readonly WorkerLoop[]> {
   const initialiser = new LogInitialiser(redis, databases.write, shards.length, log);
   const trimmer = new LogTrimmer(redis, { metrics, log });
-  const losses = new LossWatch(redis, { metrics, log });
+  const losses = new LogLossDetector(redis, { metrics, log });
   // An unreachable cluster node must not prevent startup; the loop retries.
   await initialiser.check().catch((error: unknown) => {
     if (!(redis instanceof Cluster)) throw error;
@@ -37,7 +37,11 @@ export async function startLogLoops({
       pauseMs: TRIM_ALERTS_INTERVAL_MS,
       pass: () => trimmer.trimAlerts(config.TELLTALE_WORKER_ALERTS_KEEP_S * 1000),
     },
-    { name: 'watch logs', pauseMs: LOSS_CHECK_INTERVAL_MS, pass: () => losses.look(heldShards(leases, shards).keys()) },
+    {
+      name: 'watch logs',
+      pauseMs: LOSS_CHECK_INTERVAL_MS,
+      pass: () => losses.check(heldShards(leases, shards).keys()),
+    },
     { name: 'correct lags', pauseMs: TRIM_INTERVAL_MS, pass: () => trimmer.correctGlobalLags() },
   ];
 }

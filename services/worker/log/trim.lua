@@ -1,11 +1,10 @@
--- Deletes from a log what nobody needs any more: what its group has acknowledged and, of the log of a shard, detect has seen.
+-- Trims the entries that the storage group has acknowledged and, for a shard's log, detection has checkpointed.
 --
--- KEYS[1]  stream, KEYS[2] hash of detect's checkpoint; left out where detect does not read
--- ARGV[1]  consumer group that stores, ARGV[2] field of the checkpoint that has its position
--- ARGV[3]  milliseconds for which entries are kept whatever became of them: a worker that has just taken over may still read
---          from an older checkpoint
+-- KEYS[1]  stream, KEYS[2] detection checkpoint hash (omitted for streams that detection does not read)
+-- ARGV[1]  storage consumer group, ARGV[2] checkpoint field that holds the position
+-- ARGV[3]  minimum entry age in milliseconds: after a failover, a worker may resume from an older checkpoint
 --
--- Returns how many entries were deleted; 0 while there is no group or detect has no checkpoint.
+-- Returns the number of deleted entries; 0 if the group or the checkpoint does not exist.
 
 local function parse(id)
   local ms, sequence = string.match(id, '^(%d+)%-(%d+)$')
@@ -21,13 +20,13 @@ local function is_before(one, other)
   return ms < other_ms or (ms == other_ms and sequence < other_sequence)
 end
 
--- The smallest id that is larger. Milliseconds and sequence numbers are below 2^53.
+-- Returns the next possible entry id. Both parts are below 2^53, so Lua numbers are exact.
 local function after(id)
   local ms, sequence = parse(id)
   return string.format('%.0f-%.0f', ms, sequence + 1)
 end
 
--- The first entry that is not stored.
+-- Returns the id of the first entry that has not been stored.
 local function needed_by_group()
   for _, group in ipairs(redis.call('XINFO', 'GROUPS', KEYS[1])) do
     local info = {}

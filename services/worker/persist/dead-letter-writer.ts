@@ -5,11 +5,11 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 
-export interface ShardLetter extends DeadLetter {
+export interface ShardDeadLetter extends DeadLetter {
   readonly shard: number;
 }
 
-/** Puts entries that can never be stored among the dead letters: each with its reason, alone, so that the others go on. */
+/** Moves log entries that can never be stored to the dead-letter stream, so that they do not block the others. */
 export class DeadLetterWriter {
   readonly #script: Script;
   readonly #metrics: Pick<PersistMetrics, 'deadLetters'>;
@@ -25,10 +25,10 @@ export class DeadLetterWriter {
   }
 
   /**
-   * Acknowledges their entries as well. Rejects when one of them cannot be written; its entry is delivered again then. They
-   * go out together: one after the other each would wait for a sync of its own.
+   * Writes the dead letters and acknowledges their log entries. Rejects if one cannot be written; its entry is then
+   * redelivered. Writes are concurrent so that they share one fsync.
    */
-  async write(letters: readonly ShardLetter[]): Promise<void> {
+  async write(letters: readonly ShardDeadLetter[]): Promise<void> {
     const written = new Map<DeadLetterReason, number>();
     const outcomes = await Promise.allSettled(
       letters.map(async (letter) => {
@@ -41,14 +41,14 @@ export class DeadLetterWriter {
       const example = { shard: last?.shard, entry: last?.entry, error: last?.error };
       this.#log.error(
         { reason, count, example },
-        'entries cannot be stored; they are in the dead letters: telltale dlq list',
+        'entries could not be stored and became dead letters; see telltale dlq list',
       );
     }
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
   }
 
-  /** False when the entry is acknowledged already. */
-  async #writeOne({ shard, ...letter }: ShardLetter): Promise<boolean> {
+  /** Returns false if the entry was already acknowledged. */
+  async #writeOne({ shard, ...letter }: ShardDeadLetter): Promise<boolean> {
     const keys = [redisKeys.deadLetters(shard), redisKeys.readings(shard)];
     return (await this.#script(keys, [consumerGroups.persist, letter.entry, ...deadLetterFields(letter)])) === 1;
   }

@@ -1,91 +1,91 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 
-/** A pack whose metrics have numbers. */
-export interface NumberedPack {
+/** A pack with the database ids of its metrics. */
+export interface ResolvedPack {
   readonly pack: AdmittedPack;
-  /** Among all packs of the batch. */
+  /** Index of the pack in the batch. */
   readonly position: number;
-  /** Of its metrics. */
+  /** Metric ids, parallel to `pack.metrics`. */
   readonly metricIds: readonly number[];
 }
 
-/** Where a reading is: the number of its pack, and its own in that, in one number. */
-type Place = number;
+/** A pack index and a reading index, packed into one integer. */
+type ReadingRef = number;
 
 const DAY_US = 86_400_000_000;
-/** More than a pack may have. */
+/** Exceeds the maximum number of readings in a pack. */
 const READINGS_PER_PACK = 1024;
 
-const placeOf = (pack: number, reading: number): Place => pack * READINGS_PER_PACK + reading;
-export const packAt = (place: Place): number => Math.floor(place / READINGS_PER_PACK);
-export const readingAt = (place: Place): number => place % READINGS_PER_PACK;
+const refOf = (pack: number, reading: number): ReadingRef => pack * READINGS_PER_PACK + reading;
+export const packIndexOf = (ref: ReadingRef): number => Math.floor(ref / READINGS_PER_PACK);
+export const readingIndexOf = (ref: ReadingRef): number => ref % READINGS_PER_PACK;
 
 export interface OrderedBatch {
-  readonly packs: readonly NumberedPack[];
-  /** Of all readings: by day (UTC), device, metric and time, and those of one key as they are in the log. */
-  readonly places: readonly Place[];
-  /** A time of each day. */
+  readonly packs: readonly ResolvedPack[];
+  /** All readings, sorted by day (UTC), device, metric and time. Equal keys stay in log order. */
+  readonly refs: readonly ReadingRef[];
+  /** The start of each UTC day that has readings, in Unix microseconds. */
   readonly daysUs: readonly number[];
 }
 
 /**
- * The order in which all workers insert: of two that insert the same keys in another one, each waits for the other. It is also the
- * one in which they are cheapest to insert, partition by partition.
+ * Sorts a batch's readings by partition and primary key. A common insert order prevents deadlocks between workers and
+ * is also the cheapest.
  */
-export function inKeyOrder(unordered: readonly NumberedPack[]): OrderedBatch {
-  const byDevice = new Map<string, NumberedPack[]>();
-  for (const numbered of unordered) {
-    const known = byDevice.get(numbered.pack.device);
-    if (known === undefined) byDevice.set(numbered.pack.device, [numbered]);
-    else known.push(numbered);
+export function sortByKey(unordered: readonly ResolvedPack[]): OrderedBatch {
+  const byDevice = new Map<string, ResolvedPack[]>();
+  for (const resolved of unordered) {
+    const known = byDevice.get(resolved.pack.device);
+    if (known === undefined) byDevice.set(resolved.pack.device, [resolved]);
+    else known.push(resolved);
   }
-  const packs: NumberedPack[] = [];
-  const places: Place[] = [];
+  const packs: ResolvedPack[] = [];
+  const refs: ReadingRef[] = [];
   for (const device of [...byDevice.keys()].sort()) {
     const first = packs.length;
-    for (const numbered of byDevice.get(device) ?? []) packs.push(numbered);
-    addPlaces(places, packs, first);
+    for (const resolved of byDevice.get(device) ?? []) packs.push(resolved);
+    addRefs(refs, packs, first);
   }
   const daysUs = daysOf(packs);
-  return { packs, places: daysUs.length === 1 ? places : byDay(places, packs, daysUs), daysUs };
+  return { packs, refs: daysUs.length === 1 ? refs : byDay(refs, packs, daysUs), daysUs };
 }
 
-/** Of one device: all packs from the first one on. */
-function addPlaces(places: Place[], packs: readonly NumberedPack[], first: number): void {
-  const byMetric = new Map<number, Place[]>();
+/** Appends the readings of one device, whose packs start at index `first`. */
+function addRefs(refs: ReadingRef[], packs: readonly ResolvedPack[], first: number): void {
+  const byMetric = new Map<number, ReadingRef[]>();
   for (let number = first; number < packs.length; number += 1) {
-    const numbered = packs[number];
-    if (numbered === undefined) continue;
-    const { metricIds, pack } = numbered;
+    const resolved = packs[number];
+    if (resolved === undefined) continue;
+    const { metricIds, pack } = resolved;
     const own = metricIds.map((id) => {
       let known = byMetric.get(id);
       if (known === undefined) byMetric.set(id, (known = []));
       return known;
     });
     for (let reading = 0; reading < pack.metric.length; reading += 1) {
-      own[pack.metric[reading] ?? 0]?.push(placeOf(number, reading));
+      own[pack.metric[reading] ?? 0]?.push(refOf(number, reading));
     }
   }
   const ids = byMetric.size === 1 ? byMetric.keys() : [...byMetric.keys()].sort((a, b) => a - b);
-  for (const id of ids) for (const place of inTimeOrder(byMetric.get(id) ?? [], packs)) places.push(place);
+  for (const id of ids) for (const ref of inTimeOrder(byMetric.get(id) ?? [], packs)) refs.push(ref);
 }
 
-function inTimeOrder(places: Place[], packs: readonly NumberedPack[]): readonly Place[] {
+function inTimeOrder(refs: ReadingRef[], packs: readonly ResolvedPack[]): readonly ReadingRef[] {
   let beforeUs = -Infinity;
-  for (const place of places) {
-    const timeUs = timeAt(place, packs);
-    if (timeUs < beforeUs) return places.sort((a, b) => timeAt(a, packs) - timeAt(b, packs));
+  for (const ref of refs) {
+    const timeUs = timeAt(ref, packs);
+    if (timeUs < beforeUs) return refs.sort((a, b) => timeAt(a, packs) - timeAt(b, packs));
     beforeUs = timeUs;
   }
-  return places;
+  return refs;
 }
 
-function timeAt(place: Place, packs: readonly NumberedPack[]): number {
-  return packs[packAt(place)]?.pack.time_us[readingAt(place)] ?? 0;
+function timeAt(ref: ReadingRef, packs: readonly ResolvedPack[]): number {
+  return packs[packIndexOf(ref)]?.pack.time_us[readingIndexOf(ref)] ?? 0;
 }
 
-/** In their order. */
-function daysOf(packs: readonly NumberedPack[]): readonly number[] {
+/** Returns the start of each UTC day that has readings, in ascending order. */
+function daysOf(packs: readonly ResolvedPack[]): readonly number[] {
   const days = new Set<number>();
   let [fromUs, toUs] = [0, 0];
   for (const { pack } of packs) {
@@ -99,8 +99,12 @@ function daysOf(packs: readonly NumberedPack[]): readonly number[] {
   return [...days].sort((a, b) => a - b);
 }
 
-function byDay(places: readonly Place[], packs: readonly NumberedPack[], daysUs: readonly number[]): readonly Place[] {
-  const ofDays = new Map<number, Place[]>(daysUs.map((dayUs) => [dayUs, []]));
-  for (const place of places) ofDays.get(Math.floor(timeAt(place, packs) / DAY_US) * DAY_US)?.push(place);
+function byDay(
+  refs: readonly ReadingRef[],
+  packs: readonly ResolvedPack[],
+  daysUs: readonly number[],
+): readonly ReadingRef[] {
+  const ofDays = new Map<number, ReadingRef[]>(daysUs.map((dayUs) => [dayUs, []]));
+  for (const ref of refs) ofDays.get(Math.floor(timeAt(ref, packs) / DAY_US) * DAY_US)?.push(ref);
   return [...ofDays.values()].flat();
 }

@@ -10,28 +10,28 @@ interface KnownMetric {
   readonly unit: string | null;
 }
 
-interface Wanted {
+interface NewMetric {
   readonly device: string;
   readonly name: string;
   readonly unit: string | null;
   readonly isNumber: boolean;
 }
 
-/** With about 150 bytes for each metric, for each persist lane. */
+/** Cache limit per storage lane; each metric takes about 150 bytes. */
 const MAX_DEVICES = 100_000;
 
-/** Numbers the metrics of each device, in the order in which they are first seen; the first reading sets the unit. */
+/** Assigns and caches metric ids per device, in order of first appearance. A metric's first reading sets its unit. */
 export class MetricDirectory {
   readonly #database: Pool;
-  /** By device, and by name or what `nameBefore` makes of it. */
+  /** Cached metrics by device, then by name or `formerUnitKey`. */
   readonly #known = new Map<string, Map<string, KnownMetric>>();
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
-  /** Of its metrics, in their order; or why it has no place among the readings. */
-  numberOf({ device, metrics, units }: AdmittedPack): readonly number[] | 'too-many-metrics' | 'unit-conflict' {
+  /** Returns the ids of a pack's metrics, or the reason why the pack cannot be stored. Call `register` first. */
+  idsOf({ device, metrics, units }: AdmittedPack): readonly number[] | 'too-many-metrics' | 'unit-conflict' {
     const ofDevice = this.#known.get(device);
     const ids: number[] = [];
     for (let index = 0; index < metrics.length; index += 1) {
@@ -44,15 +44,15 @@ export class MetricDirectory {
     return ids;
   }
 
-  /** After a failure: the database may be another one now. */
-  forget(): void {
+  /** Clears the cache. Call after a failure: the database may have been replaced. */
+  clearCache(): void {
     this.#known.clear();
   }
 
-  /** Makes the metrics of these packs known, adding new ones to the registry. */
-  async learn(packs: readonly AdmittedPack[]): Promise<void> {
+  /** Loads the metrics of these packs into the cache, adding new ones to the registry. */
+  async register(packs: readonly AdmittedPack[]): Promise<void> {
     if (this.#known.size > MAX_DEVICES) this.#known.clear();
-    const wanted = new Map<string, Wanted>();
+    const unknown = new Map<string, NewMetric>();
     const corrected = new Set<string>();
     for (const { device, metrics, units, metric, value } of packs) {
       const ofDevice = this.#known.get(device);
@@ -62,21 +62,22 @@ export class MetricDirectory {
         if (known !== undefined && known.unit !== unit) corrected.add(device);
         if (known !== undefined) continue;
         const key = `${device}\n${name}`;
-        if (wanted.has(key)) continue;
+        if (unknown.has(key)) continue;
         const isNumber = typeof value[metric.indexOf(index)] === 'number';
-        wanted.set(key, { device, name, unit, isNumber });
+        unknown.set(key, { device, name, unit, isNumber });
       }
     }
-    if (wanted.size > 0) await this.#register([...wanted.values()]);
+    if (unknown.size > 0) await this.#insert([...unknown.values()]);
     if (corrected.size > 0) await this.#load([...corrected]);
   }
 
-  async #register(wanted: readonly Wanted[]): Promise<void> {
-    const devices = wanted.map(({ device }) => device);
-    const columns = [devices, wanted.map(({ name }) => name), wanted.map(({ unit }) => unit)];
-    const areNumbers = wanted.map(({ isNumber }) => isNumber);
+  async #insert(unknown: readonly NewMetric[]): Promise<void> {
+    const devices = unknown.map(({ device }) => device);
+    const columns = [devices, unknown.map(({ name }) => name), unknown.map(({ unit }) => unit)];
+    const areNumbers = unknown.map(({ isNumber }) => isNumber);
     await inTransaction(this.#database, async (client) => {
-      // A full device that goes on sending new metrics must not move the registry's version: every cache hangs on it.
+      // A device at its metric limit must not bump the registry version with every new name: that invalidates all
+      // caches.
       const missing = await client.query(
         `SELECT 1 FROM unnest($1::text[], $2::text[]) AS w (device_id, name)
          WHERE NOT EXISTS (SELECT 1 FROM metrics m WHERE m.device_id = w.device_id AND m.name = w.name)
@@ -84,7 +85,7 @@ export class MetricDirectory {
         [...columns.slice(0, 2), MAX_METRICS_PER_DEVICE],
       );
       if (missing.rowCount === 0) return;
-      // The lock on the registry's version keeps two workers from numbering the metrics of one device at once.
+      // The registry version lock stops two workers from assigning ids for the same device concurrently.
       const version = await bumpRegistryVersion(client);
       await client.query(
         `WITH fresh AS (
@@ -118,15 +119,15 @@ export class MetricDirectory {
       if (ofDevice === undefined) this.#known.set(row.device_id, (ofDevice = new Map<string, KnownMetric>()));
       ofDevice.set(row.name, metric);
       const original = archivedMetricName.originalOf(row.name);
-      if (original !== undefined) ofDevice.set(nameBefore(original, row.unit), metric);
+      if (original !== undefined) ofDevice.set(formerUnitKey(original, row.unit), metric);
     }
   }
 }
 
 /**
- * Undefined when the device has as many metrics as it may have.
+ * Looks up a cached metric. After `register`, undefined means that the device is at its metric limit.
  *
- * @param unit in which the readings are: those that were on their way when the unit was corrected belong to the metric from before
+ * @param unit the readings' unit: those in flight during a unit correction belong to the former metric
  */
 function find(
   ofDevice: ReadonlyMap<string, KnownMetric> | undefined,
@@ -135,9 +136,9 @@ function find(
 ): KnownMetric | undefined {
   const known = ofDevice?.get(name);
   if (known?.unit === unit) return known;
-  return ofDevice?.get(nameBefore(name, unit)) ?? known;
+  return ofDevice?.get(formerUnitKey(name, unit)) ?? known;
 }
 
-function nameBefore(name: string, unit: string | null): string {
+function formerUnitKey(name: string, unit: string | null): string {
   return `${name}\n${unit ?? ''}`;
 }

@@ -1,22 +1,22 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import type { DeviceClocks } from '../clocks/device-clocks.ts';
-import type { StrayReports } from '../security/stray-reports.ts';
+import type { MovedDeviceReporter } from '../security/moved-device-reporter.ts';
 import type { PositionsStore } from './positions-store.ts';
 import type { ReadingsStore, StoreResult } from './readings-store.ts';
 
-export interface PackStoreParts {
+export interface PackStoreDependencies {
   readonly readings: ReadingsStore;
   readonly positions: PositionsStore;
-  readonly strays: StrayReports;
+  readonly strays: MovedDeviceReporter;
   readonly clocks: DeviceClocks;
 }
 
-/** Keeps all that a batch of packs says. When it rejects, the batch is stored again, and what is there already stays as it is. */
+/** Stores a batch's readings, positions and clock offsets. Idempotent, so a failed batch can be retried. */
 export class PackStore {
-  readonly #parts: PackStoreParts;
+  readonly #parts: PackStoreDependencies;
 
-  constructor(parts: PackStoreParts) {
+  constructor(parts: PackStoreDependencies) {
     this.#parts = parts;
   }
 
@@ -24,7 +24,7 @@ export class PackStore {
     const { readings, positions, strays, clocks } = this.#parts;
     const packs = given.map((pack) => (pack.device === PROBE_DEVICE_ID ? withoutReadings(pack) : pack));
     const result = await readings.store(packs);
-    // What has no place among the readings says nothing of positions either.
+    // Ignore the positions in packs that could not be stored.
     const storable = packs.filter((_, index) => !result.unstorable.has(index));
     await strays.report(await positions.store(storable));
     clocks.observe(packs.filter(({ device }) => device !== PROBE_DEVICE_ID));
@@ -32,7 +32,7 @@ export class PackStore {
   }
 }
 
-/** What proves the way is no reading of anything. */
+/** Health probe messages are not telemetry, so their readings are dropped. */
 const withoutReadings = (pack: AdmittedPack): AdmittedPack => ({
   ...pack,
   ...{ metrics: [], units: [], metric: [], time_us: [], value: [], sum: undefined },

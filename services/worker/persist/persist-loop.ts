@@ -9,36 +9,36 @@ import { GroupReader } from '../../../platform/redis/group-reader.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { DeadLetterWriter, type ShardLetter } from './dead-letter-writer.ts';
+import { DeadLetterWriter, type ShardDeadLetter } from './dead-letter-writer.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 import type { PackStore } from './pack-store.ts';
 import type { StoreResult } from './readings-store.ts';
 
 export interface PersistOptions {
-  /** Entries of a shard at once, at most. */
+  /** Maximum number of entries read from a shard at once. */
   readonly readCount: number;
-  /** Readings stored in one statement, at most. */
+  /** Maximum number of readings stored in one statement. */
   readonly batchReadings: number;
-  /** How long a batch that is small may gather what else comes. */
+  /** How long to wait after a small batch for more entries to accumulate. */
   readonly batchMs: number;
 }
 
 interface Entry {
   readonly shard: number;
   readonly id: string;
-  /** Of the pack as it was in the log. */
+  /** Length of the serialised pack in the log. */
   readonly length: number;
   readonly pack: AdmittedPack;
 }
 
 const CONSUMER = 'shard';
-/** Share of a batch from which on more is likely to wait. */
-const LARGE = 1 / 4;
-const WEIGHT_AT_FIRST = 100;
-/** What a reading takes in the log with room to spare; long texts count as so many readings more. */
+/** A pass that fills this fraction of a batch suggests a backlog, so the next one starts at once. */
+const BACKLOG_FRACTION = 1 / 4;
+const INITIAL_MEAN_WEIGHT = 100;
+/** Generous size of one reading in the log; used to weigh packs with long strings. */
 const BYTES_PER_READING = 400;
 
-/** Moves packs from the log to the store: reads as a consumer group, stores, and acknowledges after the commit. */
+/** Moves packs from the log to the database: reads as a consumer group, stores, and acknowledges after the commit. */
 export class PersistLoop {
   readonly #reader: GroupReader;
   readonly #redis: Redis;
@@ -47,12 +47,12 @@ export class PersistLoop {
   readonly #metrics: PersistMetrics;
   readonly #deadLetters: DeadLetterWriter;
   #shards = 1;
-  /** Of an entry, in the last pass that had any. */
-  #meanWeight = WEIGHT_AT_FIRST;
+  /** Mean weight of an entry in the last non-empty pass. */
+  #meanWeight = INITIAL_MEAN_WEIGHT;
 
   /**
-   * @param redis blocks while it reads, so it is shared with nothing. What was read is acknowledged on it, too: a connection that
-   *   nobody uses for long may have gone silent, and only one that owes an answer is found out.
+   * @param redis dedicated connection for blocking reads. Acknowledgements use it too, because a second, mostly idle
+   * connection could die unnoticed.
    */
   constructor(
     redis: Redis,
@@ -75,9 +75,10 @@ export class PersistLoop {
   }
 
   /**
-   * @param shards to their fencing tokens: those that this worker has; at least one
-   * @param stop   leaves the batches behind the first to whoever has the shards next, unacknowledged. The first is stored: whoever
-   *   has taken over already sees what was read here only when they look back.
+   * Reads and stores one round of entries.
+   * @param shards fencing token by shard; not empty
+   * @param stop skips all batches after the first, leaving them pending for the next owner. The first is always stored,
+   * since a new owner sees these entries only when it rescans the pending list.
    */
   async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<void> {
     const startedMs = performance.now();
@@ -85,7 +86,7 @@ export class PersistLoop {
     this.#shards = shards.size;
     const readable = new Map([...shards].map(([shard, token]) => [redisKeys.readings(shard), token]));
     await this.#reader.pass(readable, async (streams) => {
-      const letters: ShardLetter[] = [];
+      const letters: ShardDeadLetter[] = [];
       const entries = parseEntries(shards.keys(), streams, letters);
       weight = entries.reduce((sum, entry) => sum + weightOf(entry), 0);
       if (entries.length > 0) this.#meanWeight = weight / entries.length;
@@ -95,28 +96,28 @@ export class PersistLoop {
         isFirst = false;
         await this.#persist(batch, letters, stop);
       }
-      // Last, so that a letter that cannot be written keeps nothing from being stored.
+      // Done last, so that a failure here cannot keep readings from being stored.
       await this.#deadLetters.write(letters);
     });
-    // What came meanwhile and what comes now is one statement then, and one sync of the database's disk.
+    // Let entries accumulate, so that they share one statement and one fsync.
     const { batchReadings, batchMs } = this.#options;
-    if (weight >= batchReadings * LARGE || stop?.aborted === true) return;
+    if (weight >= batchReadings * BACKLOG_FRACTION || stop?.aborted === true) return;
     await delay(Math.max(0, startedMs + batchMs - performance.now()), undefined, { signal: stop }).catch(
       () => undefined,
     );
   }
 
-  /** As many as make a batch, so that neither a batch is small nor its entries many when much waits. */
+  /** Returns how many entries to read per shard to fill about one batch. */
   #readCount(): number {
     const { readCount, batchReadings } = this.#options;
     return Math.min(readCount, Math.ceil(batchReadings / this.#meanWeight / this.#shards));
   }
 
   /**
-   * A batch that fails on its data is halved until the entry that does so is alone, and one that takes too long until it does
-   * not; whatever else fails is the caller's.
+   * Stores a batch. On a data error, bisects it to isolate the bad entry; on a timeout, splits it until it succeeds.
+   * Other errors propagate.
    */
-  async #persist(batch: readonly Entry[], letters: ShardLetter[], stop: AbortSignal | undefined): Promise<void> {
+  async #persist(batch: readonly Entry[], letters: ShardDeadLetter[], stop: AbortSignal | undefined): Promise<void> {
     let result: StoreResult;
     try {
       const startedMs = performance.now();
@@ -145,7 +146,7 @@ export class PersistLoop {
   async #acknowledge(
     batch: readonly Entry[],
     { unstorable, conflicts }: StoreResult,
-    letters: ShardLetter[],
+    letters: ShardDeadLetter[],
   ): Promise<void> {
     const stored = batch.filter((_, index) => !unstorable.has(index) && !conflicts.has(index));
     await Promise.all(
@@ -165,11 +166,11 @@ export class PersistLoop {
   }
 }
 
-/** Shard by shard, in the order of the log. What cannot be read becomes a letter. */
+/** Parses entries shard by shard, in log order. Unparsable entries are added to `letters`. */
 function parseEntries(
   shards: Iterable<number>,
   streams: ReadonlyMap<string, readonly StreamEntry[]>,
-  letters: ShardLetter[],
+  letters: ShardDeadLetter[],
 ): readonly Entry[] {
   const entries: Entry[] = [];
   for (const shard of shards) {
@@ -200,7 +201,7 @@ function* batchesOf(entries: readonly Entry[], maxWeight: number): Generator<rea
   if (batch.length > 0) yield batch;
 }
 
-/** In readings, of the usual size. */
+/** Estimates the cost of storing an entry, in units of one ordinary reading. */
 function weightOf({ pack, length }: Entry): number {
   return Math.max(1, pack.metric.length, length / BYTES_PER_READING);
 }

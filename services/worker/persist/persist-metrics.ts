@@ -8,7 +8,7 @@ interface Distribution {
   observe(value: number): void;
 }
 
-/** What storing readings counts: metrics of the process, or what tells them across a thread. */
+/** The metrics that storage updates: either the process's own, or proxies that post from the storage thread. */
 export interface PersistMetrics {
   readonly readingsStored: Total;
   readonly readingsKnown: Total;

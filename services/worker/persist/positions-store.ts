@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { positionsOf } from '../../../contracts/redis/pack-positions.ts';
-import type { StrayPosition } from '../security/stray-reports.ts';
+import type { MovedDevicePosition } from '../security/moved-device-reporter.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
-/** Receivers err by tens of metres, and indoors by hundreds; who carries a device away goes further. */
-const STRAY_BEYOND_M = 1000;
+/** Distance at which a fixed device counts as moved. GNSS errors reach tens of metres, or hundreds indoors. */
+const MOVED_THRESHOLD_M = 1000;
 
 interface Columns {
   readonly device: string[];
@@ -17,9 +17,8 @@ interface Columns {
 }
 
 /**
- * Stores what devices say of their position, each once. Three statements and no transaction: each of them changes nothing
- * when it runs again, all of them run before the packs are acknowledged, and none holds a lock while it waits for that of
- * another. Rows are sorted as those of the readings are.
+ * Stores the positions that devices report. The three statements need no transaction: each is idempotent, and all run
+ * before the packs are acknowledged. Rows are inserted in key order to avoid deadlocks.
  */
 export class PositionsStore {
   readonly #database: Pool;
@@ -30,8 +29,11 @@ export class PositionsStore {
     this.#partitions = partitions;
   }
 
-  /** Answers the newest stray position of each fixed device that has one, also when it was stored before. */
-  async store(packs: readonly AdmittedPack[]): Promise<readonly StrayPosition[]> {
+  /**
+   * Stores the packs' positions. Returns the newest position of each fixed device that appears to have moved, even if
+   * it was already stored.
+   */
+  async store(packs: readonly AdmittedPack[]): Promise<readonly MovedDevicePosition[]> {
     try {
       return await this.#store(packs);
     } catch (error) {
@@ -40,7 +42,7 @@ export class PositionsStore {
     }
   }
 
-  async #store(packs: readonly AdmittedPack[]): Promise<readonly StrayPosition[]> {
+  async #store(packs: readonly AdmittedPack[]): Promise<readonly MovedDevicePosition[]> {
     const columns = columnsOf(packs);
     if (columns.device.length === 0) return [];
     await this.#partitions.ensureFor('device_positions', columns.timeUs);
@@ -55,12 +57,15 @@ export class PositionsStore {
        ON CONFLICT DO NOTHING`,
       [columns.device, columns.timeUs, columns.lat, columns.lon, columns.altM, columns.receivedUs],
     );
-    await this.#keepNewest(columns);
-    return await this.#findStrays(columns);
+    await this.#updateNewest(columns);
+    return await this.#findMoved(columns);
   }
 
-  /** From the rows that are stored: when a device gives two positions for one time, the first one stays everywhere. */
-  async #keepNewest(columns: Columns): Promise<void> {
+  /**
+   * Updates `newest_positions` from the stored rows, so that the first of two positions with the same time wins in both
+   * tables.
+   */
+  async #updateNewest(columns: Columns): Promise<void> {
     const newest = new Map<string, number>();
     for (const [index, device] of columns.device.entries()) {
       newest.set(device, Math.max(newest.get(device) ?? -Infinity, columns.timeUs[index] ?? 0));
@@ -79,7 +84,7 @@ export class PositionsStore {
     );
   }
 
-  async #findStrays(columns: Columns): Promise<readonly StrayPosition[]> {
+  async #findMoved(columns: Columns): Promise<readonly MovedDevicePosition[]> {
     const { rows } = await this.#database.query<{
       device: string;
       timeUs: string;
@@ -93,7 +98,7 @@ export class PositionsStore {
        JOIN devices d ON d.id = p.device_id AND d.class = 'fixed'
        WHERE NOT ST_DWithin(d.position, ST_SetSRID(ST_MakePoint(p.lon, p.lat), 4326)::geography, $6)
        ORDER BY d.id, p.time_us DESC`,
-      [columns.device, columns.timeUs, columns.lat, columns.lon, columns.receivedUs, STRAY_BEYOND_M],
+      [columns.device, columns.timeUs, columns.lat, columns.lon, columns.receivedUs, MOVED_THRESHOLD_M],
     );
     return rows.map(({ device, timeUs, receivedUs, distanceM }) => {
       return { device, timeUs: Number(timeUs), receivedUs: Number(receivedUs), distanceM };

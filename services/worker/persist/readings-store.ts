@@ -10,18 +10,18 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 import { isDelayedEnvelope, isLateReading } from '../../../core/telemetry/reading.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import { inKeyOrder, packAt, readingAt, type NumberedPack, type OrderedBatch } from './key-order.ts';
+import { sortByKey, packIndexOf, readingIndexOf, type ResolvedPack, type OrderedBatch } from './key-order.ts';
 import type { MetricDirectory } from './metric-directory.ts';
 import { copyReadings } from './readings-copy.ts';
-import { addToStored, SUMMED_BELOW, type SumsTable } from './sums.ts';
+import { mergeRollupsCte, MAX_SUMMED_MAGNITUDE, type RollupTable } from './rollups.ts';
 
 export interface StoreResult {
-  /** Rows that were not there before. */
+  /** Number of readings that were not already stored. */
   readonly stored: number;
   readonly offered: number;
-  /** Why a pack, by its position, can never be stored. */
+  /** Why a pack can never be stored, by its index in the batch. */
   readonly unstorable: ReadonlyMap<number, DeadLetterReason>;
-  /** Readings of a pack, by its position, for whose key another value is stored: their indexes. */
+  /** Indexes of the readings that conflict with a different stored value, by the pack's index in the batch. */
   readonly conflicts: ReadonlyMap<number, readonly number[]>;
 }
 
@@ -38,21 +38,21 @@ interface Columns {
   readonly held: boolean[];
 }
 
-/** A batch that fails leaves its rows for the vacuum: one in so many at most. */
-const CAREFUL_BATCHES = 64;
+/** Batches that use ON CONFLICT after a duplicate key. Limits the dead rows left by failed optimistic inserts. */
+const DEDUPLICATING_BATCHES = 64;
 
 /**
- * Stores packs in one transaction, at first as if none of the rows were there: see key-order.ts for their order. A row that is there
- * already stays as it is, so that a redelivery and a device's re-send change nothing.
+ * Stores a batch of packs in one transaction, optimistically assuming that all rows are new. Existing rows never
+ * change, so redeliveries and device retries are harmless.
  */
 export class ReadingsStore {
   readonly #database: Pool;
   readonly #metrics: MetricDirectory;
   readonly #partitions: PartitionCreator;
-  /** So many batches to come may have rows that are there: where one is, as after a crash, there are more. */
-  #carefulBatches = 0;
-  /** Whether the database takes COPY; undefined until it is asked. */
-  #takesCopy: boolean | undefined;
+  /** Remaining batches that expect duplicates, which come in bursts, for example after a crash. */
+  #deduplicatingBatches = 0;
+  /** Whether the database supports COPY; undefined until checked. */
+  #supportsCopy: boolean | undefined;
 
   constructor(database: Pool, metrics: MetricDirectory, partitions: PartitionCreator) {
     this.#database = database;
@@ -64,24 +64,24 @@ export class ReadingsStore {
     try {
       return await this.#store(packs);
     } catch (error) {
-      this.#metrics.forget();
+      this.#metrics.clearCache();
       this.#partitions.clearCache();
-      this.#takesCopy = undefined;
+      this.#supportsCopy = undefined;
       throw error;
     }
   }
 
   async #store(packs: readonly AdmittedPack[]): Promise<StoreResult> {
-    await this.#metrics.learn(packs);
+    await this.#metrics.register(packs);
     const unstorable = new Map<number, DeadLetterReason>();
-    const storable: NumberedPack[] = [];
+    const storable: ResolvedPack[] = [];
     for (const [position, pack] of packs.entries()) {
-      const metricIds = this.#metrics.numberOf(pack);
+      const metricIds = this.#metrics.idsOf(pack);
       if (typeof metricIds === 'string') unstorable.set(position, metricIds);
       else storable.push({ pack, position, metricIds });
     }
-    const batch = inKeyOrder(storable);
-    const offered = batch.places.length;
+    const batch = sortByKey(storable);
+    const offered = batch.refs.length;
     if (offered === 0) return { stored: 0, offered, unstorable, conflicts: new Map() };
     for (const table of ['readings', 'readings_minute', 'readings_hour'] as const) {
       await this.#partitions.ensureFor(table, batch.daysUs);
@@ -91,21 +91,21 @@ export class ReadingsStore {
     return { stored, offered, unstorable, conflicts };
   }
 
-  /** Answers how many rows were not there before. */
+  /** Inserts the batch and returns the number of new rows. */
   async #insert(batch: OrderedBatch): Promise<number> {
-    if (this.#carefulBatches > 0) this.#carefulBatches -= 1;
+    if (this.#deduplicatingBatches > 0) this.#deduplicatingBatches -= 1;
     else {
       try {
-        this.#takesCopy ??= await takesCopy(this.#database);
-        if (!this.#takesCopy) return await this.#run(INSERT_NEW, batch);
+        this.#supportsCopy ??= await supportsCopy(this.#database);
+        if (!this.#supportsCopy) return await this.#run(INSERT_NEW, batch);
         await copyReadings(this.#database, batch);
-        return batch.places.length;
+        return batch.refs.length;
       } catch (error) {
         if (!isUniqueViolation(error)) throw error;
-        this.#carefulBatches = CAREFUL_BATCHES;
+        this.#deduplicatingBatches = DEDUPLICATING_BATCHES;
       }
     }
-    return await this.#run(INSERT_UNKNOWN, batch);
+    return await this.#run(INSERT_SKIPPING_EXISTING, batch);
   }
 
   async #run(sql: string, batch: OrderedBatch): Promise<number> {
@@ -120,8 +120,8 @@ export class ReadingsStore {
   }
 
   /**
-   * Rows never change, so that it does not matter when this looks, or how often. OFFSET 0 has the planner look each key up in
-   * its partition: left to itself it reads all of them, for it does not count on skipping the others.
+   * Finds readings whose key is stored with a different value. Rows never change, so this needs no transaction. OFFSET
+   * 0 forces an index lookup per key; otherwise the planner scans all partitions.
    */
   async #findConflicts(batch: OrderedBatch): Promise<Map<number, number[]>> {
     const { rows } = await this.#database.query<{ place: number }>(
@@ -138,18 +138,18 @@ export class ReadingsStore {
     );
     const conflicts = new Map<number, number[]>();
     for (const { place: row } of rows) {
-      const place = batch.places[row - 1] ?? 0;
-      const position = batch.packs[packAt(place)]?.position ?? 0;
+      const place = batch.refs[row - 1] ?? 0;
+      const position = batch.packs[packIndexOf(place)]?.position ?? 0;
       const known = conflicts.get(position);
-      if (known === undefined) conflicts.set(position, [readingAt(place)]);
-      else known.push(readingAt(place));
+      if (known === undefined) conflicts.set(position, [readingIndexOf(place)]);
+      else known.push(readingIndexOf(place));
     }
     return conflicts;
   }
 }
 
-/** The embedded database does not. */
-async function takesCopy(database: Pool): Promise<boolean> {
+/** The embedded database does not support COPY. */
+async function supportsCopy(database: Pool): Promise<boolean> {
   const { rows } = await database.query<{ version: string }>('SELECT version()');
   return rows[0]?.version.includes('emscripten') !== true;
 }
@@ -158,13 +158,13 @@ function isUniqueViolation(error: unknown): boolean {
   return error instanceof DatabaseError && error.code === '23505';
 }
 
-function columnsOf({ packs, places }: OrderedBatch): Columns {
+function columnsOf({ packs, refs }: OrderedBatch): Columns {
   const columns = emptyColumns();
-  for (const place of places) {
-    const numbered = packs[packAt(place)];
-    if (numbered === undefined) continue;
-    const { pack, metricIds } = numbered;
-    const index = readingAt(place);
+  for (const place of refs) {
+    const resolved = packs[packIndexOf(place)];
+    if (resolved === undefined) continue;
+    const { pack, metricIds } = resolved;
+    const index = readingIndexOf(place);
     const timeUs = pack.time_us[index] ?? 0;
     const value = pack.value[index];
     const envelope = { createdUs: pack.created_us, receivedUs: pack.received_us };
@@ -182,7 +182,7 @@ function columnsOf({ packs, places }: OrderedBatch): Columns {
   return columns;
 }
 
-/** The parameters that say what was measured. */
+/** Encodes the key and value columns as statement parameters. */
 function valuesOf({ device, metricId, timeUs, value, text, bool, sum }: Columns): Buffer[] {
   return [
     encodeTextArray(device),
@@ -195,16 +195,16 @@ function valuesOf({ device, metricId, timeUs, value, text, bool, sum }: Columns)
   ];
 }
 
-function sumsOfInserted(table: SumsTable, stride: string): string {
-  return addToStored(
+function rollupsOfInserted(table: RollupTable, stride: string): string {
+  return mergeRollupsCte(
     table,
     `SELECT device_id, metric_id, date_bin('${stride}', time, timestamptz 'epoch'), count(*), count(value),
-                sum(value) FILTER (WHERE abs(value) < ${SUMMED_BELOW}), min(value), max(value)
+                sum(value) FILTER (WHERE abs(value) < ${MAX_SUMMED_MAGNITUDE}), min(value), max(value)
          FROM inserted GROUP BY 1, 2, 3`,
   );
 }
 
-/** The sums are of the rows that were inserted, so that they count each row once. */
+/** Builds the INSERT statement. Rollups are computed from the inserted rows, so that each reading counts once. */
 function insertStatement(onConflict: string): string {
   return `WITH inserted AS (
          INSERT INTO readings
@@ -213,15 +213,15 @@ function insertStatement(onConflict: string): string {
                               $7::float8[], $8::timestamptz[], $9::boolean[], $10::boolean[])
          ${onConflict}
          RETURNING device_id, metric_id, time, value),
-       ${sumsOfInserted('readings_minute', '1 minute')},
-       ${sumsOfInserted('readings_hour', '1 hour')}
+       ${rollupsOfInserted('readings_minute', '1 minute')},
+       ${rollupsOfInserted('readings_hour', '1 hour')}
        SELECT count(*)::int AS stored FROM inserted`;
 }
 
-/** Fails when any of the rows is there. Takes two thirds of the time: nothing is looked up before it is inserted. */
+/** Fails if any row exists, but takes a third less time than ON CONFLICT. */
 const INSERT_NEW = insertStatement('');
-/** Leaves out what is there. */
-const INSERT_UNKNOWN = insertStatement('ON CONFLICT DO NOTHING');
+/** Skips rows that already exist. */
+const INSERT_SKIPPING_EXISTING = insertStatement('ON CONFLICT DO NOTHING');
 
 function emptyColumns(): Columns {
   return {

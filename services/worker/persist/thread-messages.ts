@@ -1,28 +1,28 @@
 import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 
-/** What the thread that stores readings is asked for. Each request but `stop` and `close` has a reply. */
-export type StoringRequest =
+/** A request to the storage thread. All except `stop` and `close` get a reply. */
+export type StorageRequest =
   | { readonly kind: 'pass'; readonly id: number; readonly lane: number; readonly shards: ReadonlyMap<number, number> }
   | { readonly kind: 'flush-clocks'; readonly id: number }
-  /** A pass is to leave what it has not begun. */
+  /** Aborts a running pass before its next batch. */
   | { readonly kind: 'stop'; readonly id: number }
   | { readonly kind: 'close' };
 
-/** What it says of itself, for the metrics of the process. */
-export type StoringNews =
+/** A metrics update from the storage thread. */
+export type StorageMetricsUpdate =
   | { readonly kind: 'stored' | 'known' | 'rows' | 'seconds'; readonly value: number }
   | { readonly kind: 'dead-letters'; readonly reason: DeadLetterReason; readonly value: number }
   | { readonly kind: 'connection'; readonly name: string; readonly status: string; readonly event?: 'close' | 'end' }
-  | ({ readonly kind: 'pool' } & PoolUse);
+  | ({ readonly kind: 'pool' } & PoolUsage);
 
-export interface StoringReply {
+export interface StorageReply {
   readonly kind: 'done';
   readonly id: number;
-  /** Why it failed. */
+  /** Set if the request failed. */
   readonly error?: unknown;
 }
 
-export interface PoolUse {
+export interface PoolUsage {
   readonly idleCount: number;
   readonly totalCount: number;
   readonly waitingCount: number;

@@ -1,12 +1,11 @@
 #!lua flags=allow-oom
--- Puts an entry of the log, or the parts of it that cannot be stored, among the dead letters and acknowledges it: both or
--- neither, and once, however often the entry is delivered. Also while Redis is full: what waits here would wait for ever.
+-- Atomically writes a dead letter and acknowledges its log entry, at most once per entry. Runs even when Redis is out
+-- of memory, or the entry would block the log forever.
 --
--- KEYS[1]  stream of dead letters, KEYS[2] stream of readings, both of one shard
--- ARGV[1]  consumer group, ARGV[2] id of the entry, then the fields of the letter
+-- KEYS[1]  dead-letter stream, KEYS[2] readings stream of the same shard
+-- ARGV[1]  consumer group, ARGV[2] entry id, then the dead letter's fields
 --
--- Returns 1, or 0 when somebody has acknowledged the entry already. A letter that cannot be written ends the script, and the
--- entry stays.
+-- Returns 1, or 0 if the entry was already acknowledged. If XADD fails, the entry stays pending.
 
 local pending = redis.call('XPENDING', KEYS[2], ARGV[1], ARGV[2], ARGV[2], 1)
 if #pending == 0 then

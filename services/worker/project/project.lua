@@ -1,17 +1,17 @@
--- Writes a part of the registry's projection, if it is still at the version that the caller read and nobody else has begun
--- to write since the caller did.
+-- Writes one batch of the registry projection, provided that its version is unchanged and no other writer has started
+-- since this one.
 --
 -- KEYS[1]   version
--- KEYS[2]   writer
--- KEYS[3..] hashes of the projection
--- ARGV[1]   version that the projection must be at, "" when there must be none
--- ARGV[2]   version that it is at afterwards, or "" when more parts follow
--- ARGV[3]   channel that announces a version
--- ARGV[4]   name of the caller's attempt
--- ARGV[5]   "first" for its first part, "next" for the others
--- ARGV[6..] triples: number of the hash among KEYS[3..], field, value ("" removes the field)
+-- KEYS[2]   current writer
+-- KEYS[3..] projection hashes
+-- ARGV[1]   expected version; "" if there must be none
+-- ARGV[2]   new version, or "" if more batches follow
+-- ARGV[3]   channel on which the new version is published
+-- ARGV[4]   unique id of this write attempt
+-- ARGV[5]   "first" for the attempt's first batch, else "next"
+-- ARGV[6..] triples: hash index among KEYS[3..], field, value ("" deletes the field)
 --
--- Returns 1, or 0 and does nothing when the projection is at another version or has another writer.
+-- Returns 1, or 0 without changes if the version or the writer differs.
 
 if (redis.call('GET', KEYS[1]) or '') ~= ARGV[1] then
   return 0
@@ -30,7 +30,7 @@ for i = 6, #ARGV, 3 do
   end
 end
 if ARGV[2] ~= '' then
-  -- Redis undoes nothing of a script that fails.
+  -- Check the permission first: Redis does not roll back a failed script.
   if redis.acl_check_cmd and not redis.acl_check_cmd('PUBLISH', ARGV[3], '') then
     return redis.error_reply('NOPERM this user may not publish on the channel ' .. ARGV[3])
   end

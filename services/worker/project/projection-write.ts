@@ -12,13 +12,16 @@ export const PROJECTION_HASHES = [
   redisKeys.ruleExtensions,
 ] as const;
 
-/** A larger part would hold Redis up for more than a few milliseconds. */
-const TRIPLES_PER_PART = 500;
+/** Larger batches would block Redis for more than a few milliseconds. */
+const UPDATES_PER_BATCH = 500;
 
-/** Number of the hash among those of the projection, from 1; an empty value removes the field. */
-export type Triple = readonly [hash: number, field: string, value: string];
+/** One field update: the 1-based index into `PROJECTION_HASHES`, the field, and its value ("" deletes it). */
+export type HashFieldUpdate = readonly [hash: number, field: string, value: string];
 
-/** One attempt to bring the projection from one version to another, in parts. Each answers false when another projector has overtaken it. */
+/**
+ * One attempt to update the projection to a new version, in batches. Methods return false if another projector has
+ * taken over.
+ */
 export class ProjectionWrite {
   readonly #script: Script;
   readonly #channel: string;
@@ -28,8 +31,8 @@ export class ProjectionWrite {
   #changes = 0;
 
   /**
-   * @param channel that announces versions
-   * @param from version that the projection is at, empty for none
+   * @param channel the channel on which new versions are published
+   * @param from the projection's current version; empty if there is none
    */
   constructor(script: Script, channel: string, writer: string, from: string) {
     this.#script = script;
@@ -42,25 +45,25 @@ export class ProjectionWrite {
     return this.#changes;
   }
 
-  async parts(triples: readonly Triple[]): Promise<boolean> {
-    for (let start = 0; start < triples.length; start += TRIPLES_PER_PART) {
-      if (!(await this.#send('', triples.slice(start, start + TRIPLES_PER_PART)))) return false;
+  async apply(updates: readonly HashFieldUpdate[]): Promise<boolean> {
+    for (let start = 0; start < updates.length; start += UPDATES_PER_BATCH) {
+      if (!(await this.#send('', updates.slice(start, start + UPDATES_PER_BATCH)))) return false;
     }
     return true;
   }
 
-  /** From here on the projection is at this version, and everybody is told. */
+  /** Sets the projection's new version and publishes it. */
   async finish(version: string): Promise<boolean> {
     return await this.#send(version, []);
   }
 
-  async #send(to: string, triples: readonly Triple[]): Promise<boolean> {
+  async #send(to: string, updates: readonly HashFieldUpdate[]): Promise<boolean> {
     const step = this.#begun ? 'next' : 'first';
     this.#begun = true;
-    this.#changes += triples.length;
+    this.#changes += updates.length;
     const reply = await this.#script(
       [redisKeys.registryVersion, redisKeys.registryWriter, ...PROJECTION_HASHES],
-      [this.#from, to, this.#channel, this.#writer, step, ...triples.flat()],
+      [this.#from, to, this.#channel, this.#writer, step, ...updates.flat()],
     );
     return reply === 1;
   }

@@ -6,7 +6,7 @@ import { channelIn } from '../../../platform/redis/channel-in.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
-import { ProjectionWrite, PROJECTION_HASHES, type Triple } from './projection-write.ts';
+import { ProjectionWrite, PROJECTION_HASHES, type HashFieldUpdate } from './projection-write.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import {
   loadRegistryRows,
@@ -17,11 +17,11 @@ import {
 } from './registry-source.ts';
 
 /**
- * Keeps the projection of the registry in Redis at the version of the database. Every write names the version that it
- * builds on and who writes, so that two projectors cannot undo each other's work; a projection that is missing, from
- * another database, or holds what the database no longer has, is made anew.
+ * Keeps the registry's projection in Redis in sync with the database. Each write names its base version and writer, so
+ * that concurrent projectors cannot undo each other. A projection that is missing, from another database, or has stale
+ * records is rebuilt.
  */
-export class Projector {
+export class RegistryProjector {
   readonly #redis: Redis;
   readonly #database: Pool;
   readonly #metrics: WorkerMetrics;
@@ -45,12 +45,12 @@ export class Projector {
     this.#raise = defineScript(redis, 'ttRaiseTrust', 'raise-trust.lua', import.meta.url);
   }
 
-  /** Of the registry in the database, as last read. */
+  /** The registry version last read from the database. */
   get version(): number {
     return this.#version;
   }
 
-  /** Since the projection was last seen at the version of the database. */
+  /** Seconds since the projection was last known to match the database. */
   get staleSeconds(): number {
     return (performance.now() - this.#currentAtMs) / 1000;
   }
@@ -60,7 +60,7 @@ export class Projector {
     if (await this.#bringUpToDate()) this.#currentAtMs = startedMs;
   }
 
-  /** False when another projector came in between. */
+  /** Returns false if another projector interfered. */
   async #bringUpToDate(): Promise<boolean> {
     const [{ version, trust }, [projected = null, named = null]] = await Promise.all([
       loadRegistryVersions(this.#database),
@@ -72,26 +72,27 @@ export class Projector {
     const write = new ProjectionWrite(this.#script, channel, randomUUID(), projected ?? '');
     const isNew = projected === null || BigInt(projected) > BigInt(version);
     const after = named !== null && projected !== null && BigInt(named) <= BigInt(projected) ? named : '0';
-    if (!isNew && !(await write.parts(triplesOf(await loadRegistryRows(this.#database, after))))) return false;
-    const whole = isNew || (await this.#holdsTooMuch());
+    if (!isNew && !(await write.apply(updatesOf(await loadRegistryRows(this.#database, after))))) return false;
+    const whole = isNew || (await this.#hasStaleRecords());
     if (whole) {
       const rows = await loadRegistryRows(this.#database, '0');
-      if (!(await write.parts([...triplesOf(rows), ...(await this.#leftovers(rows))]))) return false;
+      if (!(await write.apply([...updatesOf(rows), ...(await this.#staleFields(rows))]))) return false;
     }
-    // After the records and before the version: who is told that the trust has changed finds the new records.
+    // Raise the trust version after the records and before the version, so that a process that sees it finds the new
+    // records.
     if (isNew || trust !== this.#trust) await this.#raiseTrust(trust, isNew);
     await this.#redis.set(redisKeys.reportIntervals, await loadReportIntervals(this.#database));
     const isDone = await write.finish(version);
     if (isDone) {
       await this.#redis.set(redisKeys.registryNamedVersion, version);
       this.#metrics.projections.inc();
-      this.#log.info({ version, whole, changes: write.changes }, 'the registry is projected');
+      this.#log.info({ version, whole, changes: write.changes }, 'projected the registry to Redis');
     }
     return isDone;
   }
 
-  /** A row that was deleted leaves no trace in the database but its absence. */
-  async #holdsTooMuch(): Promise<boolean> {
+  /** Detects deleted rows, which leave no trace in the database, by comparing record counts. */
+  async #hasStaleRecords(): Promise<boolean> {
     const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions } =
       await loadRegistrySizes(this.#database);
     const held = await Promise.all(PROJECTION_HASHES.map((hash) => this.#redis.hlen(hash)));
@@ -106,26 +107,30 @@ export class Projector {
     this.#trust = trust;
   }
 
-  /** Fields in Redis that the database does not have. */
-  async #leftovers(rows: RegistryRows): Promise<Triple[]> {
+  /** Returns deletions for the Redis fields that are no longer in the database. */
+  async #staleFields(rows: RegistryRows): Promise<HashFieldUpdate[]> {
     const known = mapsOf(rows);
-    const triples: Triple[] = [];
+    const updates: HashFieldUpdate[] = [];
     for (const [index, hash] of PROJECTION_HASHES.entries()) {
       for (const field of await this.#redis.hkeys(hash)) {
-        if (known[index]?.has(field) !== true) triples.push([index + 1, field, '']);
+        if (known[index]?.has(field) !== true) updates.push([index + 1, field, '']);
       }
     }
-    return triples;
+    return updates;
   }
 }
 
-function triplesOf(rows: RegistryRows): Triple[] {
+function updatesOf(rows: RegistryRows): HashFieldUpdate[] {
   return mapsOf(rows).flatMap((records, index) =>
-    [...records].map(([field, record]): Triple => [index + 1, field, record === null ? '' : JSON.stringify(record)]),
+    [...records].map(([field, record]): HashFieldUpdate => [
+      index + 1,
+      field,
+      record === null ? '' : JSON.stringify(record),
+    ]),
   );
 }
 
-/** In the order of the hashes. */
+/** Returns the record maps in the order of `PROJECTION_HASHES`. */
 function mapsOf(rows: RegistryRows): readonly ReadonlyMap<string, unknown>[] {
   return [
     rows.devices,

@@ -1,10 +1,10 @@
--- Raises the trust version of one shard; a projector that was frozen meanwhile must not lower it.
+-- Raises a shard's trust version. Never lowers it, so that a stalled projector cannot undo a newer one.
 --
--- KEYS[1] trust version of the shard
--- ARGV[1] version
--- ARGV[2] "1" to set it in any case: the registry was restored to an older version
+-- KEYS[1] the shard's trust version
+-- ARGV[1] new version
+-- ARGV[2] "1" to set it unconditionally, after the registry was restored to an older version
 --
--- Returns 1 when it was set.
+-- Returns 1 if the version was set.
 
 if ARGV[2] ~= '1' and tonumber(redis.call('GET', KEYS[1]) or '0') >= tonumber(ARGV[1]) then
   return 0

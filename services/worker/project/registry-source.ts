@@ -11,25 +11,25 @@ import type {
 import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensions.ts';
 import { SELECT_NAMED_PLACES } from '../../../control/alerting/places/named-places.ts';
 
-/** The registry as the database holds it, in the records of contracts/redis/registry.ts. */
+/** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
   readonly devices: ReadonlyMap<string, DeviceRecordJson>;
   readonly apiKeys: ReadonlyMap<string, ApiKeyRecord>;
   readonly rules: ReadonlyMap<string, unknown>;
-  /** Null for a rule without any. */
+  /** Null for a rule without extensions. */
   readonly ruleExtensions: ReadonlyMap<string, RuleExtensionsRecord | null>;
   readonly zones: ReadonlyMap<string, ZoneRecord>;
-  /** Null for one that has been used, which nobody needs to know any more. */
+  /** Null for a used token, which is removed from the projection. */
   readonly enrolmentTokens: ReadonlyMap<string, EnrolmentTokenRecord | null>;
-  /** By network; null for one whose block was ended. */
+  /** Keyed by network; null for a block that was lifted. */
   readonly ipBlocks: ReadonlyMap<string, IpBlockRecord | null>;
-  /** Always all of them: they are few, and their zones change with any zone. */
+  /** Always loaded in full: places are few, and any zone change can affect them. */
   readonly places: ReadonlyMap<string, PlaceRecord>;
 }
 
 export interface RegistryVersions {
   readonly version: string;
-  /** Of the last change of what devices may do. */
+  /** The registry version of the last change to device permissions. */
   readonly trust: string;
 }
 
@@ -42,7 +42,7 @@ export async function loadRegistryVersions(database: Pool): Promise<RegistryVers
   return versions;
 }
 
-/** As `redisKeys.reportIntervals` holds them. */
+/** Loads the devices' report intervals as the JSON stored under `redisKeys.reportIntervals`. */
 export async function loadReportIntervals(database: Pool): Promise<string> {
   const { rows } = await database.query({
     text: 'SELECT id, report_interval_s FROM devices WHERE report_interval_s IS NOT NULL',
@@ -51,7 +51,7 @@ export async function loadReportIntervals(database: Pool): Promise<string> {
   return JSON.stringify(rows);
 }
 
-/** How much each part of the registry holds. */
+/** Number of records in each part of the registry. */
 export type RegistrySizes = Readonly<Record<keyof RegistryRows, number>>;
 
 export async function loadRegistrySizes(database: Pool): Promise<RegistrySizes> {
@@ -66,11 +66,14 @@ export async function loadRegistrySizes(database: Pool): Promise<RegistrySizes> 
      FROM (SELECT count(*)::int AS provers FROM prover) p`,
   );
   const [sizes] = rows;
-  if (sizes === undefined) throw new Error('a count answers one row');
+  if (sizes === undefined) throw new Error('the count query returned no row');
   return sizes;
 }
 
-/** What has changed after a version, `0` for all. A changed zone changes every device, so it is all then. */
+/**
+ * Loads the records changed after a version (`0` for all). A zone change reloads every device, since zone membership
+ * may differ.
+ */
 export async function loadRegistryRows(database: Pool, afterVersion: string): Promise<RegistryRows> {
   const zones = await database.query<{ record: ZoneRecord }>(
     `SELECT json_build_object('id', id, 'name', name, 'area', ST_AsGeoJSON(area)::json) AS record
@@ -80,7 +83,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   const devicesAfter = zones.rows.length > 0 ? '0' : afterVersion;
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
-  const provers = await database.query<ProverRow>(PROVERS, [afterVersion]);
+  const probeDevices = await database.query<ProbeDeviceRow>(PROBE_DEVICES, [afterVersion]);
   const rules = await database.query<{ id: string; definition: unknown; extended: RuleExtensionsRecord | null }>(
     `SELECT DISTINCT ON (id) id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition,
        CASE WHEN extensions <> '{}' THEN jsonb_build_object('kind', kind, 'extensions', extensions) END AS extended
@@ -97,10 +100,10 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
     ipBlocks: new Map(ipBlocks.rows.map(({ network, record }) => [network, record])),
     enrolmentTokens: new Map(tokens.rows.map(({ hash, record }) => [hash, record])),
     zones: new Map(zones.rows.map(({ record }) => [record.id, record])),
-    devices: new Map([...devices.rows, ...provers.rows].map(({ record }) => [record.id, record])),
+    devices: new Map([...devices.rows, ...probeDevices.rows].map(({ record }) => [record.id, record])),
     apiKeys: new Map([
       ...apiKeys.rows.map(({ id, record }) => [id, record] as const),
-      ...provers.rows.map((prover) => [prover.api_key_id, prover.api_key] as const),
+      ...probeDevices.rows.map((probeDevice) => [probeDevice.api_key_id, probeDevice.api_key] as const),
     ]),
     rules: new Map(rules.rows.map(({ id, definition }) => [id, definition])),
     ruleExtensions: new Map(rules.rows.map(({ id, extended }) => [id, extended])),
@@ -112,11 +115,11 @@ const MS = (column: string): string => `floor(extract(epoch FROM ${column}) * 10
 const VALIDITY = `'not_before_ms', ${MS('k.not_before')}, 'not_after_ms', ${MS('k.not_after')},
   'revoked_at_ms', ${MS('k.revoked_at')}`;
 
-/** base64 of PostgreSQL breaks lines and is not the URL form. */
+/** SQL for base64url. PostgreSQL's base64 inserts line breaks and uses the standard alphabet. */
 const base64url = (bytes: string): string => `translate(encode(${bytes}, 'base64'), E'+/=\\n', '-_')`;
 
-/** Members that some devices alone have: left out of the others. */
-const RARE_MEMBERS = `jsonb_strip_nulls(jsonb_build_object(
+/** Optional device fields, omitted when null. */
+const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'name', d.name,
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
   'numbers', (SELECT jsonb_agg(m.name ORDER BY m.metric_id) FROM metrics m WHERE m.device_id = d.id AND m.unit IS NULL AND m.is_number)))`;
@@ -132,29 +135,29 @@ const DEVICES = `
       'public_key', ${base64url('k.public_key')}, 'thumbprint', k.thumbprint, ${VALIDITY}))
       FROM device_keys k WHERE k.device_id = d.id), '{}'),
     'metrics', coalesce((SELECT json_object_agg(m.name, m.unit) FROM metrics m WHERE m.device_id = d.id), '{}')
-  ) || ${RARE_MEMBERS} AS record
+  ) || ${OPTIONAL_FIELDS} AS record
   FROM devices d WHERE d.registry_version > $1`;
 
 const API_KEYS = `
   SELECT k.id, json_build_object('device', k.device_id, 'hash', ${base64url('k.secret_hash')}, ${VALIDITY}) AS record
   FROM api_keys k WHERE k.registry_version > $1`;
 
-interface ProverRow {
+interface ProbeDeviceRow {
   readonly record: DeviceRecordJson;
   readonly api_key_id: string;
   readonly api_key: ApiKeyRecord;
 }
 
-const ALWAYS = `'not_before_ms', NULL, 'not_after_ms', NULL, 'revoked_at_ms', NULL`;
+const ALWAYS_VALID = `'not_before_ms', NULL, 'not_after_ms', NULL, 'revoked_at_ms', NULL`;
 
-/** A device to ingest, and to nobody else. */
-const PROVERS = `
+/** The health probe's device record. It exists only in the projection, so that ingest accepts its messages. */
+const PROBE_DEVICES = `
   SELECT json_build_object(
     'id', p.id, 'class', 'fixed', 'disabled', false, 'site', NULL, 'owner', NULL, 'position', NULL, 'status', 'Test',
     'tags', json_build_array(), 'zones', json_build_array(), 'metrics', json_build_object('${PROBE_METRIC}', '${PROBE_UNIT}'),
     'keys', json_build_object('${PROBE_KEY_ID}', json_build_object(
-      'public_key', ${base64url('p.public_key')}, 'thumbprint', p.thumbprint, ${ALWAYS}))) AS record,
-    p.api_key_id, json_build_object('device', p.id, 'hash', ${base64url('p.api_key_hash')}, ${ALWAYS}) AS api_key
+      'public_key', ${base64url('p.public_key')}, 'thumbprint', p.thumbprint, ${ALWAYS_VALID}))) AS record,
+    p.api_key_id, json_build_object('device', p.id, 'hash', ${base64url('p.api_key_hash')}, ${ALWAYS_VALID}) AS api_key
   FROM prover p WHERE p.registry_version > $1`;
 
 const ENROLMENT_TOKENS = `

@@ -5,8 +5,8 @@ import { reportRetention, RETENTION_REPORT_INTERVAL_MS } from '../../../platform
 import { DemoCleaner } from '../demo/demo-cleaner.ts';
 import { passUnderLease } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
-import { AgedRows } from './aged-rows.ts';
-import { Retention } from './retention.ts';
+import { RowRetention } from './row-retention.ts';
+import { PartitionRetention } from './partition-retention.ts';
 import { sampleStorage } from './sample-storage.ts';
 
 const RETENTION_INTERVAL_MS = 600_000;
@@ -17,14 +17,18 @@ const DEMO_INTERVAL_MS = 2000;
 export function createRetentionLoops(context: WorkerContext): readonly WorkerLoop[] {
   const { config, redis, leases, shards } = context;
   const database = context.databases.write;
-  const keepDays = retentionDaysOf(config);
+  const retentionDays = retentionDaysOf(config);
   const demoCapMinutes = config.TELLTALE_WORKER_KEEP_DEMO_MINUTES;
-  const partitions = new Retention(database, new PartitionCreator(database), keepDays, context);
-  const rows = new AgedRows(database, keepDays, context);
+  const partitions = new PartitionRetention(database, new PartitionCreator(database), retentionDays, context);
+  const rows = new RowRetention(database, retentionDays, context);
   const demo = new DemoCleaner({ database, redis }, shards, demoCapMinutes);
   return [
     { name: 'retention', pauseMs: RETENTION_INTERVAL_MS, pass: () => partitions.check(Date.now()) },
-    { name: 'report retention', pauseMs: RETENTION_REPORT_INTERVAL_MS, pass: () => reportRetention(redis, keepDays) },
+    {
+      name: 'report retention',
+      pauseMs: RETENTION_REPORT_INTERVAL_MS,
+      pass: () => reportRetention(redis, retentionDays),
+    },
     { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
     {
       name: 'clean up demo',

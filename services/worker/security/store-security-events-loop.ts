@@ -8,7 +8,7 @@ import type { SecurityEventStore } from '../../../platform/postgres/security-eve
 import type { WorkerObservers } from '../observers.ts';
 import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';
 
-/** Brings the security events from their stream to the database. */
+/** Copies security events from their Redis stream to the database. */
 export class StoreSecurityEventsLoop extends StoreStreamLoop<SecurityEvent> {
   constructor(connections: StreamConnections, store: SecurityEventStore, { metrics, log }: WorkerObservers) {
     super(connections, {
@@ -18,9 +18,9 @@ export class StoreSecurityEventsLoop extends StoreStreamLoop<SecurityEvent> {
       parse: ({ id, value }) => {
         const event = parseSecurityEvent(value ?? '');
         if (event !== undefined) return event;
-        // Without a value: the stream was cut to its length before the entry was acknowledged.
+        // An entry without a value was trimmed from the stream before it was acknowledged.
         if (value === undefined) log.warn({ entry: id }, 'a security event was dropped before it was stored');
-        else log.error({ entry: id }, 'a security event cannot be read; it is not stored');
+        else log.error({ entry: id }, 'skipping a security event that cannot be parsed');
         return undefined;
       },
       store: async (events) => {

@@ -20,7 +20,7 @@ async function refusal(device: SignedDevice, records: unknown): Promise<string> 
 
 /** What a worker does with what was admitted: the metrics become known. */
 async function learnMetrics(device: SignedDevice): Promise<void> {
-  await new MetricDirectory(platform.stores.database).learn(await platform.admitted(device));
+  await new MetricDirectory(platform.stores.database).register(await platform.admitted(device));
   await platform.registry.register();
 }
 

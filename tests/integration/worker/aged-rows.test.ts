@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
-import { AgedRows } from '../../../services/worker/retention/aged-rows.ts';
+import { RowRetention } from '../../../services/worker/retention/row-retention.ts';
 import { securityEvent } from '../../support/security-events.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
@@ -40,7 +40,7 @@ test('security events and requests go when they are older than what is kept, how
   const young = [2.5, 1, 0].map((days) => securityEvent({ at_ms: NOW_MS - days * DAY_MS }));
   await new SecurityEventStore(stores.database).store([...old, ...young]);
   await storeRequests(stores, [40, 29, 0]);
-  const aged = new AgedRows(
+  const aged = new RowRetention(
     stores.database,
     { ...FOREVER, security_events: 2, registry_requests: 30 },
     unheardObservers(),
@@ -54,7 +54,7 @@ test('a worker that stops deletes no more, and two at once do not wait for each 
   await using stores = await openWorkerStores();
   await new SecurityEventStore(stores.database).store(Array.from({ length: 6000 }, () => securityEvent({ at_ms: 0 })));
   const keep = { ...FOREVER, security_events: 1 };
-  const aged = new AgedRows(stores.database, keep, unheardObservers());
+  const aged = new RowRetention(stores.database, keep, unheardObservers());
   await aged.check(NOW_MS, AbortSignal.abort());
   assert.equal((await agesOf(stores, 'security_events', 'at')).length, 6000);
   const other = await stores.database.connect();
@@ -73,7 +73,7 @@ test('a table that keeps its rows for ever keeps them', async () => {
   await using stores = await openWorkerStores();
   await new SecurityEventStore(stores.database).store([securityEvent({ at_ms: 0 })]);
   await storeRequests(stores, [1000]);
-  await new AgedRows(stores.database, FOREVER, unheardObservers()).check(NOW_MS, GOES_ON);
+  await new RowRetention(stores.database, FOREVER, unheardObservers()).check(NOW_MS, GOES_ON);
   assert.equal((await agesOf(stores, 'security_events', 'at')).length, 1);
   assert.deepEqual(await agesOf(stores, 'registry_requests', 'decided_at'), [1000]);
 });

@@ -5,7 +5,7 @@ import { Registry } from '../../support/registry.ts';
 import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
-import { PositionFollower } from '../../../services/worker/project/position-follower.ts';
+import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryRows } from '../../../services/worker/project/registry-source.ts';
 import { numberReading, packOf, positionReadings } from '../../support/admitted-packs.ts';
 import { openEmbeddedDatabase, type TestEmbeddedDatabase } from '../../support/embedded-database.ts';
@@ -57,7 +57,7 @@ test('the embedded database keeps positions and clocks as PostgreSQL does', asyn
     await readPositions(database),
     ['fixed', 'mobile'].map((device) => ({ device, timeUs: NOW_US, lat: 0.1, lon: 19, altM: 7 })),
   );
-  await new PositionFollower(database).check();
+  await new MobilePositionUpdater(database).check();
   const { devices } = await loadRegistryRows(database, '0');
   assert.deepEqual(devices.get('fixed')?.position, { lat: 0, lon: 19, alt_m: null });
   assert.deepEqual(devices.get('mobile')?.position, { lat: 0.1, lon: 19, alt_m: 7 });

@@ -9,7 +9,7 @@ import type { Actor } from '../../../control/actor.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { EvidenceLoop } from '../../../services/worker/evidence/evidence-loop.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import { Retention } from '../../../services/worker/retention/retention.ts';
+import { PartitionRetention } from '../../../services/worker/retention/partition-retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { quorumRule } from '../../support/associating.ts';
@@ -124,7 +124,7 @@ const waveformsOf = async (stores: WorkerStores, id: string, actor: Actor = ADMI
 async function dropReadings({ database }: WorkerStores): Promise<void> {
   const days = { readings: 1, readings_minute: 1, readings_hour: 1, device_positions: 1, device_hours: 1 };
   const keep = { ...days, api_requests: undefined };
-  await new Retention(database, new PartitionCreator(database), keep, unheardObservers()).check(
+  await new PartitionRetention(database, new PartitionCreator(database), keep, unheardObservers()).check(
     Date.now() + 62 * DAY_MS,
   );
   const { rows } = await database.query<{ count: number }>('SELECT count(*)::integer AS count FROM readings');

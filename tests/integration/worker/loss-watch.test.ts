@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { LogInitialiser } from '../../../services/worker/log/log-initialiser.ts';
-import { LossWatch } from '../../../services/worker/log/loss-watch.ts';
+import { LogLossDetector } from '../../../services/worker/log/log-loss-detector.ts';
 import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
@@ -11,7 +11,7 @@ import { createPersisting, persistAll } from '../../support/persisting.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 interface Watching {
-  readonly watch: LossWatch;
+  readonly watch: LogLossDetector;
   readonly lost: () => Promise<number>;
   readonly lines: readonly string[];
 }
@@ -20,7 +20,7 @@ function createWatch(stores: WorkerStores): Watching {
   const registry = new Registry();
   const lines: string[] = [];
   const log = pino({ level: 'error' }, { write: (line: string) => void lines.push(line) });
-  const watch = new LossWatch(stores.redis, { metrics: createWorkerMetrics(registry), log });
+  const watch = new LogLossDetector(stores.redis, { metrics: createWorkerMetrics(registry), log });
   const lost = async (): Promise<number> => {
     const { values } = await registry.getSingleMetric('log_lost_entries_total')!.get();
     return values[0]?.value ?? NaN;
@@ -41,7 +41,7 @@ async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readon
   await keeper.check();
   const watching = createWatch(stores);
   await append(stores, 4);
-  await watching.watch.look(EVERY_SHARD.keys());
+  await watching.watch.check(EVERY_SHARD.keys());
   return { keeper, ...watching };
 }
 
@@ -53,13 +53,13 @@ test('of logs that are flushed the worker that had them says how many acknowledg
   await append(stores, 7);
   await persistAll(createPersisting(stores).loop, stores.redis);
   await append(stores, 5);
-  await mine.watch.look(EVERY_SHARD.keys());
-  await others.watch.look([]);
+  await mine.watch.check(EVERY_SHARD.keys());
+  await others.watch.check([]);
   assert.equal(await mine.lost(), 0);
 
   await stores.redis.flushall();
-  await mine.watch.look(EVERY_SHARD.keys());
-  await others.watch.look([]);
+  await mine.watch.check(EVERY_SHARD.keys());
+  await others.watch.check([]);
   assert.deepEqual([await mine.lost(), await others.lost()], [5, 0]);
   assert.equal(mine.lines.length, 1);
   const line: unknown = JSON.parse(mine.lines[0] ?? '');
@@ -68,8 +68,8 @@ test('of logs that are flushed the worker that had them says how many acknowledg
   // Once; and what comes into the new logs is not lost.
   await keeper.check();
   await append(stores, 3);
-  await mine.watch.look(EVERY_SHARD.keys());
-  await mine.watch.look(EVERY_SHARD.keys());
+  await mine.watch.check(EVERY_SHARD.keys());
+  await mine.watch.check(EVERY_SHARD.keys());
   assert.equal(await mine.lost(), 5);
 });
 
@@ -78,15 +78,15 @@ test('a log that is another one at the next look was lost in between, also by wh
   const { keeper, watch, lost } = await watchFourPacks(stores);
   await stores.redis.flushall();
   await keeper.check();
-  await watch.look([]);
+  await watch.check([]);
   assert.equal(await lost(), 4);
 });
 
 test('a shard that another worker has taken over is not looked at any more', async () => {
   await using stores = await openWorkerStores();
   const { watch, lost } = await watchFourPacks(stores);
-  await watch.look([]);
+  await watch.check([]);
   await stores.redis.flushall();
-  await watch.look([]);
+  await watch.check([]);
   assert.equal(await lost(), 0);
 });

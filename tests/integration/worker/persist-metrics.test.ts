@@ -25,7 +25,7 @@ async function readIds(stores: WorkerStores, device: string): Promise<ReadonlyMa
 
 test('metrics are numbered in the order in which they are first seen, and keep their numbers', async () => {
   await using stores = await openWorkerStores();
-  await new MetricDirectory(stores.database).learn([packWith('dev-1', ['z', 'a']), packWith('dev-1', ['m', 'a'])]);
+  await new MetricDirectory(stores.database).register([packWith('dev-1', ['z', 'a']), packWith('dev-1', ['m', 'a'])]);
   const first = await readIds(stores, 'dev-1');
   assert.deepEqual(
     [...first],
@@ -36,9 +36,9 @@ test('metrics are numbered in the order in which they are first seen, and keep t
     ],
   );
   const restarted = new MetricDirectory(stores.database);
-  await restarted.learn([packWith('dev-1', ['b', 'm', 'a'])]);
+  await restarted.register([packWith('dev-1', ['b', 'm', 'a'])]);
   assert.deepEqual([...(await readIds(stores, 'dev-1'))], [...first, ['b', 4]]);
-  assert.deepEqual(restarted.numberOf(packWith('dev-1', ['m', 'z'])), [3, 1]);
+  assert.deepEqual(restarted.idsOf(packWith('dev-1', ['m', 'z'])), [3, 1]);
 });
 
 test('concurrent writers of one device agree on numbers without gaps, however full it is', async () => {
@@ -52,7 +52,7 @@ test('concurrent writers of one device agree on numbers without gaps, however fu
   await Promise.all(
     writers.map(async ({ directory, names: wanted }) => {
       for (let at = 0; at < wanted.length; at += 7)
-        await directory.learn([packWith('dev-1', wanted.slice(at, at + 7))]);
+        await directory.register([packWith('dev-1', wanted.slice(at, at + 7))]);
     }),
   );
   const ids = await readIds(stores, 'dev-1');
@@ -62,7 +62,7 @@ test('concurrent writers of one device agree on numbers without gaps, however fu
   );
   for (const { directory } of writers) {
     for (const name of names) {
-      const known = directory.numberOf(packWith('dev-1', [name]));
+      const known = directory.idsOf(packWith('dev-1', [name]));
       if (known !== 'too-many-metrics') assert.deepEqual(known, [ids.get(name)]);
     }
   }

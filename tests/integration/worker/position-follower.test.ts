@@ -4,7 +4,7 @@ import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { Registry } from '../../support/registry.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
-import { PositionFollower } from '../../../services/worker/project/position-follower.ts';
+import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
 import { encodePack, positionReadings } from '../../support/admitted-packs.ts';
 import { changeRegistry, createProjector, projectNow, readDevice } from '../../support/projecting.ts';
@@ -21,7 +21,7 @@ async function openJourney(stores: WorkerStores) {
   const mobile = deviceRegistration('mobile', { class: 'mobile' });
   await registry.registerDevices([deviceRegistration('fixed'), mobile]);
   const positions = new PositionsStore(stores.database, new PartitionCreator(stores.database));
-  const follower = new PositionFollower(stores.database);
+  const follower = new MobilePositionUpdater(stores.database);
   const projector = createProjector(stores);
   const where = async (device: string) => {
     await projectNow(stores, projector);
@@ -105,7 +105,7 @@ test('registering a mobile device again does not put it back', async () => {
 test('two workers that follow at once, while an operator writes, lose nothing', async () => {
   await using stores = await openWorkerStores();
   const { registry, mobile, report, where } = await openJourney(stores);
-  const others = Array.from({ length: 2 }, () => new PositionFollower(stores.openDatabase(stores.databaseUrl)));
+  const others = Array.from({ length: 2 }, () => new MobilePositionUpdater(stores.openDatabase(stores.databaseUrl)));
   for (let round = 0; round < 10; round += 1) {
     await Promise.all([
       report('mobile', NOW_US + round, round, round),

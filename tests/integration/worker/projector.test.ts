@@ -47,7 +47,7 @@ test('devices, keys, API keys, positions, zones, rules and metrics are in Redis 
     }),
   );
   assert.ok(pack !== undefined);
-  await new MetricDirectory(stores.database).learn([pack]);
+  await new MetricDirectory(stores.database).register([pack]);
   await createProjector(stores).check();
 
   const device = await readDevice(stores, 'urn:dev:1');

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import type { RetentionDays } from '../../../control/system/retention/policies.ts';
-import { Retention } from '../../../services/worker/retention/retention.ts';
+import { PartitionRetention } from '../../../services/worker/retention/partition-retention.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
@@ -22,8 +22,8 @@ const FOREVER = {
   api_requests: undefined,
 };
 
-function createRetention(stores: WorkerStores, keep: RetentionDays, database = stores.database): Retention {
-  return new Retention(database, new PartitionCreator(database), { ...FOREVER, ...keep }, unheardObservers());
+function createRetention(stores: WorkerStores, keep: RetentionDays, database = stores.database): PartitionRetention {
+  return new PartitionRetention(database, new PartitionCreator(database), { ...FOREVER, ...keep }, unheardObservers());
 }
 
 /** What the names of a table's partitions end in. */

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { checkStorage, forecastStorage } from '../../../cli/system/doctor/storage-check.ts';
 import { GROWING_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { retentionSettings } from '../../../platform/config/fragments.ts';
-import { AgedRows } from '../../../services/worker/retention/aged-rows.ts';
+import { RowRetention } from '../../../services/worker/retention/row-retention.ts';
 import { sampleStorage } from '../../../services/worker/retention/sample-storage.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
@@ -50,7 +50,7 @@ test('history is deleted only by its own setting, and never while it is active o
     const env = Object.fromEntries(
       Object.entries(days).map(([name, value]) => [`TELLTALE_WORKER_KEEP_${name}_DAYS`, String(value)]),
     );
-    const retention = new AgedRows(
+    const retention = new RowRetention(
       stores.database,
       retentionDaysOf(z.object(retentionSettings).parse(env)),
       unheardObservers(),

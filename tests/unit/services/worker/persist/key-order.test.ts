@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { inKeyOrder, packAt, readingAt, type NumberedPack } from '../../../../../services/worker/persist/key-order.ts';
+import {
+  sortByKey,
+  packIndexOf,
+  readingIndexOf,
+  type ResolvedPack,
+} from '../../../../../services/worker/persist/key-order.ts';
 import { numberReading, packOf } from '../../../../support/admitted-packs.ts';
 
 const DAY_US = 86_400_000_000;
@@ -21,14 +26,14 @@ const packs = fc.array(
 test('whatever devices send, their readings are ordered by day, device, metric and time, and each is there once', () => {
   fc.assert(
     fc.property(packs, (sent) => {
-      const numbered = sent.map(({ device, readings }, position): NumberedPack => {
+      const numbered = sent.map(({ device, readings }, position): ResolvedPack => {
         const pack = packOf({
           device,
           readings: readings.map(({ metric, us }) => numberReading(metric, MIDNIGHT_US + us, 1)),
         });
         return { pack, position, metricIds: pack.metrics.map((name) => name.charCodeAt(0)) };
       });
-      const keysOf = ({ pack, position, metricIds }: NumberedPack) =>
+      const keysOf = ({ pack, position, metricIds }: ResolvedPack) =>
         pack.time_us.map((timeUs, index) => ({
           day: Math.floor(timeUs / DAY_US),
           device: pack.device,
@@ -45,9 +50,9 @@ test('whatever devices send, their readings are ordered by day, device, metric a
             a.metric - b.metric ||
             a.timeUs - b.timeUs,
         );
-      const batch = inKeyOrder(numbered);
+      const batch = sortByKey(numbered);
       assert.deepEqual(
-        batch.places.map((place) => [batch.packs[packAt(place)]?.position, readingAt(place)]),
+        batch.refs.map((place) => [batch.packs[packIndexOf(place)]?.position, readingIndexOf(place)]),
         expected.map(({ place }) => place),
       );
       assert.deepEqual(

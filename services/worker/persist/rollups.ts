@@ -7,26 +7,28 @@ import {
   encodeTimestamptzArray,
 } from '../../../platform/postgres/binary-array.ts';
 
-/** A sum of doubles that overflows is an error, and would keep a reading out of the store that is as good as any. */
-export const SUMMED_BELOW = 1e290;
+/** Larger values are left out of rollup sums: a float8 overflow is an error and would block a valid reading. */
+export const MAX_SUMMED_MAGNITUDE = 1e290;
 
 interface Columns {
   readonly device: string[];
   readonly metricId: number[];
-  /** When the stretch begins, Unix microseconds. */
+  /** Start of the bucket, in Unix microseconds. */
   readonly timeUs: number[];
   readonly readings: number[];
-  /** So many of them are. */
+  /** Number of readings with a numeric value. */
   readonly numbers: number[];
-  /** Null when there is none to sum up. */
+  /** Null if the bucket has no summable value. */
   readonly sum: (number | null)[];
   readonly min: (number | null)[];
   readonly max: (number | null)[];
 }
 
-/** Of readings that come in the order of their keys: for each metric of a device and each stretch of time. */
-export class Sums {
-  readonly #strideUs: number;
+/**
+ * Accumulates count, sum, minimum and maximum per device, metric and time bucket. Readings must be added in key order.
+ */
+export class RollupAccumulator {
+  readonly #bucketUs: number;
   readonly #columns: Columns = {
     device: [],
     metricId: [],
@@ -47,27 +49,27 @@ export class Sums {
   #min = Infinity;
   #max = -Infinity;
 
-  constructor(strideUs: number) {
-    this.#strideUs = strideUs;
+  constructor(bucketUs: number) {
+    this.#bucketUs = bucketUs;
   }
 
-  /** @param value undefined for what is no number */
+  /** @param value undefined for a non-numeric reading */
   add(device: string, metricId: number, timeUs: number, value: number | undefined): void {
-    const isIn = timeUs >= this.#fromUs && timeUs < this.#fromUs + this.#strideUs;
+    const isIn = timeUs >= this.#fromUs && timeUs < this.#fromUs + this.#bucketUs;
     if (!isIn || metricId !== this.#metricId || device !== this.#device) this.#begin(device, metricId, timeUs);
     this.#readings += 1;
     if (value === undefined) return;
     this.#numbers += 1;
     if (value < this.#min) this.#min = value;
     if (value > this.#max) this.#max = value;
-    if (Math.abs(value) >= SUMMED_BELOW) return;
+    if (Math.abs(value) >= MAX_SUMMED_MAGNITUDE) return;
     this.#summed += 1;
     this.#sum += value;
   }
 
-  /** In the order of the columns. */
+  /** Encodes the rollups as array parameters, in table column order. */
   parameters(): readonly Buffer[] {
-    this.#keep();
+    this.#flush();
     this.#readings = 0;
     const { device, metricId, timeUs, readings, numbers, sum, min, max } = this.#columns;
     return [
@@ -83,16 +85,16 @@ export class Sums {
   }
 
   #begin(device: string, metricId: number, timeUs: number): void {
-    this.#keep();
+    this.#flush();
     this.#device = device;
     this.#metricId = metricId;
-    this.#fromUs = Math.floor(timeUs / this.#strideUs) * this.#strideUs;
+    this.#fromUs = Math.floor(timeUs / this.#bucketUs) * this.#bucketUs;
     this.#readings = this.#numbers = this.#summed = this.#sum = 0;
     this.#min = Infinity;
     this.#max = -Infinity;
   }
 
-  #keep(): void {
+  #flush(): void {
     if (this.#readings === 0) return;
     const columns = this.#columns;
     const hasNumbers = this.#numbers > 0;
@@ -107,14 +109,14 @@ export class Sums {
   }
 }
 
-export type SumsTable = 'readings_minute' | 'readings_hour';
+export type RollupTable = 'readings_minute' | 'readings_hour';
 
 /**
- * Part of a `WITH` that adds sums to those that are stored. Sorted, because two workers that add to the same ones wait for each other.
+ * Returns a CTE that merges rollups into a table. Rows are sorted so that concurrent workers cannot deadlock.
  *
- * @param rows a query of sums, in the order of the columns
+ * @param rows a query that yields rollups in table column order
  */
-export function addToStored(table: SumsTable, rows: string): string {
+export function mergeRollupsCte(table: RollupTable, rows: string): string {
   return `${table} AS (
          INSERT INTO ${table} AS r (device_id, metric_id, time, readings, numbers, sum, min, max)
          ${rows} ORDER BY device_id COLLATE "C", 2, 3
@@ -124,14 +126,18 @@ export function addToStored(table: SumsTable, rows: string): string {
                min = least(r.min, excluded.min), max = greatest(r.max, excluded.max))`;
 }
 
-function given(table: SumsTable, first: number): string {
+function mergeParameters(table: RollupTable, first: number): string {
   const types = ['text', 'smallint', 'timestamptz', 'integer', 'integer', 'float8', 'float8', 'float8'];
   const arrays = types.map((type, index) => `$${first + index}::${type}[]`);
-  return addToStored(table, `SELECT * FROM unnest(${arrays.join(', ')}) AS s (device_id)`);
+  return mergeRollupsCte(table, `SELECT * FROM unnest(${arrays.join(', ')}) AS s (device_id)`);
 }
 
-const ADD_SUMS = `WITH ${given('readings_minute', 1)}, ${given('readings_hour', 9)} SELECT`;
+const MERGE_ROLLUPS = `WITH ${mergeParameters('readings_minute', 1)}, ${mergeParameters('readings_hour', 9)} SELECT`;
 
-export async function addSums(client: PoolClient, minutes: Sums, hours: Sums): Promise<void> {
-  await client.query(ADD_SUMS, [...minutes.parameters(), ...hours.parameters()]);
+export async function mergeRollups(
+  client: PoolClient,
+  minutes: RollupAccumulator,
+  hours: RollupAccumulator,
+): Promise<void> {
+  await client.query(MERGE_ROLLUPS, [...minutes.parameters(), ...hours.parameters()]);
 }

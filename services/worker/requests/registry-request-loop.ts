@@ -20,8 +20,11 @@ import type { WorkerObservers } from '../observers.ts';
 const READ_COUNT = 50;
 const CONSUMER = 'worker';
 
-/** Carries out what devices ask the registry to change, tells what became of it, and only then forgets the request. */
-export class CarryOutLoop {
+/**
+ * Executes devices' enrolment and key rotation requests, publishes each outcome, and only then acknowledges the
+ * request.
+ */
+export class RegistryRequestLoop {
   readonly #reader: GroupReader;
   readonly #redis: Redis;
   readonly #stores: DatabaseStore;
@@ -47,8 +50,8 @@ export class CarryOutLoop {
   }
 
   /**
-   * @param token fencing token by which this worker has the stream
-   * @param stop  leaves the requests behind the first to whoever has the stream next
+   * @param token this worker's fencing token for the stream
+   * @param stop skips all requests after the first, leaving them for the stream's next owner
    */
   async pass(token: number, stop?: AbortSignal): Promise<void> {
     await this.#reader.pass(new Map([[redisKeys.requests, token]]), async (streams) => {
@@ -62,7 +65,7 @@ export class CarryOutLoop {
   async #handle({ id, value }: StreamEntry): Promise<void> {
     const request = parseRegistryRequest(value ?? '');
     if (request === undefined) {
-      this.#log.error({ entry: id }, 'a request to the registry cannot be read; it is not carried out');
+      this.#log.error({ entry: id }, 'skipping a registry request that cannot be parsed');
     } else {
       const outcome = await executeRegistryRequest(this.#stores, request);
       this.#report(request, outcome);
@@ -70,14 +73,14 @@ export class CarryOutLoop {
       await this.#redis.set(redisKeys.requestState(request.id), state, 'EX', REQUEST_STATE_TTL_S);
     }
     await this.#redis.xack(redisKeys.requests, consumerGroups.executeRequests, id);
-    // The length of the stream is the backlog that ingest bounds.
+    // Delete the entry too: ingest limits the backlog by the stream's length.
     await this.#redis.xdel(redisKeys.requests, id);
   }
 
   #report({ kind, device, key }: RegistryRequest, outcome: RequestOutcome): void {
     this.#metrics.requests.inc({ kind, outcome: outcome.state === 'done' ? 'done' : outcome.code });
     const about = { request: kind, device, key: key.id };
-    if (outcome.state === 'done') this.#log.info(about, 'a request of a device to the registry is carried out');
-    else this.#log.warn({ ...about, code: outcome.code }, 'a request of a device to the registry is refused');
+    if (outcome.state === 'done') this.#log.info(about, 'executed a registry request from a device');
+    else this.#log.warn({ ...about, code: outcome.code }, 'rejected a registry request from a device');
   }
 }

@@ -6,22 +6,22 @@ import { DeviceClocks } from '../clocks/device-clocks.ts';
 import { loadWorkerConfig } from '../config.ts';
 import { createLane } from './create-lane.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
-import { standBack } from './stand-back.ts';
-import type { StoringNews, StoringReply, StoringRequest } from './thread-messages.ts';
+import { lowerThreadPriority } from './thread-priority.ts';
+import type { StorageMetricsUpdate, StorageReply, StorageRequest } from './thread-messages.ts';
 
-/** Stores readings. What it takes a processor for keeps no rule waiting here. */
+/** Entry point of the thread that stores readings, off the event loop that evaluates rules. */
 const port = parentPort;
-if (port === null) throw new Error('this runs as a thread of a worker');
-standBack();
+if (port === null) throw new Error('this module must run in a worker thread');
+lowerThreadPriority();
 const config = loadWorkerConfig(process.env);
 const log = createLogger('worker', config.TELLTALE_LOG_LEVEL);
-const tell = (message: StoringNews | StoringReply): void => port.postMessage(message);
+const post = (message: StorageMetricsUpdate | StorageReply): void => port.postMessage(message);
 
 const connections: Redis[] = [];
 function open(name: string): Redis {
   const redis = openRedis({ url: config.REDIS_URL, name, mode: 'offline-queue' }, log);
   const report = (event?: 'close' | 'end') => () =>
-    tell({ kind: 'connection', name, status: redis.status, ...(event !== undefined && { event }) });
+    post({ kind: 'connection', name, status: redis.status, ...(event !== undefined && { event }) });
   redis.on('ready', report()).on('close', report('close')).on('end', report('end'));
   connections.push(redis);
   report()();
@@ -29,14 +29,14 @@ function open(name: string): Redis {
 }
 
 const metrics: PersistMetrics = {
-  readingsStored: { inc: (value) => tell({ kind: 'stored', value }) },
-  readingsKnown: { inc: (value) => tell({ kind: 'known', value }) },
-  persistRows: { observe: (value) => tell({ kind: 'rows', value }) },
-  persistSeconds: { observe: (value) => tell({ kind: 'seconds', value }) },
-  deadLetters: { inc: ({ reason }, value) => tell({ kind: 'dead-letters', reason, value }) },
+  readingsStored: { inc: (value) => post({ kind: 'stored', value }) },
+  readingsKnown: { inc: (value) => post({ kind: 'known', value }) },
+  persistRows: { observe: (value) => post({ kind: 'rows', value }) },
+  persistSeconds: { observe: (value) => post({ kind: 'seconds', value }) },
+  deadLetters: { inc: ({ reason }, value) => post({ kind: 'dead-letters', reason, value }) },
 };
 const lanes = config.TELLTALE_WORKER_PERSIST_LANES;
-// One more for the clocks, so that no lane waits for them.
+// One connection per lane, plus one for flushing device clocks.
 const pool = openPostgres({ url: config.DATABASE_URL, name: 'telltale-worker-store', maxConnections: lanes + 1 }, log);
 const clocks = new DeviceClocks(pool);
 const loops = Array.from({ length: lanes }, (_, lane) =>
@@ -45,7 +45,7 @@ const loops = Array.from({ length: lanes }, (_, lane) =>
 
 const passes = new Map<number, AbortController>();
 
-async function run(request: Extract<StoringRequest, { readonly id: number }>): Promise<void> {
+async function run(request: Extract<StorageRequest, { readonly id: number }>): Promise<void> {
   if (request.kind === 'flush-clocks') return clocks.flush();
   if (request.kind === 'stop') return;
   const stop = new AbortController();
@@ -57,26 +57,26 @@ async function run(request: Extract<StoringRequest, { readonly id: number }>): P
   }
 }
 
-async function answer(request: Extract<StoringRequest, { readonly id: number }>): Promise<void> {
+async function handle(request: Extract<StorageRequest, { readonly id: number }>): Promise<void> {
   const { id } = request;
   const error: unknown = await run(request).then(
     () => undefined,
     (reason: unknown) => reason,
   );
   const { idleCount, totalCount, waitingCount } = pool;
-  tell({ kind: 'pool', idleCount, totalCount, waitingCount });
-  tell({ kind: 'done', id, ...(error !== undefined && { error }) });
+  post({ kind: 'pool', idleCount, totalCount, waitingCount });
+  post({ kind: 'done', id, ...(error !== undefined && { error }) });
 }
 
 async function close(): Promise<void> {
   for (const connection of connections) connection.disconnect();
   await endPostgres(pool);
-  // Of the thread alone.
+  // In a worker thread, this ends only the thread.
   process.exit();
 }
 
-port.on('message', (request: StoringRequest) => {
+port.on('message', (request: StorageRequest) => {
   if (request.kind === 'close') void close();
   else if (request.kind === 'stop') passes.get(request.id)?.abort();
-  else void answer(request);
+  else void handle(request);
 });

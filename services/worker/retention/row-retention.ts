@@ -28,7 +28,7 @@ const STATEMENTS: Partial<Record<GrowingTable, string>> = {
     `a.ended_at < $1 AND a.updated_at < $1
      AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting')`,
   ),
-  // The deliveries of an alert determine who is notified of its end.
+  // Keep the deliveries of active alerts: they determine who is notified when the alert ends.
   deliveries: deleteRowsWhere(
     'deliveries',
     `created_at < $1 AND state <> 'waiting' AND coalesce(done_at, created_at) < $1
@@ -37,22 +37,22 @@ const STATEMENTS: Partial<Record<GrowingTable, string>> = {
 };
 
 /** Applies retention to unpartitioned tables. */
-export class AgedRows {
+export class RowRetention {
   readonly #database: Pool;
-  readonly #keepDays: RetentionDays;
+  readonly #retentionDays: RetentionDays;
   readonly #observers: WorkerObservers;
 
-  constructor(database: Pool, keepDays: RetentionDays, observers: WorkerObservers) {
+  constructor(database: Pool, retentionDays: RetentionDays, observers: WorkerObservers) {
     this.#database = database;
-    this.#keepDays = keepDays;
+    this.#retentionDays = retentionDays;
     this.#observers = observers;
   }
 
   async check(nowMs: number, signal: AbortSignal): Promise<void> {
     for (const table of GROWING_TABLES) {
-      const [statement, keepDays] = [STATEMENTS[table], this.#keepDays[table]];
-      if (statement === undefined || keepDays === undefined) continue;
-      await this.#delete(table, statement, new Date(nowMs - keepDays * DAY_MS), signal);
+      const [statement, retentionDays] = [STATEMENTS[table], this.#retentionDays[table]];
+      if (statement === undefined || retentionDays === undefined) continue;
+      await this.#delete(table, statement, new Date(nowMs - retentionDays * DAY_MS), signal);
     }
   }
 

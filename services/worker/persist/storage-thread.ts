@@ -4,13 +4,13 @@ import { Worker } from 'node:worker_threads';
 import type { PoolMetrics } from '../../../platform/postgres/pool-metrics.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
-import type { PoolUse, StoringNews, StoringReply, StoringRequest } from './thread-messages.ts';
+import type { PoolUsage, StorageMetricsUpdate, StorageReply, StorageRequest } from './thread-messages.ts';
 
-export interface StoringOptions {
+export interface StorageThreadOptions {
   readonly metrics: PersistMetrics;
   readonly connections: RedisMetrics;
   readonly pools: PoolMetrics;
-  /** The thread has ended by itself, which only a defect can cause. */
+  /** Called if the thread exits unexpectedly, which indicates a bug. */
   readonly fail: (error: unknown) => void;
 }
 
@@ -19,72 +19,72 @@ interface Settle {
   readonly reject: (error: unknown) => void;
 }
 
-/** A connection of the thread, as it was when it last told. */
+/** Mirrors the last reported status of a Redis connection in the thread. */
 class RemoteConnection extends EventEmitter {
   status = 'connecting';
 }
 
-/** Readings are stored in a thread of their own: rules have the event loop of the process for themselves, and its memory. */
-export class Storing {
+/** Main-thread handle of the thread that stores readings, which keeps storage off the detection event loop and heap. */
+export class StorageThread {
   readonly #thread: Worker;
-  readonly #options: StoringOptions;
-  readonly #asked = new Map<number, Settle>();
+  readonly #options: StorageThreadOptions;
+  readonly #pending = new Map<number, Settle>();
   readonly #connections = new Map<string, RemoteConnection>();
-  readonly #pool: { -readonly [Count in keyof PoolUse]: number } = { idleCount: 0, totalCount: 0, waitingCount: 0 };
+  readonly #pool: { -readonly [Count in keyof PoolUsage]: number } = { idleCount: 0, totalCount: 0, waitingCount: 0 };
   #lastId = 0;
   #isClosing = false;
 
-  /** The thread reads the settings of the process by itself. */
-  constructor(options: StoringOptions) {
+  /** Starts the thread, which loads its configuration from the environment. */
+  constructor(options: StorageThreadOptions) {
     this.#options = options;
     options.pools.watch('store', this.#pool);
-    const file = new URL(`./storing-thread${extname(import.meta.url)}`, import.meta.url);
+    const file = new URL(`./storage-thread-main${extname(import.meta.url)}`, import.meta.url);
     this.#thread = new Worker(file);
-    this.#thread.on('message', (message: StoringNews | StoringReply) => this.#take(message));
+    this.#thread.on('message', (message: StorageMetricsUpdate | StorageReply) => this.#onMessage(message));
     this.#thread.on('error', (error) => this.#end(error));
-    this.#thread.on('exit', () => this.#end(new Error('the thread that stores readings has ended')));
+    this.#thread.on('exit', () => this.#end(new Error('the storage thread exited')));
   }
 
-  /** By a PersistLoop. */
+  /** Runs one pass of a lane's `PersistLoop` in the thread. */
   pass(lane: number, shards: ReadonlyMap<number, number>, stop: AbortSignal): Promise<void> {
     const id = (this.#lastId += 1);
-    const onStop = (): void => this.#thread.postMessage({ kind: 'stop', id } satisfies StoringRequest);
+    const onStop = (): void => this.#thread.postMessage({ kind: 'stop', id } satisfies StorageRequest);
     stop.addEventListener('abort', onStop, { once: true });
-    return this.#ask({ kind: 'pass', id, lane, shards }).finally(() => stop.removeEventListener('abort', onStop));
+    return this.#request({ kind: 'pass', id, lane, shards }).finally(() => stop.removeEventListener('abort', onStop));
   }
 
   flushClocks(): Promise<void> {
-    return this.#ask({ kind: 'flush-clocks', id: (this.#lastId += 1) });
+    return this.#request({ kind: 'flush-clocks', id: (this.#lastId += 1) });
   }
 
-  /** When no pass is under way any more. */
+  /** Stops the thread. Call only when no pass is running. */
   async close(): Promise<void> {
     this.#isClosing = true;
     const ended = once(this.#thread, 'exit');
-    this.#thread.postMessage({ kind: 'close' } satisfies StoringRequest);
+    this.#thread.postMessage({ kind: 'close' } satisfies StorageRequest);
     await ended;
   }
 
-  #ask(request: Extract<StoringRequest, { readonly id: number }>): Promise<void> {
+  #request(request: Extract<StorageRequest, { readonly id: number }>): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#asked.set(request.id, { resolve, reject });
+      this.#pending.set(request.id, { resolve, reject });
       this.#thread.postMessage(request);
     });
   }
 
   #end(error: unknown): void {
-    for (const { reject } of this.#asked.values()) reject(error);
-    this.#asked.clear();
+    for (const { reject } of this.#pending.values()) reject(error);
+    this.#pending.clear();
     if (!this.#isClosing) this.#options.fail(error);
     this.#isClosing = true;
   }
 
-  #take(message: StoringNews | StoringReply): void {
+  #onMessage(message: StorageMetricsUpdate | StorageReply): void {
     const { metrics } = this.#options;
     switch (message.kind) {
       case 'done': {
-        const settle = this.#asked.get(message.id);
-        this.#asked.delete(message.id);
+        const settle = this.#pending.get(message.id);
+        this.#pending.delete(message.id);
         if ('error' in message) settle?.reject(message.error);
         else settle?.resolve();
         return;

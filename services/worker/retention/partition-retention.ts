@@ -12,21 +12,21 @@ import type { WorkerObservers } from '../observers.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
 const DAY_MS = 86_400_000;
-/** Rows that come at midnight find their partition made. */
+/** Partitions are created in advance, so that inserts at midnight do not wait for one. */
 const DAYS_AHEAD = 2;
 
-/** Makes partitions ahead, and drops those that are older than what is kept. */
-export class Retention {
+/** Creates upcoming partitions and drops those past their retention. */
+export class PartitionRetention {
   readonly #database: Pool;
   readonly #partitions: PartitionCreator;
-  readonly #keepDays: RetentionDays;
+  readonly #retentionDays: RetentionDays;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
 
-  constructor(database: Pool, partitions: PartitionCreator, keepDays: RetentionDays, observers: WorkerObservers) {
+  constructor(database: Pool, partitions: PartitionCreator, retentionDays: RetentionDays, observers: WorkerObservers) {
     this.#database = database;
     this.#partitions = partitions;
-    this.#keepDays = keepDays;
+    this.#retentionDays = retentionDays;
     this.#metrics = observers.metrics;
     this.#log = observers.log;
   }
@@ -35,19 +35,19 @@ export class Retention {
     const ahead = Array.from({ length: DAYS_AHEAD + 1 }, (_, days) => (nowMs + days * DAY_MS) * 1000);
     for (const table of PARTITIONED_TABLES) {
       await this.#partitions.ensureFor(table, ahead);
-      const keepDays = this.#keepDays[table];
-      if (keepDays !== undefined) await this.#drop(table, nowMs - keepDays * DAY_MS);
+      const retentionDays = this.#retentionDays[table];
+      if (retentionDays !== undefined) await this.#drop(table, nowMs - retentionDays * DAY_MS);
     }
   }
 
   async #drop(table: PartitionedTable, endedByMs: number): Promise<void> {
     for (const partition of await listPartitions(this.#database, table)) {
       if (partition.endMs > endedByMs) continue;
-      // Rows may come for it later: what stores them fails once, and makes it again.
+      // If late rows arrive for the dropped partition, their insert fails once and then recreates it.
       this.#partitions.clearCache();
       await dropPartition(this.#database, partition);
       this.#metrics.partitionsDropped.inc({ table });
-      this.#log.info({ partition: partition.name }, 'a partition is older than what is kept and was dropped');
+      this.#log.info({ partition: partition.name }, 'dropped a partition past its retention');
     }
   }
 }
