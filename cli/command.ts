@@ -23,3 +23,6 @@ export function addCommand(parent: Command, { usage, description, examples, isDe
 export function addGroup(parent: Command, name: string, description: string): Command {
   return parent.command(name).description(description);
 }
+
+/** Option parser that collects the values of a repeatable option. */
+export const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];

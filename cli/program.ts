@@ -15,7 +15,7 @@ import { addEnrolmentCommands } from './fleet/enrolment/commands.ts';
 import { addFleetCommands } from './fleet/manifests/commands.ts';
 import { addKeyCommands } from './fleet/keys/commands.ts';
 import { addInvitationCommands } from './identity/invitations/commands.ts';
-import { addApiTokenCommands } from './identity/machine-tokens/commands.ts';
+import { addApiTokenCommands } from './identity/api-tokens/commands.ts';
 import { addMigrationCommands } from './system/migrations/commands.ts';
 import { addMoveCommand } from './system/move/commands.ts';
 import { addNotificationCommands } from './notifications/commands.ts';

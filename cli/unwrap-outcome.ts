@@ -23,9 +23,17 @@ function describeOptionError({ pointer, detail }: FieldError, names: OptionNames
 }
 
 /** Like `unwrapOutcome`, for input from a file: the failure lists each validation error on its own line. */
-export function unwrapFileOutcome<T>(outcome: Outcome<T>, heading: string, describe: (error: FieldError) => string): T {
+export function unwrapFileOutcome<T>(
+  outcome: Outcome<T>,
+  heading: string,
+  describe: (error: FieldError) => string = describeFieldError,
+): T {
   if (outcome.ok) return outcome.value;
   const { code, errors, detail } = outcome.error;
   if (errors === undefined) throw new CommandFailure(detail, { code });
   throw new CommandFailure(`${heading}\n${errors.map((error) => `  ${describe(error)}`).join('\n')}`, { code });
+}
+
+function describeFieldError({ pointer, detail }: FieldError): string {
+  return `${pointer.slice(1).replaceAll('/', ' ')} ${detail}`.trim();
 }

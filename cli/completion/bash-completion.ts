@@ -1,4 +1,4 @@
-import type { CommandNode } from './command-tree.ts';
+import { subcommandPattern, type CommandNode } from './command-tree.ts';
 
 /**
  * Generates the completion script for bash 4+. Command and option names are fixed identifiers, so they need no
@@ -11,7 +11,7 @@ _telltale() {
   for ((i = 1; i < COMP_CWORD; i++)); do
     word="\${COMP_WORDS[i]}"
     case "$path $word" in
-${pathsOf(nodes)}        path="$path $word" ;;
+${subcommandPattern(nodes)}        path="$path $word" ;;
     esac
   done
   case "$path:$previous" in
@@ -21,11 +21,6 @@ ${completionCases(nodes)}  esac
 }
 complete -F _telltale telltale
 `;
-}
-
-function pathsOf(nodes: readonly CommandNode[]): string {
-  const paths = nodes.flatMap(({ path }) => (path === '' ? [] : [`' ${path}'`]));
-  return `      ${paths.join(' | \\\n      ')})\n`;
 }
 
 function fileOptions(nodes: readonly CommandNode[]): string {

@@ -43,3 +43,9 @@ export function walkCommands(command: Command, path = ''): readonly CommandNode[
   const descendants = command.commands.flatMap((each) => walkCommands(each, `${path} ${each.name()}`.trim()));
   return [node, ...descendants];
 }
+
+/** A bash or zsh `case` pattern that matches every subcommand path. */
+export function subcommandPattern(nodes: readonly CommandNode[]): string {
+  const paths = nodes.flatMap(({ path }) => (path === '' ? [] : [`' ${path}'`]));
+  return `      ${paths.join(' | \\\n      ')})\n`;
+}

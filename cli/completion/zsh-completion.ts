@@ -1,4 +1,4 @@
-import type { CommandNode } from './command-tree.ts';
+import { subcommandPattern, type CommandNode } from './command-tree.ts';
 
 export function formatZshCompletion(nodes: readonly CommandNode[]): string {
   return `#compdef telltale
@@ -7,7 +7,7 @@ _telltale() {
   local -a offers
   for word in "\${words[@]:1:$((CURRENT - 2))}"; do
     case "$at $word" in
-${pathsOf(nodes)}        at="$at $word" ;;
+${subcommandPattern(nodes)}        at="$at $word" ;;
     esac
   done
   case "$at:$previous" in
@@ -21,11 +21,6 @@ else
   compdef _telltale telltale
 fi
 `;
-}
-
-function pathsOf(nodes: readonly CommandNode[]): string {
-  const paths = nodes.flatMap(({ path }) => (path === '' ? [] : [`' ${path}'`]));
-  return `      ${paths.join(' | \\\n      ')})\n`;
 }
 
 function valueOptions(nodes: readonly CommandNode[]): string {

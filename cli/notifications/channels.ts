@@ -36,11 +36,7 @@ export async function listChannels(options: OutputOptions): Promise<void> {
 
 /** Adds a channel. Only its signing secret, if it has one, is printed on stdout. */
 export async function addChannel(file: string, options: OutputOptions): Promise<void> {
-  const channel = unwrapFileOutcome(
-    parseInput(newChannelSchema, readJsonFile(file)),
-    `${file} is not a valid channel`,
-    describe,
-  );
+  const channel = unwrapFileOutcome(parseInput(newChannelSchema, readJsonFile(file)), `${file} is not a valid channel`);
   await withSealed(async (stores) => {
     printSecret(options, unwrapOutcome(await changes.addChannel(stores, localOperator(), channel)));
   });
@@ -50,7 +46,6 @@ export async function setChannel(id: string, file: string, options: OutputOption
   const change = unwrapFileOutcome(
     parseInput(channelChangeSchema, readJsonFile(file)),
     `${file} is not a valid channel update`,
-    describe,
   );
   await apply(id, change, options, `${id} is updated`);
 }
@@ -115,6 +110,3 @@ function printSecret(options: OutputOptions, { id, secret }: changes.SavedChanne
   if (options.json !== true)
     printNotice(secret === null ? `${id} is added` : `${id} signs with this secret from now on`);
 }
-
-const describe = ({ pointer, detail }: { readonly pointer: string; readonly detail: string }): string =>
-  `${pointer.slice(1).replaceAll('/', ' ')} ${detail}`.trim();

@@ -39,7 +39,6 @@ export async function addRoute(file: string, options: OutputOptions): Promise<vo
     const added = unwrapFileOutcome(
       await changes.addRoute(stores, localOperator(), route),
       `${file}: no route was added`,
-      describe,
     );
     printConfirmation(options, { route: added.id }, `${added.id} is added`);
     printWarnings(await warnAboutRoute(stores, localOperator(), added));
@@ -67,7 +66,6 @@ async function apply(id: string, change: changes.RouteChange, options: OutputOpt
     const changed = unwrapFileOutcome(
       await changes.changeRoute(stores, localOperator(), id, change),
       `${id} was not changed`,
-      describe,
     );
     printConfirmation(options, { route: id }, line);
     printWarnings(await warnAboutRoute(stores, localOperator(), changed));
@@ -75,7 +73,4 @@ async function apply(id: string, change: changes.RouteChange, options: OutputOpt
 }
 
 const read = <T extends z.ZodType>(schema: T, file: string): z.output<T> =>
-  unwrapFileOutcome(parseInput(schema, readJsonFile(file)), `${file} is not a valid route`, describe);
-
-const describe = ({ pointer, detail }: { readonly pointer: string; readonly detail: string }): string =>
-  `${pointer.slice(1).replaceAll('/', ' ')} ${detail}`.trim();
+  unwrapFileOutcome(parseInput(schema, readJsonFile(file)), `${file} is not a valid route`);

@@ -1,9 +1,9 @@
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
-import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { withDatabaseAndRedis } from './operate-alerts.ts';
+import { parseLimit } from '../../options/parse-limit.ts';
 
 const MAX_LIMIT = 1000;
 
@@ -14,9 +14,7 @@ interface HistoryOptions extends OutputOptions {
 }
 
 export async function printHistory(options: HistoryOptions): Promise<void> {
-  const limit = Number(options.limit);
-  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT)
-    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
+  const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
   const query = { device: options.device, rule: options.rule, limit };
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
   const rows = items.map((alert) => [

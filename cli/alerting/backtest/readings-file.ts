@@ -11,11 +11,11 @@ import { parseTable } from '../../../core/text/parse-table.ts';
 import { READING_FIELDS, ReadingFields, trimmedText } from './reading-fields.ts';
 
 /** One unvalidated reading from the file. */
-interface Written {
+interface RawReading {
   /** First line of any error about this reading: its location in the file and an example of the format. */
-  readonly refusal: string;
+  readonly errorPrefix: string;
   /** Values by JSON field name or CSV column name. */
-  readonly members: ReadonlyMap<string, unknown>;
+  readonly values: ReadonlyMap<string, unknown>;
 }
 
 const JSON_EXAMPLE = '{"device": "dev-1", "metric": "temperature", "time": "2026-11-22T10:00:00Z", "value": 21.5}';
@@ -28,12 +28,10 @@ const TABLE_EXAMPLE = 'dev-1,temperature,2026-11-22T10:00:00Z,21.5 below device,
 export function parseReadingsFile(text: string, file: string): readonly RunPack[] {
   const rawReadings = /^\s*[{[]/.test(text) ? parseObjects(text, file) : parseRows(text, file);
   const comma = new TableNumberParser(
-    rawReadings.flatMap(({ members: values }) => ['value', 'lat', 'lon'].map((name) => trimmedText(values.get(name)))),
+    rawReadings.flatMap(({ values }) => ['value', 'lat', 'lon'].map((name) => trimmedText(values.get(name)))),
   );
   return rawReadings
-    .flatMap(
-      ({ refusal: errorPrefix, members: values }) => readingOf(new ReadingFields(values, errorPrefix, comma)) ?? [],
-    )
+    .flatMap(({ errorPrefix, values }) => readingOf(new ReadingFields(values, errorPrefix, comma)) ?? [])
     .sort((a, b) => a.timeUs - b.timeUs)
     .map((reading) => ({ device: reading.device, arrivedUs: reading.timeUs, readings: [reading] }));
 }
@@ -51,7 +49,7 @@ export function placeholderDevices(packs: readonly RunPack[]): readonly RunDevic
   }));
 }
 
-function parseObjects(text: string, file: string): readonly Written[] {
+function parseObjects(text: string, file: string): readonly RawReading[] {
   if (text.trimStart().startsWith('[')) {
     const list = parseObject(text, errorPrefixOf(file, JSON_EXAMPLE));
     if (Array.isArray(list)) {
@@ -79,12 +77,12 @@ function parseObject(text: string, errorPrefix: string): unknown {
   return json.value;
 }
 
-function toRawReading(input: unknown, errorPrefix: string): Written {
+function toRawReading(input: unknown, errorPrefix: string): RawReading {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new CommandFailure(errorPrefix);
-  return { refusal: errorPrefix, members: new Map(Object.entries(input)) };
+  return { errorPrefix, values: new Map(Object.entries(input)) };
 }
 
-function parseRows(text: string, file: string): readonly Written[] {
+function parseRows(text: string, file: string): readonly RawReading[] {
   const [header, ...rows] = parseTable(text);
   const names = header?.cells.map((name) => name.toLowerCase()) ?? [];
   if (header === undefined || !names.includes('device') || !names.includes('time')) {
@@ -98,7 +96,7 @@ function parseRows(text: string, file: string): readonly Written[] {
     );
     return [...values.values()].every((cell) => cell === '')
       ? []
-      : [{ refusal: errorPrefixOf(`${file}, line ${line}`, TABLE_EXAMPLE), members: values }];
+      : [{ errorPrefix: errorPrefixOf(`${file}, line ${line}`, TABLE_EXAMPLE), values }];
   });
 }
 

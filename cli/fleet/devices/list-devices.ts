@@ -8,6 +8,7 @@ import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { describeClockOffsets, MAX_NAMED_CLOCKS, CLOCK_OFFSET_FIX } from './describe-clocks.ts';
+import { parseLimit } from '../../options/parse-limit.ts';
 
 const MAX_LIMIT = 100_000;
 
@@ -22,10 +23,7 @@ interface ListOptions extends OutputOptions {
 
 export async function listDevices(options: ListOptions): Promise<void> {
   const { zone, tag, disabled, retired, after } = options;
-  const limit = Number(options.limit);
-  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
-    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
-  }
+  const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
   validateName('--zone', zone, explainZoneName);
   validateName('--tag', tag, explainTagName);
   const { devices, total, clocks } = await withStores(async ({ database }) => ({

@@ -7,6 +7,7 @@ import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { parseLimit } from '../../options/parse-limit.ts';
 
 const MAX_LIMIT = 100_000;
 const HEADERS = ['time', 'metric', 'value', 'unit', 'received_at', 'late'];
@@ -21,10 +22,7 @@ interface ReadingOptions extends OutputOptions {
 }
 
 export async function printReadings(device: string, options: ReadingOptions): Promise<void> {
-  const limit = Number(options.limit);
-  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
-    throw new UsageFailure(`--limit is from 1 to ${MAX_LIMIT}`);
-  }
+  const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
   if (options.csv === true && options.json === true) throw new UsageFailure('--csv and --json cannot be used together');
   const nowMs = Date.now();
   const [fromUs, toUs] = [parseTimeOption('--from', options.from, nowMs), parseTimeOption('--to', options.to, nowMs)];

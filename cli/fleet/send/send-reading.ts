@@ -1,7 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
-import { parseProblemCode } from './parse-reply.ts';
 import { readPrivateKey } from '../../../platform/crypto/read-key.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import { readFileBytes } from '../../../platform/files/read-text-file.ts';
@@ -11,6 +10,7 @@ import { findIngestUrl } from '../../stores/find-service-urls.ts';
 import { confirmUnit } from './check-unit.ts';
 import { readApiKey, type ApiKeyOptions } from './read-api-key.ts';
 import { toSenmlValue, type ReadingArguments } from './parse-value.ts';
+import { z } from 'zod';
 
 interface SendOptions extends OutputOptions, ApiKeyOptions {
   readonly key: string;
@@ -87,5 +87,16 @@ function parseReply(text: string): unknown {
     return JSON.parse(text);
   } catch {
     return text;
+  }
+}
+
+const problemSchema = z.object({ code: z.string() });
+
+/** Returns the `code` of an RFC 9457 problem document, or undefined if the text is not one. */
+function parseProblemCode(text: string): string | undefined {
+  try {
+    return problemSchema.safeParse(JSON.parse(text)).data?.code;
+  } catch {
+    return undefined;
   }
 }

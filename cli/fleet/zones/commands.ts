@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
-import type { importZones } from './import-zones.ts';
+import type { importZones } from './zones.ts';
 
 export function addZoneCommands(program: Command): void {
   const zones = addGroup(program, 'zones', 'named areas for rules, subscribers and devices');
@@ -12,18 +12,16 @@ export function addZoneCommands(program: Command): void {
   })
     .option('--id-property <name>', 'property to take ids from, instead of the id or name of each feature')
     .action(async (file: string, options: Parameters<typeof importZones>[1]) =>
-      (await import('./import-zones.ts')).importZones(file, options),
+      (await import('./zones.ts')).importZones(file, options),
     );
   addCommand(zones, {
     usage: 'delete <zone>',
     description: 'delete a zone that no rule uses',
     examples: ['zones delete harbour'],
-  }).action(async (zone: string, options: OutputOptions) =>
-    (await import('./delete-zone.ts')).deleteZone(zone, options),
-  );
+  }).action(async (zone: string, options: OutputOptions) => (await import('./zones.ts')).deleteZone(zone, options));
   addCommand(zones, {
     usage: 'list',
     description: 'list zones with the number of devices in each',
     examples: ['zones list'],
-  }).action(async (options: OutputOptions) => (await import('./list-zones.ts')).listZones(options));
+  }).action(async (options: OutputOptions) => (await import('./zones.ts')).listZones(options));
 }

@@ -1,9 +1,7 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { collect, addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { AccountOptions } from './change-accounts.ts';
-
-const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 function addAccountOptions(command: Command): Command {
   return command

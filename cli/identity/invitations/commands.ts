@@ -1,9 +1,7 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { collect, addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { addInvitation } from './change-invitations.ts';
-
-const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
 export function addInvitationCommands(program: Command): void {
   const invitations = addGroup(program, 'invitations', 'manage invitation links');

@@ -6,6 +6,7 @@ import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { parseLimit } from '../../options/parse-limit.ts';
 
 const MAX_LIMIT = 10_000;
 
@@ -22,9 +23,9 @@ export async function printAuditEntries({ actor, subject, ...options }: ListOpti
   if (options.action !== undefined && action === undefined) {
     throw new UsageFailure(`--action must be one of ${AUDIT_ACTIONS.join(', ')}`);
   }
-  const limit = parseCount('--limit', options.limit, MAX_LIMIT);
+  const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
   const before =
-    options.before === undefined ? undefined : parseCount('--before', options.before, Number.MAX_SAFE_INTEGER);
+    options.before === undefined ? undefined : parseLimit('--before', options.before, Number.MAX_SAFE_INTEGER);
   const query = { actor, action, subject, before, limit };
   const entries = unwrapOutcome(await withStores((stores) => listAudit(stores, localOperator(), query)));
   const rows = entries.map((entry) => [
@@ -35,12 +36,6 @@ export async function printAuditEntries({ actor, subject, ...options }: ListOpti
   if (options.json !== true && entries.length === limit) {
     printNotice(`limit reached; for older entries, raise --limit or add --before ${entries.at(-1)?.seq ?? 0}`);
   }
-}
-
-function parseCount(option: string, text: string, max: number): number {
-  const count = Number(text);
-  if (Number.isInteger(count) && count >= 1 && count <= max) return count;
-  throw new UsageFailure(`${option} is from 1 to ${max}`);
 }
 
 function originOf({ via, from }: AuditLogEntry): string {

@@ -13,9 +13,8 @@ import { findMissingRights } from '../../../platform/redis/missing-rights.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
-import { checkDeadLetters } from './dead-letters-check.ts';
-import { checkDetection } from './detection-check.ts';
 import { checkRedisDisk, checkRedisMemory } from './redis-capacity.ts';
+import { parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 
 const TIMEOUT_MS = 4000;
 
@@ -158,4 +157,33 @@ async function checkShards(
 async function checkWork(redis: Redis, shardCount: number): Promise<readonly Finding[]> {
   const shards = Array.from({ length: shardCount }, (_, shard) => shard);
   return [...(await checkDetection(redis, shards)), await checkDeadLetters(redis, shards)];
+}
+
+const MAX_LAG_MS = 500;
+
+/** Checks the rule evaluation lag that workers report for their shards. */
+async function checkDetection(redis: Redis, shards: readonly number[]): Promise<readonly Finding[]> {
+  const reports = await Promise.all(shards.map((shard) => redis.get(redisKeys.detectLag(shard))));
+  const lags = reports.flatMap((report) => (report === null ? [] : [parseDetectionLag(report).ms]));
+  if (lags.length === 0) return [];
+  const worstLagMs = Math.max(...lags);
+  if (worstLagMs <= MAX_LAG_MS) return [ok('detection', 'rule evaluation is keeping up with incoming readings')];
+  return [
+    warning(
+      'detection',
+      `rules are ${(worstLagMs / 1000).toFixed(1)} s behind, and high-volume devices are throttled`,
+      'start another worker, have devices send less, or look for expensive rules (docs/runbooks.md, TelltaleReducedCapacity)',
+    ),
+  ];
+}
+
+async function checkDeadLetters(redis: Redis, shards: readonly number[]): Promise<Finding> {
+  let count = 0;
+  for (const shard of shards) count += await redis.xlen(redisKeys.deadLetters(shard));
+  if (count === 0) return ok('dead-letters', 'no dead letters');
+  return warning(
+    'dead-letters',
+    `dead letters waiting to be replayed or discarded: ${count}`,
+    '"telltale dlq list" shows the reasons; replay or discard them (docs/runbooks.md, Dead letters)',
+  );
 }

@@ -34,7 +34,7 @@ test('a Redis whose memory is full refuses writes, which is a problem; one that 
     await assert.rejects(redis.set('x', '1'), /OOM/);
     assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
       found: /^Redis is out of memory \(\d+ of 10485760 bytes\): it rejects writes/,
-      fix: /raise maxmemory.*see the backlog and the dead letters/,
+      fix: /raise maxmemory.*check the backlog and the dead letters/,
     });
     await redis.call('config', 'set', 'maxmemory', '0');
     const { checks } = await diagnose({ REDIS_URL: server.url });

@@ -53,7 +53,7 @@ test('a coordinate in another form is named with what to write', () => {
   }
   const beyond = parseInput(newDeviceSchema, { device: 'dev-1', ...parsePosition({ lat: '99.1', lon: '19.4' }) });
   assert.throws(() => unwrapOutcome(beyond), /--lat 99\.1 is out of range: use degrees from -90 to 90/);
-  assert.throws(() => parsePosition({ lat: '19.4' }), /go together/);
+  assert.throws(() => parsePosition({ lat: '19.4' }), /are both required/);
   assert.deepEqual(parsePosition({ lat: '19.4', lon: '-99.1' }), { lat: 19.4, lon: -99.1 });
 });
 

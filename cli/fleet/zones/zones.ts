@@ -5,9 +5,12 @@ import { readJsonFile } from '../../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { countWithVerb } from '../../output/counted.ts';
-import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { waitForProjection, withStores } from '../../stores/with-stores.ts';
+import { printNotice, printConfirmation, type OutputOptions, printResult } from '../../output/print.ts';
+import { waitForProjection, withStores, applyChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome } from '../../unwrap-outcome.ts';
+import { deleteZone as remove } from '../../../control/fleet/zones/delete-zone.ts';
+import { listZones as list } from '../../../control/fleet/zones/list-zones.ts';
+import { formatTable } from '../../output/table.ts';
 
 interface ImportOptions extends OutputOptions {
   readonly idProperty?: string;
@@ -31,3 +34,22 @@ export async function importZones(file: string, options: ImportOptions): Promise
 }
 
 const MAX_NAMED = 10;
+
+export async function deleteZone(id: string, options: OutputOptions): Promise<void> {
+  const { zone } = await applyChange((stores) => remove(stores, localOperator(), id));
+  printConfirmation(options, { zone, deleted: true }, `the zone ${zone} is deleted`);
+}
+
+export async function listZones(options: OutputOptions): Promise<void> {
+  const zones = await withStores((stores) => list(stores, localOperator()));
+  const rows = zones.map(({ zone, name, area_km2: area, positions, devices, bbox }) => [
+    zone,
+    name,
+    `${area} km2`,
+    String(positions),
+    String(devices),
+    bbox.map((degrees) => degrees.toFixed(3)).join(','),
+  ]);
+  const headers = ['zone', 'name', 'area', 'positions', 'devices', 'west,south,east,north'];
+  printResult(options, { zones }, zones.length === 0 ? ['no zones'] : formatTable(headers, rows));
+}

@@ -1,9 +1,7 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { collect, addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
-import type { addApiToken } from './change-machine-tokens.ts';
-
-const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+import type { addApiToken } from './api-tokens.ts';
 
 export function addApiTokenCommands(program: Command): void {
   const tokens = addGroup(program, 'machine-tokens', 'manage API tokens');
@@ -11,7 +9,7 @@ export function addApiTokenCommands(program: Command): void {
     usage: 'list',
     description: 'list API tokens with their scopes and last use',
     examples: ['machine-tokens list'],
-  }).action(async (options: OutputOptions) => (await import('./list-machine-tokens.ts')).printApiTokens(options));
+  }).action(async (options: OutputOptions) => (await import('./api-tokens.ts')).printApiTokens(options));
   addCommand(tokens, {
     usage: 'add <name>',
     description: 'create an API token and print it; it is not shown again',
@@ -22,13 +20,13 @@ export function addApiTokenCommands(program: Command): void {
     .option('--zone <id>', 'limit the token to a zone; repeatable (default: the zones of the account)', collect)
     .option('--ttl <duration>', 'how long it is valid, such as 90d (default: until you revoke it)')
     .action(async (name: string, options: Parameters<typeof addApiToken>[1]) =>
-      (await import('./change-machine-tokens.ts')).addApiToken(name, options),
+      (await import('./api-tokens.ts')).addApiToken(name, options),
     );
   addCommand(tokens, {
     usage: 'revoke <id>',
     description: 'revoke a token; its id is the part between the underscores',
     examples: ['machine-tokens revoke 4fzK0dXyAb12'],
   }).action(async (id: string, options: OutputOptions) =>
-    (await import('./change-machine-tokens.ts')).revokeApiToken(id, options),
+    (await import('./api-tokens.ts')).revokeApiToken(id, options),
   );
 }
