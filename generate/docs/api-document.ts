@@ -6,16 +6,16 @@ import { addSecondFactorRoutes } from '../../services/api/identity/accounts/seco
 import { addSsoRoutes } from '../../services/api/identity/accounts/sso-routes.ts';
 import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
 import { addPackRoutes } from '../../services/api/fleet/pack-routes.ts';
-import { describeApi } from '../../services/api/http/api-document.ts';
+import { serveOpenApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
 import { Operations } from '../../services/api/http/operation.ts';
 import { addQueueRoutes } from '../../services/api/system/jobs/queue-routes.ts';
-import { addLeaveRoutes } from '../../services/api/notifications/leave-routes.ts';
+import { addUnsubscribeRoutes } from '../../services/api/notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from '../../services/api/notifications/notification-routes.ts';
 import { addPublicRoutes } from '../../services/api/notifications/public/public-routes.ts';
-import { addResources } from '../../services/api/resources.ts';
+import { addResourceRoutes } from '../../services/api/resources.ts';
 import { addSessionRoutes } from '../../services/api/identity/sessions/session-routes.ts';
-import { addVisitorRoutes } from '../../services/api/security/traffic/visitor-routes.ts';
+import { addTrafficRoutes } from '../../services/api/security/traffic/traffic-routes.ts';
 
 const operationSchema = z.looseObject({
   summary: z.string(),
@@ -36,7 +36,7 @@ const stub: unknown = new Proxy(() => undefined, {
 /** Builds the OpenAPI document served at `/docs/json`, without any store or port. */
 export async function createApiDocument(): Promise<ApiDocument> {
   const server = await createServer(pino({ enabled: false }));
-  await describeApi(server);
+  await serveOpenApi(server);
   const stores = stub as never;
   const operations = new Operations(server, stores);
   addSessionRoutes(operations, stores);
@@ -44,12 +44,12 @@ export async function createApiDocument(): Promise<ApiDocument> {
   addSsoRoutes(operations, stores);
   addAccountRoutes(operations, stores);
   addSecondFactorRoutes(operations, stores, stores);
-  addVisitorRoutes(operations, stores);
+  addTrafficRoutes(operations, stores);
   addAlertRoutes(operations, stores, stores);
   addNotificationRoutes(operations, stores, stores);
-  addLeaveRoutes(server, operations, stores, stores);
+  addUnsubscribeRoutes(server, operations, stores, stores);
   addPublicRoutes(operations, stores, stores);
-  addResources(operations, stores, stores);
+  addResourceRoutes(operations, stores, stores);
   addQueueRoutes(operations, stores, stores);
   addPackRoutes(operations, { ingest: undefined, addressOf: stores });
   await server.ready();

@@ -18,11 +18,11 @@ import {
 import { loadConfig } from '../../platform/config/load-config.ts';
 import type { Environment } from '../../platform/config/read-values.ts';
 
-/** `MX,GT` */
+/** Comma-separated country codes, such as `MX,GT`. */
 const countries = z.string().transform((text, context) => {
   const codes = text.split(',').flatMap((part) => (part.trim() === '' ? [] : [part.trim().toUpperCase()]));
   for (const code of codes)
-    if (!/^[A-Z]{2}$/.test(code)) context.addIssue(`"${code}" is no country in two letters, such as MX`);
+    if (!/^[A-Z]{2}$/.test(code)) context.addIssue(`"${code}" is not a two-letter country code, such as MX`);
   return codes;
 });
 
@@ -33,8 +33,8 @@ export const apiSettings = {
   ...postgresSettings,
   ...keyRingSettings,
   ...jobsSettings,
-  TELLTALE_API_HOST: z.string().default('127.0.0.1').describe('address of the console and the API'),
-  TELLTALE_API_PORT: portSetting.default(SERVICES.api.port).describe('port of that address'),
+  TELLTALE_API_HOST: z.string().default('127.0.0.1').describe('listen address of the console and the API'),
+  TELLTALE_API_PORT: portSetting.default(SERVICES.api.port).describe('listen port of the console and the API'),
   TELLTALE_API_ADMIN_HOST: z.string().default('127.0.0.1').describe('address for metrics and health; keep it private'),
   TELLTALE_API_ADMIN_PORT: portSetting.default(SERVICES.api.adminPort).describe('port for metrics and health'),
   ...publicUrlSettings,
@@ -49,20 +49,20 @@ export const apiSettings = {
     .string()
     .min(1)
     .default('.telltale/tokens')
-    .describe('folder of the signing key of tokens, created if missing'),
+    .describe('directory of the token signing key, created if missing'),
   TELLTALE_API_ALERTS_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
     .default(`http://127.0.0.1:${SERVICES.broadcaster.port}`)
-    .describe('address of a broadcaster'),
+    .describe('URL of the broadcaster'),
   TELLTALE_API_INGEST_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
     .optional()
-    .describe('address of an ingest, for phones that measure in a page of the console'),
+    .describe('URL of the ingest service, for phones that measure in the browser'),
   TELLTALE_API_ALERTS_AUDIENCE: z
     .string()
     .min(1)
     .default('telltale-alerts')
-    .describe('`TELLTALE_BROADCASTER_TOKEN_AUDIENCE` of that broadcaster'),
+    .describe('`TELLTALE_BROADCASTER_TOKEN_AUDIENCE` of the broadcaster'),
   TELLTALE_API_CAP_SENDER: z
     .string()
     .refine(isCapSender, 'a name without spaces, commas, < and &, such as alerts.example.org')
@@ -73,52 +73,56 @@ export const apiSettings = {
     .min(1)
     .max(200)
     .default('Telltale')
-    .describe('name of that sender for people'),
+    .describe('display name of the CAP sender'),
   TELLTALE_API_SIGN_INS_PER_MINUTE: integerSetting(1, 1000)
     .default(5)
-    .describe('wrong passwords from one address for one account before it has to wait; the wait doubles each time'),
+    .describe('failed sign-ins per minute, address and account before a lockout; each lockout is twice as long'),
   TELLTALE_API_SIGN_UP: z
     .enum(['open', 'closed'])
     .default('closed')
-    .describe('`open`: anybody can make an account, which sees nothing until an admin gives it zones'),
+    .describe('`open`: anyone can create an account, which has no access until an admin gives it zones'),
   TELLTALE_API_ADMINS_NEED_TWO_FACTORS: z
     .stringbool()
     .default(true)
-    .describe('whether admins need a second factor if `TELLTALE_API_PUBLIC_URL` is set and is not a loopback address'),
+    .describe(
+      'whether admins must use two-factor authentication if `TELLTALE_API_PUBLIC_URL` is set and is not a loopback address',
+    ),
   TELLTALE_API_GEOIP_PATH: z
     .string()
     .min(1)
     .optional()
-    .describe('MaxMind DB file (GeoLite2 City or Country) with the countries of addresses; read again when it changes'),
+    .describe('MaxMind DB file (GeoLite2 City or Country) for IP geolocation; reloaded when it changes'),
   TELLTALE_API_REFUSED_COUNTRIES: countries
     .default([])
-    .describe('countries that may not use the API and the console, such as `KP,XX`; needs that file'),
+    .describe('countries blocked from the API and the console, such as `KP,XX`; needs `TELLTALE_API_GEOIP_PATH`'),
   TELLTALE_API_LIMIT_STRANGERS_PER_MIN: integerSetting(1, 1_000_000)
     .default(600)
-    .describe('requests a minute from one address without signing in; a quarter of them within 5 s'),
+    .describe('unauthenticated requests per minute and address; up to a quarter within 5 s'),
   TELLTALE_API_LIMIT_PEOPLE_PER_MIN: integerSetting(1, 1_000_000)
     .default(3000)
-    .describe('requests a minute of an account or a token; one in 50 may be an export, import or back-test'),
+    .describe('requests per minute per account or API token; one in 50 may be an export, import or backtest'),
   TELLTALE_API_BLOCK_AFTER_REFUSED: integerSetting(1, 1_000_000)
     .default(100)
-    .describe('refused requests within an hour after which a visitor is blocked'),
+    .describe('rejected requests per hour after which a client is blocked'),
   TELLTALE_API_BLOCK_AFTER_UNKNOWN_PAGES: integerSetting(1, 1_000_000)
     .default(30)
-    .describe('the same for pages that do not exist'),
+    .describe('requests for unknown paths per hour after which a client is blocked'),
   TELLTALE_API_BLOCK_AFTER_WRONG_PASSWORDS: integerSetting(1, 1_000_000)
     .default(10)
-    .describe('the same for wrong passwords'),
+    .describe('failed sign-ins per hour after which a client is blocked'),
   TELLTALE_API_BLOCK_FIRST_S: integerSetting(1, 86_400)
     .default(600)
-    .describe('length of the first block; each one is twice as long as the one before'),
-  TELLTALE_API_BLOCK_LONGEST_S: integerSetting(1, 31_622_400).default(604_800).describe('longest block'),
+    .describe('duration of the first automatic block; doubles with each repeat'),
+  TELLTALE_API_BLOCK_LONGEST_S: integerSetting(1, 31_622_400)
+    .default(604_800)
+    .describe('maximum duration of an automatic block'),
   TELLTALE_API_OIDC_ISSUER: z
     .url({ protocol: /^https?$/ })
     .refine(isSafeIssuer, 'must be an https:// URL')
     .optional()
-    .describe('OpenID Connect provider with which people can sign in'),
-  TELLTALE_API_OIDC_CLIENT_ID: z.string().min(1).default('telltale').describe('client id at that provider'),
-  TELLTALE_API_OIDC_CLIENT_SECRET: z.string().min(1).optional().describe('client secret at that provider'),
+    .describe('issuer URL of the OpenID Connect provider for single sign-on'),
+  TELLTALE_API_OIDC_CLIENT_ID: z.string().min(1).default('telltale').describe('OpenID Connect client id'),
+  TELLTALE_API_OIDC_CLIENT_SECRET: z.string().min(1).optional().describe('OpenID Connect client secret'),
   TELLTALE_API_OIDC_CLIENT_AUTH: z
     .enum(['auto', 'client_secret_basic', 'client_secret_post'])
     .default('auto')
@@ -131,13 +135,13 @@ export const apiSettings = {
     .min(1)
     .max(50)
     .default('OpenID')
-    .describe('name of that provider on the sign-in page'),
+    .describe('provider name shown on the sign-in page'),
   TELLTALE_API_DATABASE_CONNECTIONS: integerSetting(1, 100)
     .default(8)
     .describe('database connections; 1 for the embedded database'),
 };
 
-/** On this machine nobody listens in between. */
+/** Plain HTTP is safe only on loopback. */
 function isSafeIssuer(text: string): boolean {
   const { protocol, hostname } = new URL(text);
   return protocol === 'https:' || ['localhost', '127.0.0.1', '[::1]'].includes(hostname);

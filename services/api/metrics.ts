@@ -9,39 +9,43 @@ export interface ApiMetrics {
   readonly database: Histogram;
 }
 
-export interface ApiSizes {
+export interface ApiGauges {
   readonly sockets: () => number;
 }
 
-const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
+const DURATION_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
 
 export function createApiMetrics(registry: Registry): ApiMetrics {
   const metrics = new MetricSet(registry);
   return {
     requests: metrics.histogram(
       'api_request_seconds',
-      'Requests of people and programs, by route and status.',
-      SECONDS,
+      'Duration of API requests, by method, route and status.',
+      DURATION_BUCKETS,
       ['method', 'route', 'status'],
     ),
-    database: metrics.histogram('api_database_seconds', 'Duration of statements and transactions for people.', SECONDS),
+    database: metrics.histogram(
+      'api_database_seconds',
+      'Duration of API database statements and transactions.',
+      DURATION_BUCKETS,
+    ),
   };
 }
 
-export interface VisitorMetrics {
+export interface TrafficMetrics {
   readonly unlogged: Counter;
 }
 
-export function createVisitorMetrics(registry: Registry): VisitorMetrics {
+export function createTrafficMetrics(registry: Registry): TrafficMetrics {
   return {
     unlogged: new MetricSet(registry).counter(
       'api_requests_unlogged_total',
-      'Requests that are missing in the request log, because the database was away for too long.',
+      'Requests dropped from the request log because its buffer was full.',
     ),
   };
 }
 
-export function registerVisitorSizes(registry: Registry, sizes: { readonly blocks: () => number }): void {
+export function registerTrafficGauges(registry: Registry, sizes: { readonly blocks: () => number }): void {
   new MetricSet(registry).reading(
     'api_visitor_blocks',
     'Addresses, accounts and countries that the API blocks.',
@@ -49,11 +53,11 @@ export function registerVisitorSizes(registry: Registry, sizes: { readonly block
   );
 }
 
-export function registerApiSizes(registry: Registry, sizes: ApiSizes): void {
-  new MetricSet(registry).reading('api_alert_sockets', 'Consoles that receive alerts.', sizes.sockets);
+export function registerApiGauges(registry: Registry, sizes: ApiGauges): void {
+  new MetricSet(registry).reading('api_alert_sockets', 'Open console connections to the alert stream.', sizes.sockets);
 }
 
-/** Addresses that nobody has routed are one. */
+/** Records request durations. Unrouted paths share the label `none` to bound cardinality. */
 export function observeRequests(server: FastifyInstance, { requests }: ApiMetrics): void {
   server.addHook('onResponse', (request, reply, done) => {
     const { method } = request;
@@ -63,7 +67,7 @@ export function observeRequests(server: FastifyInstance, { requests }: ApiMetric
   });
 }
 
-/** A connection is taken for one statement, or for one change. */
+/** Records how long a connection is held, which is one statement or one transaction. */
 export function observeDatabase(pool: Pool, { database }: ApiMetrics): void {
   const taken = new WeakMap<PoolClient, number>();
   pool.on('acquire', (client) => taken.set(client, performance.now()));
@@ -73,11 +77,11 @@ export function observeDatabase(pool: Pool, { database }: ApiMetrics): void {
   });
 }
 
-/** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
+/** Registers all metrics of the service without values, for generating docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createApiMetrics(registry);
-  registerApiSizes(registry, { sockets: () => 0 });
-  createVisitorMetrics(registry);
-  registerVisitorSizes(registry, { blocks: () => 0 });
+  registerApiGauges(registry, { sockets: () => 0 });
+  createTrafficMetrics(registry);
+  registerTrafficGauges(registry, { blocks: () => 0 });
   new LoopMetrics(registry);
 }

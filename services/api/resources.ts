@@ -1,7 +1,7 @@
 import { CoverageService } from '../../control/fleet/coverage/coverage-service.ts';
 import { PresenceReader } from '../../control/fleet/devices/presence.ts';
-import { healthOf } from '../../control/system/health/monitor.ts';
-import type { JobDesk } from '../../control/system/jobs/job-desk.ts';
+import { getHealthMonitor } from '../../control/system/health/monitor.ts';
+import type { JobService } from '../../control/system/jobs/job-service.ts';
 import { ActiveRuleCache } from '../../control/alerting/rules/active-rules.ts';
 import type { Stores } from '../../control/stores.ts';
 import { ZoneMembershipCache } from '../../control/fleet/zones/zone-membership.ts';
@@ -12,12 +12,12 @@ import { addDeviceChangeRoutes } from './fleet/device-changes.ts';
 import { addDeviceFileRoutes } from './fleet/device-files.ts';
 import { addDeviceRoutes } from './fleet/device-routes.ts';
 import type { Operations } from './http/operation.ts';
-import { Replays } from './http/replays.ts';
+import { IdempotencyStore } from './http/idempotency.ts';
 import { addAuditRoutes } from './security/audit-routes.ts';
-import { addBlindSpotRoutes } from './fleet/blind-spot-routes.ts';
+import { addCoverageRoutes } from './fleet/coverage-routes.ts';
 import { addJobRoutes } from './system/jobs/job-routes.ts';
 import { addPlaceRoutes } from './alerting/place-routes.ts';
-import type { AlertAccess } from './system/alert-access.ts';
+import type { BroadcasterAuthCheck } from './system/alert-access.ts';
 import { addDemoRoutes } from './system/demo-routes.ts';
 import { addHealthRoutes } from './system/health-routes.ts';
 import { addPlatformRoutes } from './system/platform-routes.ts';
@@ -31,26 +31,26 @@ import { addZoneRoutes } from './fleet/zone-routes.ts';
 
 export interface ResourceStores extends Stores {
   readonly keyRing: KeyRing;
-  readonly jobs: JobDesk;
+  readonly jobs: JobService;
 }
 
-/** What is about devices and figures. */
-export function addResources(operations: Operations, given: ResourceStores, access: AlertAccess): void {
+/** Registers the routes for devices, zones, rules, tokens, jobs, health and statistics. */
+export function addResourceRoutes(operations: Operations, given: ResourceStores, access: BroadcasterAuthCheck): void {
   const { database, redis, keyRing, jobs } = given;
   const stores = { database, redis, contacts: new PresenceReader(redis), rules: new ActiveRuleCache(database) };
   addPlatformRoutes(operations, stores, access);
-  addHealthRoutes(operations, healthOf(stores));
+  addHealthRoutes(operations, getHealthMonitor(stores));
   addDemoRoutes(operations, stores);
   addDeviceFileRoutes(operations, stores, jobs);
   addDeviceRoutes(operations, stores);
-  const blindSpots = new CoverageService(stores);
-  const replays = new Replays(redis, keyRing);
+  const coverage = new CoverageService(stores);
+  const replays = new IdempotencyStore(redis, keyRing);
   addDeviceChangeRoutes(operations, { ...stores, replays });
   addCredentialRoutes(operations, { ...stores, replays });
   addZoneRoutes(operations, stores);
   addZoneChangeRoutes(operations, stores);
   addAuditRoutes(operations, stores);
-  addBlindSpotRoutes(operations, blindSpots);
+  addCoverageRoutes(operations, coverage);
   addPlaceRoutes(operations, stores);
   addRuleRoutes(operations, stores);
   addInvitationRoutes(operations, stores, replays);
@@ -58,5 +58,5 @@ export function addResources(operations: Operations, given: ResourceStores, acce
   addRuleChangeRoutes(operations, { ...stores, replays });
   addBacktestRoutes(operations, jobs);
   addJobRoutes(operations, jobs);
-  addStatisticsRoutes(operations, { ...stores, members: new ZoneMembershipCache(database), blindSpots });
+  addStatisticsRoutes(operations, { ...stores, zoneMembership: new ZoneMembershipCache(database), coverage });
 }

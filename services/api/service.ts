@@ -4,8 +4,8 @@ import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import type { JobData } from '../../control/system/jobs/job-data.ts';
-import { JOB_OPTIONS, JobDesk } from '../../control/system/jobs/job-desk.ts';
-import { JobPapers } from '../../control/system/jobs/job-papers.ts';
+import { JOB_OPTIONS, JobService } from '../../control/system/jobs/job-service.ts';
+import { JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { findSessionPermissions } from '../../control/identity/sessions/find-permissions.ts';
 import { PasswordHasher } from '../../platform/crypto/password-hashes.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
@@ -23,10 +23,10 @@ import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres
 import { reportExposure } from '../../platform/redis/exposure.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { AccessTokens } from './access/access-tokens.ts';
-import { Attempts } from './access/attempts.ts';
+import { AttemptLimiter } from './access/attempt-limiter.ts';
 import { createAuthentication, createQueuesAuthentication, type AuthenticationOptions } from './access/authenticate.ts';
 import { isExposed, RequestGuard } from './access/request-guard.ts';
-import { RightsCache } from './access/rights-cache.ts';
+import { PermissionsCache } from './access/permissions-cache.ts';
 import { sendDenial } from './access/send-denial.ts';
 import { addAccountRoutes } from './identity/accounts/account-routes.ts';
 import { addProfileRoutes } from './identity/accounts/profile-routes.ts';
@@ -37,29 +37,29 @@ import { ALERTS_PATH, AlertRelay } from './alerting/alert-sockets/alert-relay.ts
 import type { ApiConfig } from './config.ts';
 import { serveConsole } from './console/console-files.ts';
 import { addPackRoutes } from './fleet/pack-routes.ts';
-import { describeApi } from './http/api-document.ts';
+import { serveOpenApi } from './http/api-document.ts';
 import { createServer } from './http/create-server.ts';
-import { answerHealthChecks } from './http/health-checks.ts';
+import { serveHealthChecks } from './http/health-checks.ts';
 import { Operations } from './http/operation.ts';
-import { tellBrowsers } from './http/security-headers.ts';
-import { AlertAccess } from './system/alert-access.ts';
-import { openQueuesCookie, serveQueues } from './system/jobs/queue-pages.ts';
+import { addSecurityHeaders } from './http/security-headers.ts';
+import { BroadcasterAuthCheck } from './system/alert-access.ts';
+import { openQueuesCookie, serveQueueDashboard } from './system/jobs/queue-pages.ts';
 import { addQueueRoutes } from './system/jobs/queue-routes.ts';
-import { createApiMetrics, observeDatabase, observeRequests, registerApiSizes } from './metrics.ts';
-import { addLeaveRoutes } from './notifications/leave-routes.ts';
+import { createApiMetrics, observeDatabase, observeRequests, registerApiGauges } from './metrics.ts';
+import { addUnsubscribeRoutes } from './notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from './notifications/notification-routes.ts';
-import { PageCache } from './notifications/public/page-cache.ts';
+import { PublicPageCache } from './notifications/public/page-cache.ts';
 import { addPublicRoutes } from './notifications/public/public-routes.ts';
-import { addResources } from './resources.ts';
-import { Provider } from './identity/sessions/provider.ts';
+import { addResourceRoutes } from './resources.ts';
+import { OidcProvider } from './identity/sessions/provider.ts';
 import { ProviderFlow } from './identity/sessions/provider-flow.ts';
 import { addProviderRoutes } from './identity/sessions/provider-routes.ts';
 import { openSessionCookie } from './identity/sessions/session-cookie.ts';
 import { addSessionRoutes } from './identity/sessions/session-routes.ts';
-import { openVisitors } from './security/traffic/open-visitors.ts';
-import { addVisitorRoutes } from './security/traffic/visitor-routes.ts';
+import { startTrafficControl } from './security/traffic/traffic-control.ts';
+import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
 
-/** Beside the compiled services, and from the sources what was built of them. */
+/** The built console: next to the compiled services, or in `dist` when running from source. */
 const CONSOLE_FOLDER =
   ['../../site', '../../dist/site']
     .map((folder) => fileURLToPath(new URL(folder, import.meta.url)))
@@ -95,21 +95,21 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   resources.defer('jobs', async () => await jobs[Symbol.asyncDispose]());
   const notifications = openJobQueue('notifications', jobServer, {}, log);
   resources.defer('queue of notifications', async () => await notifications[Symbol.asyncDispose]());
-  const desk = new JobDesk(jobs.queue, new JobPapers(jobs.redis, stores.keyRing));
+  const jobService = new JobService(jobs.queue, new JobPayloadStore(jobs.redis, stores.keyRing));
 
   const tokens = new AccessTokens(
     await openSigningKeys(config.TELLTALE_API_TOKENS_DIR, false),
     config.TELLTALE_API_ALERTS_AUDIENCE,
   );
-  const rights = new RightsCache();
+  const permissions = new PermissionsCache();
   const clients = new ClientAddress(config.TELLTALE_API_TRUSTED_PROXIES);
   const addressOf = ({ socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>): string | null =>
     clients.find(socket.remoteAddress ?? '', String(headers['x-forwarded-for'] ?? ''))?.toString() ?? null;
   const sourceOf = ({ raw: { socket, headers } }: Pick<FastifyRequest, 'raw'>): string | null =>
     clients.sourceOf(socket.remoteAddress ?? '', String(headers['x-forwarded-for'] ?? '')) ?? null;
-  // Without Redis the API serves what it can: a connection that is only being made is no failure yet.
+  // The API starts without Redis, but waits briefly so that a connection in progress is not treated as an outage.
   await waitForRedis(redis, REDIS_CONNECT_MS).catch(() => undefined);
-  const visitors = await openVisitors({
+  const traffic = await startTrafficControl({
     ...{ config, stores, registry, resources, log, sourceOf },
     watchEveryMs: pausesMs?.['watch visitors'],
   });
@@ -121,26 +121,31 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
 
   const server = await createServer(log);
   resources.defer('server', async () => await server.close());
-  answerHealthChecks(server);
-  tellBrowsers(server, origin.isSecure);
-  visitors.watch(server);
+  serveHealthChecks(server);
+  addSecurityHeaders(server, origin.isSecure);
+  traffic.watch(server);
   server.addHook('onRequest', async (request, reply) => {
     const denial = explainDenial(request.raw);
     if (denial !== undefined) await sendDenial(reply, denial);
   });
   observeRequests(server, metrics);
-  await describeApi(server);
+  await serveOpenApi(server);
   const access: AuthenticationOptions = {
-    ...{ stores, tokens, rights, addressOf: ({ raw }) => addressOf(raw) },
+    ...{ stores, tokens, rights: permissions, addressOf: ({ raw }) => addressOf(raw) },
     adminsNeedTwoFactors: isExposed(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
-  const operations = new Operations(server, visitors.guard.limited(createAuthentication(access)));
-  const attempts = new Attempts({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
+  const operations = new Operations(server, traffic.guard.limited(createAuthentication(access)));
+  const attempts = new AttemptLimiter({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
   const maySignUp = config.TELLTALE_API_SIGN_UP === 'open';
   const provider = openProvider(config, log);
-  const people = { stores, maySignUp, provider, addressOf: ({ raw }: Pick<FastifyRequest, 'raw'>) => addressOf(raw) };
+  const identityOptions = {
+    stores,
+    maySignUp,
+    provider,
+    addressOf: ({ raw }: Pick<FastifyRequest, 'raw'>) => addressOf(raw),
+  };
   const providerMaxAgeS = config.TELLTALE_API_OIDC_SESSION_MAX_AGE_S;
-  addSessionRoutes(operations, { ...people, tokens, rights, cookie, attempts, providerMaxAgeS });
+  addSessionRoutes(operations, { ...identityOptions, tokens, rights: permissions, cookie, attempts, providerMaxAgeS });
   const flow =
     provider &&
     new ProviderFlow({
@@ -150,28 +155,28 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
       log,
       publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl),
     });
-  if (flow !== undefined) addProviderRoutes(server, { ...people, flow, log });
-  addProfileRoutes(operations, stores, { attempts, rights });
-  addSsoRoutes(operations, { ...people, flow, attempts });
+  if (flow !== undefined) addProviderRoutes(server, { ...identityOptions, flow, log });
+  addProfileRoutes(operations, stores, { attempts, rights: permissions });
+  addSsoRoutes(operations, { ...identityOptions, flow, attempts });
   addAccountRoutes(operations, stores);
-  addVisitorRoutes(operations, { stores, rights, places: visitors.places });
-  addSecondFactorRoutes(operations, stores, { attempts, rights });
+  addTrafficRoutes(operations, { stores, rights: permissions, places: traffic.places });
+  addSecondFactorRoutes(operations, stores, { attempts, rights: permissions });
   addAlertRoutes(operations, stores, {
     sender: config.TELLTALE_API_CAP_SENDER,
     senderName: config.TELLTALE_API_CAP_SENDER_NAME,
   });
   const addressOfRequest = ({ raw }: FastifyRequest): string | null => addressOf(raw);
   addNotificationRoutes(operations, stores, addressOfRequest);
-  addLeaveRoutes(server, operations, stores, addressOfRequest);
+  addUnsubscribeRoutes(server, operations, stores, addressOfRequest);
   if (config.TELLTALE_API_PUBLIC_PAGE) {
-    const cache = new PageCache({ ...stores, contacts: new PresenceReader(redis) }, log);
+    const cache = new PublicPageCache({ ...stores, contacts: new PresenceReader(redis) }, log);
     resources.defer('public page', () => cache.close());
     await cache.start();
     addPublicRoutes(operations, { ...stores, cache }, addressOfRequest);
   }
   const broadcaster = new URL(config.TELLTALE_API_ALERTS_URL);
   const { keys, certificate } = openServiceTrust({ config, log, resources });
-  addResources(operations, { ...stores, jobs: desk }, new AlertAccess(broadcaster, certificate));
+  addResourceRoutes(operations, { ...stores, jobs: jobService }, new BroadcasterAuthCheck(broadcaster, certificate));
   const ingestUrl = config.TELLTALE_API_INGEST_URL;
   addPackRoutes(operations, {
     ingest: ingestUrl === undefined ? undefined : new URL(ingestUrl),
@@ -179,8 +184,8 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   });
   const queuesCookie = openQueuesCookie(origin);
   addQueueRoutes(operations, tokens, queuesCookie);
-  const mayOpenQueues = visitors.guard.limited(createQueuesAuthentication(access, queuesCookie));
-  await serveQueues(server, [jobs.queue, notifications.queue], mayOpenQueues);
+  const mayOpenQueues = traffic.guard.limited(createQueuesAuthentication(access, queuesCookie));
+  await serveQueueDashboard(server, [jobs.queue, notifications.queue], mayOpenQueues);
   if (!(await serveConsole(server, CONSOLE_FOLDER, config.TELLTALE_API_PUBLIC_PAGE)))
     log.warn({ folder: CONSOLE_FOLDER }, 'the console is not built');
 
@@ -189,13 +194,13 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     sign:
       keys &&
       ((forwardedFor) => signRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_PATH, forwardedFor })),
-    explainDenial: (request) => explainDenial(request) ?? visitors.guard.explainRefusal(sourceOf({ raw: request })),
-    findRights: async ({ session }) =>
-      await rights.find(session, async () => await findSessionPermissions(stores, session)),
+    explainDenial: (request) => explainDenial(request) ?? traffic.guard.checkConnection(sourceOf({ raw: request })),
+    findPermissions: async ({ session }) =>
+      await permissions.find(session, async () => await findSessionPermissions(stores, session)),
   });
   resources.defer('subscribers', () => relay.close());
   relay.listenTo(server.server);
-  registerApiSizes(registry, { sockets: () => relay.size });
+  registerApiGauges(registry, { sockets: () => relay.size });
 
   const exposure = { host, port, public_page: config.TELLTALE_API_PUBLIC_PAGE };
   await reportExposure(redis, { service: 'api', ...exposure }, { log, resources });
@@ -213,10 +218,10 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   log.info({ host, port }, 'listening');
 }
 
-function openProvider(config: ApiConfig, log: Logger): Provider | undefined {
+function openProvider(config: ApiConfig, log: Logger): OidcProvider | undefined {
   const { TELLTALE_API_OIDC_ISSUER: issuer, TELLTALE_API_OIDC_NAME: name } = config;
   if (issuer === undefined) return undefined;
-  return new Provider({
+  return new OidcProvider({
     ...{ issuer: new URL(issuer), name, log },
     clientAuth: config.TELLTALE_API_OIDC_CLIENT_AUTH,
     clientId: config.TELLTALE_API_OIDC_CLIENT_ID,

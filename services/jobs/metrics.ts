@@ -7,30 +7,32 @@ export interface JobsMetrics {
   readonly seconds: Histogram<'kind' | 'outcome'>;
 }
 
-export interface JobsSizes {
+export interface JobsGauges {
   readonly running: () => number;
   readonly waiting: () => number;
 }
 
-const SECONDS = [0.1, 0.5, 1, 5, 15, 60, 300, 900, 3600];
+const DURATION_BUCKETS = [0.1, 0.5, 1, 5, 15, 60, 300, 900, 3600];
 
 export function createJobsMetrics(registry: Registry): JobsMetrics {
   return {
-    seconds: new MetricSet(registry).histogram('jobs_run_seconds', 'Duration of jobs, by kind and outcome.', SECONDS, [
-      'kind',
-      'outcome',
-    ]),
+    seconds: new MetricSet(registry).histogram(
+      'jobs_run_seconds',
+      'Duration of jobs, by kind and outcome.',
+      DURATION_BUCKETS,
+      ['kind', 'outcome'],
+    ),
   };
 }
 
-export function registerJobsSizes(registry: Registry, { running, waiting }: JobsSizes): void {
+export function registerJobsGauges(registry: Registry, { running, waiting }: JobsGauges): void {
   const metrics = new MetricSet(registry);
   metrics.reading('jobs_running', 'Jobs running in this process.', running);
   metrics.reading('jobs_waiting', 'Jobs waiting to run.', waiting);
 }
 
-/** Everything that the service measures, without values. docs/metrics.md is written from it. @public */
+/** Registers all metrics of the service without values, for generating docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createJobsMetrics(registry);
-  registerJobsSizes(registry, { running: () => 0, waiting: () => 0 });
+  registerJobsGauges(registry, { running: () => 0, waiting: () => 0 });
 }

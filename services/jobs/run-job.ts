@@ -5,24 +5,29 @@ import type { Actor } from '../../control/actor.ts';
 import { backtestRule } from '../../control/alerting/backtest/backtest-rule.ts';
 import { importDevices } from '../../control/fleet/device-files/import-devices.ts';
 import { warnAboutFleet } from '../../control/system/health/save-warnings.ts';
-import type { JobPapers } from '../../control/system/jobs/job-papers.ts';
-import type { JobWork } from '../../control/system/jobs/job-work.ts';
+import type { JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
+import type { JobRunContext } from '../../control/system/jobs/job-context.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import type { Stores } from '../../control/stores.ts';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
 
-export interface GivenJob {
+export interface JobInput {
   readonly id: string;
   readonly input: unknown;
 }
 
 export interface JobStores {
   readonly stores: Stores;
-  readonly papers: JobPapers;
+  readonly payloads: JobPayloadStore;
 }
 
-/** Answers undefined when it was stopped. */
-type RunJob = (given: JobStores, actor: Actor, job: GivenJob, work: JobWork) => Promise<Outcome<JobResult> | undefined>;
+/** Returns undefined if the job was interrupted. */
+type JobHandler = (
+  given: JobStores,
+  actor: Actor,
+  job: JobInput,
+  context: JobRunContext,
+) => Promise<Outcome<JobResult> | undefined>;
 
 const importSchema = z.object({ content: z.string() });
 const planSchema = z.object({ tokens: z.record(z.string(), z.string()), expires_at: z.string() });
@@ -38,14 +43,14 @@ const backtestSchema = z
     period,
   }));
 
-export const JOBS: Readonly<Record<JobKind, RunJob>> = {
-  'rule-backtest': async ({ stores }, actor, { input }, work) =>
-    await backtestRule(stores, actor, backtestSchema.parse(input), work),
-  'device-import': async ({ stores, papers }, actor, { id, input }, work) => {
+export const JOB_HANDLERS: Readonly<Record<JobKind, JobHandler>> = {
+  'rule-backtest': async ({ stores }, actor, { input }, context) =>
+    await backtestRule(stores, actor, backtestSchema.parse(input), context),
+  'device-import': async ({ stores, payloads }, actor, { id, input }, context) => {
     const imported = await importDevices(stores, actor, Buffer.from(importSchema.parse(input).content, 'base64'), {
-      ...work,
-      savedPlan: planSchema.optional().parse(await papers.read('plan', id)),
-      savePlan: async (plan) => await papers.write('plan', id, plan),
+      ...context,
+      savedPlan: planSchema.optional().parse(await payloads.read('plan', id)),
+      savePlan: async (plan) => await payloads.write('plan', id, plan),
     });
     if (imported?.ok !== true || imported.value.mistake_count > 0) return imported;
     const warnings = await warnAboutFleet(stores, actor).catch(() => []);

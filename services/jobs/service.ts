@@ -1,7 +1,7 @@
 import { EMBEDDED_BUDGET, SERVER_BUDGET } from '../../control/alerting/backtest/database-budget.ts';
 import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
-import { JOB_OPTIONS } from '../../control/system/jobs/job-desk.ts';
-import { JobPapers } from '../../control/system/jobs/job-papers.ts';
+import { JOB_OPTIONS } from '../../control/system/jobs/job-service.ts';
+import { JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openJobQueue, openJobWorker } from '../../platform/jobs/job-queues.ts';
@@ -11,13 +11,13 @@ import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import type { JobsConfig } from './config.ts';
-import { createJobsMetrics, registerJobsSizes } from './metrics.ts';
-import { JobWorker } from './work-on-jobs.ts';
+import { createJobsMetrics, registerJobsGauges } from './metrics.ts';
+import { JobWorker } from './job-worker.ts';
 
 const REDIS_START_TIMEOUT_MS = 20_000;
-const MEASURE_EVERY_MS = 2000;
-/** A job that ends so many processes in a row is not begun again. */
-const MOST_DEATHS = 2;
+const METRICS_INTERVAL_MS = 2000;
+/** A job that has crashed its worker this many times is not retried. */
+const MAX_STALLED_COUNT = 2;
 
 export async function startJobs({ config, log, resources }: ServiceContext<JobsConfig>): Promise<void> {
   const registry = createMetricsRegistry('jobs');
@@ -32,15 +32,15 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
   await waitForRedis(redis, REDIS_START_TIMEOUT_MS);
 
   const server = { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'jobs-queue' };
-  const asked = openJobQueue<JobData>('people', server, JOB_OPTIONS, log);
-  resources.defer('queue', async () => await asked[Symbol.asyncDispose]());
-  await waitForRedis(asked.redis, REDIS_START_TIMEOUT_MS);
+  const jobQueue = openJobQueue<JobData>('people', server, JOB_OPTIONS, log);
+  resources.defer('queue', async () => await jobQueue[Symbol.asyncDispose]());
+  await waitForRedis(jobQueue.redis, REDIS_START_TIMEOUT_MS);
   const jobs = new JobWorker({
     stores: { database, redis },
-    papers: new JobPapers(asked.redis, keyRing),
+    payloads: new JobPayloadStore(jobQueue.redis, keyRing),
     pace: config.TELLTALE_JOBS_DATABASE_CONNECTIONS === 1 ? EMBEDDED_BUDGET : SERVER_BUDGET,
     timeLimitS: config.TELLTALE_JOBS_TIME_LIMIT_S,
-    isStopped: async (id) => jobDataSchema.safeParse((await asked.queue.getJob(id))?.data).data?.stopped ?? false,
+    isStopped: async (id) => jobDataSchema.safeParse((await jobQueue.queue.getJob(id))?.data).data?.stopped ?? false,
     metrics: createJobsMetrics(registry),
     log,
   });
@@ -49,34 +49,34 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
   const measuring = new RunLoop({
     name: 'measure jobs',
     log,
-    pauseMs: MEASURE_EVERY_MS,
+    pauseMs: METRICS_INTERVAL_MS,
     pass: async () => {
-      sizes.waiting = await asked.queue.getWaitingCount();
+      sizes.waiting = await jobQueue.queue.getWaitingCount();
     },
   });
   resources.defer('measuring', () => measuring.close());
-  registerJobsSizes(registry, { running: () => jobs.running, waiting: () => sizes.waiting });
+  registerJobsGauges(registry, { running: () => jobs.running, waiting: () => sizes.waiting });
 
   const admin = new AdminServer({
     host: config.TELLTALE_JOBS_HOST,
     port: config.TELLTALE_JOBS_ADMIN_PORT,
     setting: 'TELLTALE_JOBS_ADMIN_PORT',
     registry,
-    unready: () => (measuring.healthy ? [] : ['Redis does not tell which jobs wait']),
+    unready: () => (measuring.healthy ? [] : ['cannot read the job queue from Redis']),
   });
   resources.defer('admin server', () => admin.close());
   await admin.listen();
   measuring.start();
-  // Last, so that what cannot start takes no job from others.
-  const working = openJobWorker<JobData>(
+  // Start the worker last, so that a process that fails to start takes no jobs.
+  const worker = openJobWorker<JobData>(
     'people',
     async (job, token) => await jobs.work(job, token),
     server,
-    { concurrency: config.TELLTALE_JOBS_AT_ONCE, maxStalledCount: MOST_DEATHS },
+    { concurrency: config.TELLTALE_JOBS_AT_ONCE, maxStalledCount: MAX_STALLED_COUNT },
     log,
   );
   resources.defer('jobs', async () => {
     jobs.end();
-    await working[Symbol.asyncDispose]();
+    await worker[Symbol.asyncDispose]();
   });
 }

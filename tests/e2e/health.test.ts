@@ -9,7 +9,7 @@ import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { addAccount } from '../../control/identity/accounts/add-account.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { HealthMonitor } from '../../control/system/health/monitor.ts';
-import { toHealth } from '../../control/system/health/present.ts';
+import { toHealthResponse } from '../../control/system/health/present.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
@@ -102,7 +102,7 @@ before(async () => {
 after(async () => await resources.close());
 
 /** Without the API, which needs PostgreSQL to authenticate and limits polling. */
-const readHealth = async (): Promise<Health> => toHealth(await monitor.report(), 'en');
+const readHealth = async (): Promise<Health> => toHealthResponse(await monitor.report(), 'en');
 const codesOf = ({ findings }: Health, id?: string): string[] =>
   findings.filter(({ subject }) => subject?.id === id).map(({ code }) => code);
 const doctor = () => diagnose({ REDIS_URL: platform.stores.redisUrl, DATABASE_URL: postgres.url });
@@ -298,7 +298,7 @@ test('doctor, the released routes and saving say the same, with cause and fix', 
 });
 
 test('users of one zone see its health, and nothing of other zones', async () => {
-  const viewOf = async (zone: string) => toHealth(await monitor.report({ role: 'admin', zones: [zone] }), 'en');
+  const viewOf = async (zone: string) => toHealthResponse(await monitor.report({ role: 'admin', zones: [zone] }), 'en');
   const text = JSON.stringify((await viewOf('own-zone')).findings.filter(({ code }) => code !== 'quorum-impaired'));
   for (const { id, kind } of BROKEN)
     assert.doesNotMatch(text, kind === 'fridge' ? new RegExp(`\\b${id}\\b`) : new RegExp(`${id}-\\d`));

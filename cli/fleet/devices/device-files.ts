@@ -18,8 +18,8 @@ export async function importDeviceFile(file: string, options: OutputOptions): Pr
   const content = readFileBytes(file);
   const result = await withStores(async (stores) =>
     importDevices(stores, localOperator(), content, {
-      ...{ signal: NEVER_ABORTED, ending: NEVER_ABORTED, pace: EMBEDDED_BUDGET, savedPlan: undefined },
-      tell: () => Promise.resolve(),
+      ...{ signal: NEVER_ABORTED, shutdown: NEVER_ABORTED, pace: EMBEDDED_BUDGET, savedPlan: undefined },
+      reportProgress: () => Promise.resolve(),
       savePlan: () => Promise.resolve(),
     }),
   );

@@ -1,6 +1,6 @@
 import type { JobData } from '../../../control/system/jobs/job-data.ts';
-import { JOB_OPTIONS, JobDesk } from '../../../control/system/jobs/job-desk.ts';
-import { JobPapers } from '../../../control/system/jobs/job-papers.ts';
+import { JOB_OPTIONS, JobService } from '../../../control/system/jobs/job-service.ts';
+import { JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { resealSecrets } from '../../../control/security/secrets/reseal.ts';
 import { jobsSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
@@ -33,7 +33,7 @@ export async function rotateSecrets(options: OutputOptions): Promise<void> {
 async function withJobs<T>(
   keyRing: KeyRing,
   redisUrl: string | undefined,
-  use: (jobs: JobDesk | undefined) => Promise<T>,
+  use: (jobs: JobService | undefined) => Promise<T>,
 ): Promise<T> {
   const { TELLTALE_JOBS_REDIS_URL: jobsRedisUrl } = loadConfig(
     { shape: jobsSettings, foreignPrefixes: ['TELLTALE_'] },
@@ -44,5 +44,5 @@ async function withJobs<T>(
   const log = createLogger('telltale', 'silent');
   await using jobs = openJobQueue<JobData>('people', { url, name: 'telltale' }, JOB_OPTIONS, log);
   await waitForRedis(jobs.redis, REDIS_TIMEOUT_MS);
-  return await use(new JobDesk(jobs.queue, new JobPapers(jobs.redis, keyRing)));
+  return await use(new JobService(jobs.queue, new JobPayloadStore(jobs.redis, keyRing)));
 }

@@ -4,7 +4,7 @@ import { isInScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import type { JobWork } from '../../system/jobs/job-work.ts';
+import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import type { Outcome } from '../../outcome.ts';
 import { loadActiveRules } from '../rules/active-rules.ts';
 import { findVisibleRule } from '../rules/visible-rules.ts';
@@ -36,7 +36,7 @@ export async function backtestRule(
   stores: DatabaseStore,
   actor: Actor,
   { rule, period }: BacktestRequest,
-  { signal, pace, tell }: JobWork,
+  { signal, pace, reportProgress: tell }: JobRunContext,
 ): Promise<Outcome<BacktestResult> | undefined> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };

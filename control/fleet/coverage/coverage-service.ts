@@ -12,7 +12,7 @@ import { listNamedPlaces } from '../../alerting/places/named-places.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { gridAroundStations, loadCoverageGrid, type CellGrid } from './load-cells.ts';
-import { loadCoverageStations, type KnownVoter } from './load-stations.ts';
+import { loadCoverageStations, type CoverageStation } from './load-stations.ts';
 
 export interface CoverageStores extends DeviceStores {
   readonly rules: ActiveRuleCache;
@@ -124,7 +124,7 @@ const pointOf = ({ lat, lon }: { readonly lat: number; readonly lon: number }) =
   return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
 };
 
-async function findRepairs(map: NoticeMap, voters: readonly KnownVoter[]): Promise<CoverageReport['repairs']> {
+async function findRepairs(map: NoticeMap, voters: readonly CoverageStation[]): Promise<CoverageReport['repairs']> {
   const repairs: CoverageReport['repairs'] = [];
   for (const voter of voters) {
     // Do not reveal devices outside the caller's zones.

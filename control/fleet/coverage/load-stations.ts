@@ -4,7 +4,7 @@ import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 
-export interface KnownVoter extends PossibleVoter {
+export interface CoverageStation extends PossibleVoter {
   readonly name: string | null;
   readonly state: DeviceState;
   readonly isSeen: boolean;
@@ -30,7 +30,7 @@ export async function loadCoverageStations(
   { database, contacts }: DeviceStores,
   metrics: readonly string[],
   zones: readonly string[] | null,
-): Promise<readonly KnownVoter[]> {
+): Promise<readonly CoverageStation[]> {
   const fleet = await contacts.read();
   const { rows } = await database.query<StationRow>(
     `SELECT d.id, d.name, d.site, d.owner, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,

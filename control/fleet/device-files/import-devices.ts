@@ -5,7 +5,7 @@ import { accept } from '../../../core/result.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
-import type { JobWork } from '../../system/jobs/job-work.ts';
+import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkImportRows } from './check-devices.ts';
@@ -19,7 +19,7 @@ export interface ImportPlan {
   readonly expires_at: string;
 }
 
-export interface ImportJobContext extends JobWork {
+export interface ImportJobContext extends JobRunContext {
   /** Saves the plan. After this call the import can no longer be cancelled. */
   readonly savePlan: (plan: ImportPlan) => Promise<void>;
   /** The saved plan when resuming; undefined on the first attempt. */
@@ -43,7 +43,7 @@ export async function importDevices(
   stores: DatabaseStore,
   actor: Actor,
   content: Uint8Array,
-  { signal, ending, pace, tell, savePlan, savedPlan }: ImportJobContext,
+  { signal, shutdown, pace, reportProgress, savePlan, savedPlan }: ImportJobContext,
 ): Promise<Outcome<ImportResult> | undefined> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
@@ -62,11 +62,11 @@ export async function importDevices(
     plan = planOf(checked.unknown);
     await savePlan(plan);
   }
-  await tell(PROGRESS_AFTER_VALIDATION);
+  await reportProgress(PROGRESS_AFTER_VALIDATION);
   const size = batchSize(pace);
   let changed = 0;
   for (let from = 0; from < rows.length; from += size) {
-    if (ending.aborted) return undefined;
+    if (shutdown.aborted) return undefined;
     const batch = rows.slice(from, from + size).map(({ device }) => device);
     const { tokens, expires_at: expiresAt } = plan;
     const written = await runThrottled(
@@ -75,7 +75,9 @@ export async function importDevices(
     );
     if (!written.ok) return written;
     changed += written.value.result.changed;
-    await tell(PROGRESS_AFTER_VALIDATION + (1 - PROGRESS_AFTER_VALIDATION) * Math.min(1, (from + size) / rows.length));
+    await reportProgress(
+      PROGRESS_AFTER_VALIDATION + (1 - PROGRESS_AFTER_VALIDATION) * Math.min(1, (from + size) / rows.length),
+    );
   }
   const tokens = Object.entries(plan.tokens).map(([device, token]) => ({ device, token }));
   return accept({

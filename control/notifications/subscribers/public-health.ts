@@ -2,7 +2,7 @@ import type { PublicPage } from '../../../contracts/api/public.ts';
 import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/assess.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { HealthMonitor } from '../../system/health/monitor.ts';
-import { toProof } from '../../system/health/present.ts';
+import { toProbeStatus } from '../../system/health/present.ts';
 
 const REFRESH_AFTER_MS = 3000;
 /** Maximum time that a request waits for the refresh it triggered. */
@@ -41,7 +41,7 @@ export class PublicHealth {
     if (report === undefined) return;
     this.#state = {
       detection: DETECTION[canDetectEarthquakes(report.rules)],
-      proved_at: toProof(report).proved_at,
+      proved_at: toProbeStatus(report).proved_at,
       stations_online: countOnlineStations(report.snapshot),
     };
     this.#readMs = performance.now();

@@ -2,7 +2,7 @@ import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
 import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { toPoint } from '../../alerting/alerts/wire.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
-import { healthOf } from '../../system/health/monitor.ts';
+import { getHealthMonitor } from '../../system/health/monitor.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
 import { describeNamedPlace } from '../../alerting/places/named-places.ts';
 import { readLiveEarthquakes } from './live-earthquakes.ts';
@@ -21,7 +21,7 @@ export class PublicPageService {
   constructor(stores: DeviceStores, history: PublicHistory) {
     this.#stores = stores;
     this.#history = history;
-    this.#health = new PublicHealth(healthOf(stores));
+    this.#health = new PublicHealth(getHealthMonitor(stores));
   }
 
   /** Rejects if Redis is down: without it, "no earthquake" would be a guess. */

@@ -5,7 +5,7 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';
-import type { JobDesk } from '../../system/jobs/job-desk.ts';
+import type { JobService } from '../../system/jobs/job-service.ts';
 
 /** An encrypted column. Its name ends in `sealed`, and each value is bound to the `id` of its row. */
 interface SealedColumn {
@@ -34,7 +34,7 @@ export interface ResealResult {
 export async function resealSecrets(
   { database, keyRing }: AccountStores,
   actor: Actor,
-  jobs?: Pick<JobDesk, 'reseal'>,
+  jobs?: Pick<JobService, 'reseal'>,
 ): Promise<Outcome<ResealResult>> {
   let secrets = (await jobs?.reseal()) ?? 0;
   const { rows: columns } = await database.query<SealedColumn>(SEALED_COLUMNS);

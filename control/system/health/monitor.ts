@@ -1,57 +1,57 @@
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { writeReport, type HealthReport, type Viewer } from './report.ts';
-import { SnapshotReader, type HealthStores, type Snapshot } from './snapshot.ts';
+import { buildHealthReport, type HealthReport, type HealthViewer } from './report.ts';
+import { SnapshotReader, type HealthStores, type HealthSnapshot } from './snapshot.ts';
 
-/** A snapshot is reused for a millisecond per device within these bounds, which keeps the cost of any fleet small. */
-const MAX_AGE_MS = { least: 500, most: 10_000 };
+/** Snapshot TTL: one millisecond per device, clamped to these bounds, so that large fleets are read less often. */
+const MAX_AGE_MS = { min: 500, max: 10_000 };
 
-interface Check {
-  readonly snapshot: Promise<Snapshot>;
-  /** By viewer. */
+interface CachedSnapshot {
+  readonly snapshot: Promise<HealthSnapshot>;
+  /** Reports by the viewer's role and zones. */
   readonly reports: Map<string, Promise<HealthReport>>;
-  /** Monotonic time; infinite while it is being read. */
+  /** Monotonic expiry time; infinite while the snapshot is loading. */
   expiresMs: number;
 }
 
-/** The one health model: the API, the public page, `doctor`, metrics and admin notices all read it. */
+/** The single source of health for the API, the public page, `doctor`, metrics and admin notices. */
 export class HealthMonitor {
   readonly #stores: HealthStores;
   readonly #reader: SnapshotReader;
-  #check: Check | undefined;
+  #check: CachedSnapshot | undefined;
 
   constructor(stores: HealthStores) {
     this.#stores = stores;
     this.#reader = new SnapshotReader(stores);
   }
 
-  /** From a recent snapshot, which all callers share. Never rejects. */
-  async report(viewer: Viewer = SYSTEM_ACTOR): Promise<HealthReport> {
+  /** Builds a report from a recent snapshot that all callers share. Never rejects. */
+  async report(viewer: HealthViewer = SYSTEM_ACTOR): Promise<HealthReport> {
     const { snapshot, reports } = this.#current();
     const key = JSON.stringify([viewer.role, viewer.zones]);
-    const report = reports.get(key) ?? snapshot.then((read) => writeReport(this.#stores, read, viewer));
+    const report = reports.get(key) ?? snapshot.then((read) => buildHealthReport(this.#stores, read, viewer));
     reports.set(key, report);
     return await report;
   }
 
-  async snapshot(): Promise<Snapshot> {
+  async snapshot(): Promise<HealthSnapshot> {
     return await this.#current().snapshot;
   }
 
-  /** The next call reads the stores again. */
+  /** Discards the cached snapshot. */
   invalidate(): this {
     this.#check = undefined;
     return this;
   }
 
-  #current(): Check {
+  #current(): CachedSnapshot {
     if (this.#check !== undefined && performance.now() < this.#check.expiresMs) return this.#check;
-    const check: Check = {
+    const check: CachedSnapshot = {
       reports: new Map(),
       expiresMs: Infinity,
       snapshot: this.#reader.read().then((snapshot) => {
-        const { least, most } = MAX_AGE_MS;
-        check.expiresMs = performance.now() + Math.min(most, Math.max(least, snapshot.model.registry.devices.length));
+        const { min, max } = MAX_AGE_MS;
+        check.expiresMs = performance.now() + Math.min(max, Math.max(min, snapshot.model.registry.devices.length));
         return snapshot;
       }),
     };
@@ -61,8 +61,8 @@ export class HealthMonitor {
 
 const monitors = new WeakMap<Redis, HealthMonitor>();
 
-/** The monitor that all users of this Redis connection share, with its parsed registry. */
-export function healthOf(stores: HealthStores): HealthMonitor {
+/** Returns the monitor shared by all users of this Redis connection, so that the registry is parsed once. */
+export function getHealthMonitor(stores: HealthStores): HealthMonitor {
   const monitor = monitors.get(stores.redis) ?? new HealthMonitor(stores);
   monitors.set(stores.redis, monitor);
   return monitor;

@@ -1,4 +1,4 @@
-/** A health report in the shapes of the API. */
+/** Converts a health report to the API's response formats. */
 import type { Health } from '../../../contracts/api/health.ts';
 import type { PlatformProblem } from '../../../contracts/api/platform.ts';
 import type { ProbeStatus, PipelineStage } from '../../../contracts/api/probe.ts';
@@ -8,38 +8,41 @@ import type { HealthReport } from './report.ts';
 
 const MAX_FINDINGS = 100;
 
-const toMoment = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toISOString());
+const toTimestamp = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toISOString());
 
-export function toHealth({ status, findings, rules, snapshot }: HealthReport, language: HealthLanguage): Health {
+export function toHealthResponse(
+  { status, findings, rules, snapshot }: HealthReport,
+  language: HealthLanguage,
+): Health {
   return {
     status,
     checked_at: new Date(snapshot.nowMs).toISOString(),
-    probed_at: snapshot.probe?.isEndToEnd === true ? toMoment(snapshot.probe.passedMs) : null,
+    probed_at: snapshot.probe?.isEndToEnd === true ? toTimestamp(snapshot.probe.passedMs) : null,
     findings: findings.slice(0, MAX_FINDINGS).map((finding) => ({
       ...{ code: finding.code, level: finding.level, subject: finding.subject ?? null },
       ...describeFinding(finding, language),
-      since: toMoment(finding.sinceMs),
-      details: toReleasedTrouble(finding),
+      since: toTimestamp(finding.sinceMs),
+      details: toLegacyProblem(finding),
     })),
     finding_count: findings.length,
     rules: rules.map(({ rule, canFire, notifies }) => ({ id: rule.id, can_fire: canFire, notifies })),
   };
 }
 
-/** `way-broken` and `behind` already say these. */
+/** Findings that `way-broken` and `behind` already report. */
 const LEASE_CODES: ReadonlySet<FindingCode> = new Set(['no-worker', 'shards-unowned']);
 
-export function toTroubles({ withSymptoms: findings }: HealthReport): PlatformProblem[] {
+export function toPlatformProblems({ withSymptoms: findings }: HealthReport): PlatformProblem[] {
   return findings.slice(0, MAX_FINDINGS).flatMap((finding): PlatformProblem[] => {
-    const released = toReleasedTrouble(finding);
-    if (released !== undefined) return [released];
+    const legacy = toLegacyProblem(finding);
+    if (legacy !== undefined) return [legacy];
     if (finding.level !== 'problem' || LEASE_CODES.has(finding.code)) return [];
-    return [{ kind: 'other', since: toMoment(finding.sinceMs), code: finding.code, ...describeFinding(finding) }];
+    return [{ kind: 'other', since: toTimestamp(finding.sinceMs), code: finding.code, ...describeFinding(finding) }];
   });
 }
 
-function toReleasedTrouble(finding: Finding): PlatformProblem | undefined {
-  const since = toMoment(finding.sinceMs);
+function toLegacyProblem(finding: Finding): PlatformProblem | undefined {
+  const since = toTimestamp(finding.sinceMs);
   if (finding.code === 'link-broken') return { kind: 'way-broken', since, ...finding.facts };
   if (finding.code === 'detection-behind')
     return { kind: 'behind', since, part: 'detection', by_s: finding.facts.ageS };
@@ -63,7 +66,7 @@ function toReleasedTrouble(finding: Finding): PlatformProblem | undefined {
   };
 }
 
-const LINK_OF: Partial<Record<FindingCode, PipelineStage>> = {
+const STAGE_BY_CODE: Partial<Record<FindingCode, PipelineStage>> = {
   'redis-down': 'ingest',
   'broker-down': 'ingest',
   'notifier-behind': 'notifier',
@@ -75,20 +78,20 @@ const LINK_OF: Partial<Record<FindingCode, PipelineStage>> = {
   'summary-only': 'channels',
 };
 
-/** The worst problem as the link that it breaks. Both fields are null until a notifier has probed. */
-export function toProof({ withSymptoms: findings, snapshot: { probe, pipeline } }: HealthReport): ProbeStatus {
+/** Reports the worst problem as a failing pipeline stage. Both fields are null until a notifier has probed. */
+export function toProbeStatus({ withSymptoms: findings, snapshot: { probe, pipeline } }: HealthReport): ProbeStatus {
   const worst =
     probe === undefined && pipeline !== undefined ? undefined : findings.find(({ level }) => level === 'problem');
-  return { proved_at: toMoment(probe?.passedMs), broken: worst === undefined ? null : toBrokenLink(worst) };
+  return { proved_at: toTimestamp(probe?.passedMs), broken: worst === undefined ? null : toFailingStage(worst) };
 }
 
-function toBrokenLink(finding: Finding): NonNullable<ProbeStatus['broken']> {
+function toFailingStage(finding: Finding): NonNullable<ProbeStatus['broken']> {
   if (finding.code === 'link-broken') return finding.facts;
   if (finding.code === 'channel-failing')
     return { link: 'channels', failure: `${finding.facts.name}: ${finding.facts.failure}` };
   const { title, cause } = describeFinding(finding);
   return {
-    link: LINK_OF[finding.code] ?? (finding.subject?.type === 'route' ? 'channels' : 'worker'),
+    link: STAGE_BY_CODE[finding.code] ?? (finding.subject?.type === 'route' ? 'channels' : 'worker'),
     failure: `${title}: ${cause}`,
   };
 }

@@ -2,8 +2,8 @@ import type { Pool } from 'pg';
 import type { PipelineStage } from '../../../contracts/api/probe.ts';
 import { loadRoutingRows, type RoutingRows } from './read-routing.ts';
 
-/** A notifier takes what is due within a second. */
-const TAKEN_WITHIN_S = 60;
+/** A delivery that is overdue by this long is stuck; a notifier normally picks it up within a second. */
+const STUCK_AFTER_S = 60;
 
 export interface StoredProbeLink {
   readonly link: PipelineStage;
@@ -14,9 +14,9 @@ export interface StoredProbeLink {
 
 export interface DatabaseState {
   readonly routing: RoutingRows;
-  /** How far each device's clock is behind, for those heard within a day. Undefined unless asked for. */
+  /** Clock offset of each device seen in the last day. Undefined unless requested. */
   readonly clockOffsetsMs: ReadonlyMap<string, number> | undefined;
-  /** Notifiers of release 38b2dba report only here. */
+  /** Probe results in PostgreSQL, the only place where notifiers of release 38b2dba write them. */
   readonly probeLinks: readonly StoredProbeLink[];
   readonly stuckDeliveries: number;
 }
@@ -31,7 +31,7 @@ export async function loadDatabaseState(database: Pool, withClocks: boolean): Pr
           SELECT link, failure, floor(extract(epoch FROM proved_at) * 1000) AS passed_ms,
             extract(epoch FROM now() - looked_at) * 1000 AS age_ms FROM proofs) p) AS links,
        (SELECT count(*)::int FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL
-          AND due_at < now() - interval '${TAKEN_WITHIN_S} seconds') AS stuck`,
+          AND due_at < now() - interval '${STUCK_AFTER_S} seconds') AS stuck`,
     [withClocks],
   );
   const { clocks = [], links = [], stuck = 0 } = rows[0] ?? {};

@@ -11,11 +11,14 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceReader } from '../../fleet/devices/presence.ts';
 import { readSensorProblems, readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
 
-/** With these a sensor does not trigger on an earthquake, or only on a strong one. */
-const DISABLING: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
+/** Faults with which a sensor misses earthquakes, or detects only strong ones. */
+const DISABLING_FAULTS: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
 const MAX_NAMED = 5;
 
-/** @param storedOffsetsMs from PostgreSQL: they also cover small offsets, but follow a change more slowly than sensor health */
+/**
+ * @param storedOffsetsMs clock offsets from PostgreSQL, which include small offsets but update more slowly than sensor
+ * health
+ */
 export async function readDeviceStates(
   redis: Redis,
   storedOffsetsMs: ReadonlyMap<string, number>,
@@ -54,7 +57,7 @@ export async function readDeviceStates(
       const clock = problems.get(device)?.find((problem) => problem.kind === 'clock');
       return clock?.kind === 'clock' ? clock.value * 1000 : storedOffsetsMs.get(device);
     },
-    isFaulty: (device) => problems.get(device)?.some(({ kind }) => DISABLING.has(kind)) ?? false,
+    isFaulty: (device) => problems.get(device)?.some(({ kind }) => DISABLING_FAULTS.has(kind)) ?? false,
     isQuarantined: (rule, device) =>
       isQuarantined(rule.quarantine, quorums.get(rule.id)?.falseTriggers ?? {}, device, nowUs),
     skipped,
@@ -63,7 +66,7 @@ export async function readDeviceStates(
   };
 }
 
-/** Clocks that are far off, whatever the rules tolerate. */
+/** Reports devices with a large clock offset, regardless of the rules' tolerance. */
 export async function findWrongClocks(
   redis: Redis,
   devices: readonly FleetDevice[],
@@ -76,9 +79,9 @@ export async function findWrongClocks(
     .sort((a, b) => Math.abs(b.behindMs) - Math.abs(a.behindMs));
   if (wrong.length === 0) return [];
   const named = wrong.slice(0, MAX_NAMED);
-  const refusals = await redis.hmget(redisKeys.rejections, ...named.map(({ id }) => id));
+  const rejections = await redis.hmget(redisKeys.rejections, ...named.map(({ id }) => id));
   const rejectedSinceMs = named.flatMap(({ id }, index) => {
-    const [newest] = parseDeviceRejections(refusals[index] ?? null);
+    const [newest] = parseDeviceRejections(rejections[index] ?? null);
     return newest?.code === 'timestamp-skew' && newest.at_ms > (states.lastSeenMs(id) ?? 0) ? [newest.since_ms] : [];
   });
   const isRejected = rejectedSinceMs.length > 0;

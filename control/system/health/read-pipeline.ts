@@ -9,14 +9,14 @@ import type { BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { StoredProbeLink } from './read-database.ts';
 
 /** The notifier probes every 10 s, and a probe that times out takes up to 20 s more. */
-const PROBE_SILENT_AFTER_MS = 35_000;
+const PROBE_STALE_AFTER_MS = 35_000;
 
 export async function readRedisClockMs(redis: Redis): Promise<number> {
   const [seconds = 0, micros = 0] = (await redis.time()).map(Number);
   return seconds * 1000 + Math.floor(micros / 1000);
 }
 
-/** Leases and backlogs, by the clock of Redis. They need no service to report them. */
+/** Reads leases and backlogs directly from Redis, using its clock, so that no service has to report them. */
 export async function readPipeline(redis: Redis, readBacklog: BacklogReader): Promise<PipelineState> {
   const [nowMs, count] = await Promise.all([readRedisClockMs(redis), redis.get(redisKeys.shardCount)]);
   const shards = Array.from({ length: Number(count) || 0 }, (_, shard) => shard);
@@ -67,7 +67,7 @@ export async function readPipeline(redis: Redis, readBacklog: BacklogReader): Pr
   };
 }
 
-/** The newer of the results in Redis and PostgreSQL; undefined if no notifier has ever probed. */
+/** Returns the newer of the probe results in Redis and PostgreSQL; undefined if no notifier has ever probed. */
 export async function readProbe(redis: Redis, stored: readonly StoredProbeLink[]): Promise<ProbeResult | undefined> {
   const [nowMs, json] = await Promise.all([readRedisClockMs(redis), redis.get(redisKeys.probe)]);
   const record = parseProbeRecord(json);
@@ -75,21 +75,21 @@ export async function readProbe(redis: Redis, stored: readonly StoredProbeLink[]
   const recordAgeMs = record === undefined ? Infinity : nowMs - record.checked_ms;
   const storedAgeMs = Math.min(...stored.map(({ age_ms: ageMs }) => ageMs));
   const isRecord = record !== undefined && recordAgeMs <= storedAgeMs;
-  // Rows of links that are no longer probed stay behind.
+  // Ignore stale rows of stages that are no longer probed.
   const latest = stored.filter(({ age_ms: ageMs }) => ageMs === storedAgeMs);
   const links = (isRecord ? record.links : latest).filter(({ link }) => link !== 'channels');
   const passedMs = Math.min(...links.map(({ passed_ms: ms }) => ms ?? 0));
-  const isSilent = Math.min(recordAgeMs, storedAgeMs) > PROBE_SILENT_AFTER_MS;
+  const isStale = Math.min(recordAgeMs, storedAgeMs) > PROBE_STALE_AFTER_MS;
   return {
     passedMs: passedMs > 0 && passedMs < Infinity ? passedMs : undefined,
-    broken: isSilent
+    broken: isStale
       ? [{ link: 'notifier', failure: 'the notifier does not run' }]
       : PIPELINE_LINKS.flatMap((link) => {
           const failure = links.find((each) => each.link === link)?.failure ?? null;
           return failure === null ? [] : [{ link, failure }];
         }),
     isEndToEnd: links.some(({ link }) => link === 'ingest'),
-    writeFailure: isRecord && !isSilent ? (record.write_failure ?? undefined) : undefined,
+    writeFailure: isRecord && !isStale ? (record.write_failure ?? undefined) : undefined,
     isStreamOnly: record?.stream_only ?? false,
   };
 }

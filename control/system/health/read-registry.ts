@@ -9,7 +9,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
 const SCAN_COUNT = 1000;
-const PARSE_AT_ONCE = 250;
+const PARSE_BATCH_SIZE = 250;
 
 interface Parsed<T> {
   readonly json: string;
@@ -29,7 +29,7 @@ async function scanHash(redis: Redis, key: string): Promise<ReadonlyMap<string, 
   return fields;
 }
 
-/** Parses the records of one hash. Unchanged ones are not parsed again. */
+/** Parses the records of one Redis hash, reusing the results for unchanged records. */
 class RecordCache<T> {
   readonly #parse: (json: string) => T;
   #known: ReadonlyMap<string, Parsed<T>> = new Map();
@@ -38,13 +38,13 @@ class RecordCache<T> {
     this.#parse = parse;
   }
 
-  /** Sorted by id. Yields now and then: alerts share this event loop. */
+  /** Returns the records sorted by id. Yields periodically, because alerts share this event loop. */
   async parse(fields: ReadonlyMap<string, string>): Promise<readonly (readonly [string, Parsed<T>])[]> {
     const records = new Map<string, Parsed<T>>();
     for (const [id, json] of fields) {
       const known = this.#known.get(id);
       records.set(id, known?.json === json ? known : { json, value: this.#tryParse(json) });
-      if (records.size % PARSE_AT_ONCE === 0) await nextTurn();
+      if (records.size % PARSE_BATCH_SIZE === 0) await nextTurn();
     }
     this.#known = records;
     return [...records].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -59,7 +59,7 @@ class RecordCache<T> {
   }
 }
 
-/** Null for a device that no rule is meant to watch. */
+/** Returns null for retired devices and the probe device, which rules do not cover. */
 function parseDevice(json: string): (FleetDevice & { readonly disabled: boolean }) | null {
   const { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled, retired } =
     parseDeviceRecord(json);
@@ -67,7 +67,9 @@ function parseDevice(json: string): (FleetDevice & { readonly disabled: boolean 
   return { id, name, site, owner, position, zones, tags, status, metrics, numbers, disabled };
 }
 
-/** Reads the projection that workers evaluate, which is also there while PostgreSQL is down. */
+/**
+ * Reads the registry projection in Redis, which workers evaluate and which stays available while PostgreSQL is down.
+ */
 export class RegistryReader {
   readonly #redis: Redis;
   readonly #devices = new RecordCache(parseDevice);
@@ -79,7 +81,7 @@ export class RegistryReader {
     this.#redis = redis;
   }
 
-  /** The same object until the registry changes. */
+  /** Returns the same object until the registry changes. */
   async read(): Promise<RuleModel> {
     const redis = this.#redis;
     const version = (await redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion)).join();

@@ -27,7 +27,7 @@ interface ChannelRow {
 }
 
 interface AccountRow extends RoutingAccount {
-  /** Only its presence is used. */
+  /** Truncated; only its presence is checked. */
   readonly email_sealed: string | null;
   readonly push: readonly unknown[];
 }
@@ -40,7 +40,7 @@ export interface Bounce {
   readonly failure: string;
 }
 
-/** A confirmation goes to another address than the current one. The reason is that of `explainMessageFailure`. */
+/** Ignores confirmation emails, which go to the pending address. The reason pattern matches `explainMessageFailure`. */
 const BOUNCES = `
   SELECT a.id AS account, a.handle, c.id AS channel, last.reason AS failure
   FROM accounts a JOIN channels c ON c.kind = 'email' AND NOT c.disabled, LATERAL (
@@ -51,13 +51,16 @@ const BOUNCES = `
     ORDER BY d.done_at DESC LIMIT 1) last
   WHERE NOT a.disabled AND last.state = 'failed' AND last.reason ~ ' rejects the (recipient|message): ' ORDER BY 1, 3`;
 
-/** The fields that health needs of the notifier's directory, which has the same names. None of them needs the key ring. */
+/**
+ * The subset of the notifier's directory that health checks need, with the same field names. Nothing here needs the key
+ * ring.
+ */
 export interface RoutingRows {
   readonly routes: readonly RouteRow[];
   readonly channels: readonly ChannelRow[];
   readonly accounts: readonly AccountRow[];
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
-  /** From the delivery history, so absent while PostgreSQL is down. */
+  /** Derived from the delivery history, so absent while PostgreSQL is down. */
   readonly bounces?: readonly Bounce[];
 }
 
@@ -84,7 +87,7 @@ export async function loadRoutingRows(database: Pool): Promise<RoutingRows> {
   return parts;
 }
 
-/** What the notifier goes by while PostgreSQL is down; undefined if it has never projected it. */
+/** Reads the Redis copy that the notifier uses while PostgreSQL is down; undefined if it was never written. */
 export async function readProjectedRoutingRows(redis: Redis): Promise<RoutingRows | undefined> {
   const parts = Object.keys(QUERIES);
   const values = await redis.hmget(redisKeys.notifyDirectory, ...parts);
@@ -99,7 +102,10 @@ const channelHealthSchema = z.object({
   failure: z.object({ reason: z.string(), sinceMs: z.number(), isGone: z.boolean() }).nullable(),
 });
 
-/** Adds the failures that the notifier has not stored in PostgreSQL yet. @param isStale also removes those that are over */
+/**
+ * Adds the channel failures that the notifier has not stored in PostgreSQL yet.
+ * @param isStale also clears stored failures that have ended
+ */
 export async function withLiveFailures(redis: Redis, rows: RoutingRows, isStale: boolean): Promise<RoutingRows> {
   if (rows.channels.length === 0) return rows;
   const values = await redis.hmget(redisKeys.notifyLog, ...rows.channels.map(({ id }) => channelHealthField(id)));
@@ -118,7 +124,7 @@ export interface FailingChannel {
   readonly name: string;
   readonly failure: string;
   readonly sinceMs: number;
-  /** Its receiver has asked for no more messages. */
+  /** True if the channel was disabled because its receiver asked for no more messages. */
   readonly isDisabled: boolean;
 }
 
@@ -159,7 +165,7 @@ export function toRouting({
       if (account === undefined || !mayCarry(channel, account) || bounced.has(`${channel.id}|${id}`)) return false;
       return channel.isMail ? account.email_sealed !== null : account.push.length > 0;
     },
-    // One that its receiver disabled matters for as long as a route relies on it.
+    // A channel disabled by its receiver is reported as long as a route uses it.
     failingChannels: channels.flatMap(({ id, name, failure, failing_since: since, disabled }) =>
       since === null || (disabled && !used.has(id))
         ? []
@@ -168,7 +174,7 @@ export function toRouting({
   };
 }
 
-/** The sender refuses to show a zone's server the address of an account with other zones. */
+/** The sender does not reveal an account's address to a zone's server if the account also has other zones. */
 const mayCarry = (channel: RoutingChannel, account: RoutingAccount): boolean =>
   coversZones(channel.zones, account.zones);
 
@@ -176,6 +182,6 @@ const mayCarry = (channel: RoutingChannel, account: RoutingAccount): boolean =>
 const toChannel = ({ id, kind, zones, settings, failing_since: since }: ChannelRow): RoutingChannel => ({
   ...{ id, zones, isMail: kind === 'email', isFailing: since !== null },
   hasRecipients: kind === 'webhook' || (settings.recipients ?? 0) > 0,
-  // These decide what is sent, not whether anything is.
+  // Placeholders: these fields affect what is sent, not whether anything is.
   ...{ isMachine: false, needsEnd: false, retryFromMs: 0 },
 });

@@ -11,23 +11,30 @@ import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
 import { coversZones, type Zones } from '../../zone-scope.ts';
 import { findWrongClocks } from './read-device-states.ts';
-import type { HealthStores, Snapshot } from './snapshot.ts';
+import type { HealthStores, HealthSnapshot } from './snapshot.ts';
 import { assessRules, modelOfZones } from './zone-view.ts';
 
 export interface HealthReport {
   readonly status: FindingLevel | 'ok';
-  /** The worst first. */
+  /** Sorted by level, worst first. */
   readonly findings: readonly Finding[];
-  /** Also those that only follow from a fault of the platform, which `/v1/troubles` and `/v1/proof` have always had. */
+  /**
+   * Also includes findings that are mere symptoms of a platform fault, for compatibility of `/v1/troubles` and
+   * `/v1/proof`.
+   */
   readonly withSymptoms: readonly Finding[];
   readonly rules: readonly RuleHealth[];
-  readonly snapshot: Snapshot;
+  readonly snapshot: HealthSnapshot;
 }
 
-export type Viewer = Pick<Actor, 'role' | 'zones'>;
+export type HealthViewer = Pick<Actor, 'role' | 'zones'>;
 
-/** The installation's health, limited to what the viewer may see. */
-export async function writeReport(stores: HealthStores, snapshot: Snapshot, viewer: Viewer): Promise<HealthReport> {
+/** Builds the installation's health report, limited to what the viewer may see. */
+export async function buildHealthReport(
+  stores: HealthStores,
+  snapshot: HealthSnapshot,
+  viewer: HealthViewer,
+): Promise<HealthReport> {
   const { zones } = viewer;
   const model = modelOfZones(snapshot.model, zones);
   const rules = assessRules(snapshot, zones);
@@ -54,20 +61,20 @@ export async function writeReport(stores: HealthStores, snapshot: Snapshot, view
 }
 
 /** While readings do not reach the rules, every device looks offline. Without a worker, the probe stops there too. */
-function isSymptom(finding: Finding, { states, pipeline }: Snapshot): boolean {
+function isSymptom(finding: Finding, { states, pipeline }: HealthSnapshot): boolean {
   if (finding.code === 'zone-offline') return states === undefined;
   return finding.code === 'link-broken' && finding.facts.link === 'worker' && pipeline?.workers === 0;
 }
 
 /** Only a warning: a rule or route that is left without recipients has its own finding. */
-function checkAddresses({ routing }: Snapshot): readonly Finding[] {
+function checkAddresses({ routing }: HealthSnapshot): readonly Finding[] {
   const [first] = routing?.bounces ?? [];
   if (first === undefined) return [];
   const handles = [...new Set(routing?.bounces.map(({ handle }) => handle))];
   return [{ code: 'address-rejected', level: 'warning', facts: { handles, failure: first.failure } }];
 }
 
-function checkRoutes({ routing, delivery, model, pipeline }: Snapshot, zones: Zones): readonly Finding[] {
+function checkRoutes({ routing, delivery, model, pipeline }: HealthSnapshot, zones: Zones): readonly Finding[] {
   if (routing === undefined || delivery === undefined || pipeline === undefined) return [];
   const { rules, unreadableRules, zones: allZones } = modelOfZones(model, zones).registry;
   const ruleIds = new Set([...rules.map(({ id }) => id), ...unreadableRules]);
@@ -90,7 +97,7 @@ function checkRoutes({ routing, delivery, model, pipeline }: Snapshot, zones: Zo
 
 async function checkChannels(
   { database }: HealthStores,
-  { routing }: Snapshot,
+  { routing }: HealthSnapshot,
   zones: Zones,
 ): Promise<readonly Finding[]> {
   let failing = routing?.failingChannels ?? [];
@@ -109,7 +116,11 @@ async function checkChannels(
   }));
 }
 
-async function checkDevices({ redis }: HealthStores, snapshot: Snapshot, zones: Zones): Promise<readonly Finding[]> {
+async function checkDevices(
+  { redis }: HealthStores,
+  snapshot: HealthSnapshot,
+  zones: Zones,
+): Promise<readonly Finding[]> {
   const { model, lastStates: states, clockOffsetsMs } = snapshot;
   if (states === undefined) return [];
   const { devices } = modelOfZones(model, zones).registry;
@@ -117,13 +128,13 @@ async function checkDevices({ redis }: HealthStores, snapshot: Snapshot, zones: 
     ...{ devices, zones, states },
     hasZones: model.registry.zones.size > 0,
     nameOfZone: (zone) => model.registry.zones.get(zone)?.name ?? zone,
-    // Everybody's stations detect an earthquake; none of them is named.
+    // Stations of all zones count towards detection, but none is named in the finding.
     quorums: model.alerting.flatMap((rule) =>
       rule.kind === 'quorum' ? [{ rule, stations: model.networkOf(rule).stations }] : [],
     ),
   });
   const clocks = await findWrongClocks(redis, devices, clockOffsetsMs, states).catch(() => []);
-  // During a platform outage the devices are not to blame.
+  // During a platform outage, offline devices are only a warning.
   return [
     ...(snapshot.states === undefined ? offline.map((each): Finding => ({ ...each, level: 'warning' })) : offline),
     ...clocks,

@@ -1,4 +1,4 @@
-/** The findings that a change causes, for whoever makes it. They never refuse the change. */
+/** Health findings shown as warnings to the user who saves a change. They never block the change. */
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { DeliveryCheck } from '../../../core/health/delivery.ts';
 import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
@@ -12,14 +12,14 @@ import { waitForProjection } from '../../projection.ts';
 import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
 import { ruleVisibleSql } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { healthOf } from './monitor.ts';
+import { getHealthMonitor } from './monitor.ts';
 import { loadRoutingRows, toRouting } from './read-routing.ts';
 import { assessRules } from './zone-view.ts';
 
-type KnownStores = DatabaseStore & { readonly redis?: Redis | undefined };
+type WarningStores = DatabaseStore & { readonly redis?: Redis | undefined };
 
-const PROJECTED_WITHIN_MS = 3000;
-/** `lookAtRules` reports these too, and suggests the name that was probably meant. */
+const PROJECTION_TIMEOUT_MS = 3000;
+/** `lintRules` already reports these, with a suggestion for the intended name. */
 const NAME_CODES: ReadonlySet<FindingCode> = new Set(['no-devices', 'zone-missing', 'unit-mismatch']);
 
 function toWarning(finding: Finding, language?: HealthLanguage): string {
@@ -27,17 +27,17 @@ function toWarning(finding: Finding, language?: HealthLanguage): string {
   return `${title}: ${cause}; ${fix}`;
 }
 
-/** By id, for each of the rules as if it were saved. A trigger rule gets the warnings of its quorums. */
+/** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */
 export async function warnAboutRules(
-  { database, redis }: KnownStores,
+  { database, redis }: WarningStores,
   { zones }: Actor,
   saved: readonly Rule[],
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   if (redis === undefined) return new Map();
-  const snapshot = await healthOf({ database, redis }).snapshot();
+  const snapshot = await getHealthMonitor({ database, redis }).snapshot();
   if (snapshot.pipeline === undefined) return new Map();
   const ids = new Set(saved.map(({ id }) => id));
-  // From PostgreSQL: a trigger rule that was saved a moment ago may not be projected yet.
+  // Read from PostgreSQL: a trigger rule that was just saved may not be projected yet.
   const others = (await loadActiveRules(database)).filter(
     (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
   );
@@ -79,16 +79,16 @@ export async function warnAboutRoute(
     .map((finding) => toWarning({ ...finding, subject: { type: 'route', id: route.id } }, language));
 }
 
-/** After devices were imported: the quorums that they cannot reach, however well they work. */
-export async function warnAboutFleet({ database, redis }: KnownStores, { zones }: Actor): Promise<string[]> {
+/** After a device import, warns about quorums that the fleet could not reach even if every device worked. */
+export async function warnAboutFleet({ database, redis }: WarningStores, { zones }: Actor): Promise<string[]> {
   if (redis === undefined) return [];
   const { rows } = await database.query<{ version: string }>(
     `SELECT version::text FROM registry_state WHERE EXISTS (SELECT FROM rules WHERE kind = 'quorum')`,
   );
   const isProjected =
-    rows[0] && (await waitForProjection(redis, rows[0].version, PROJECTED_WITHIN_MS).catch(() => false));
+    rows[0] && (await waitForProjection(redis, rows[0].version, PROJECTION_TIMEOUT_MS).catch(() => false));
   if (isProjected !== true) return [];
-  const snapshot = await healthOf({ database, redis }).invalidate().snapshot();
+  const snapshot = await getHealthMonitor({ database, redis }).invalidate().snapshot();
   // New devices have not sent anything yet, so only the configuration is checked.
   return assessRules({ ...snapshot, states: undefined, delivery: undefined }, zones)
     .filter(({ rule }) => rule.kind === 'quorum' && rule.status === 'Actual')

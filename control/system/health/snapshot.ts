@@ -24,38 +24,38 @@ import {
   type RoutingRows,
 } from './read-routing.ts';
 
-/** A store that takes longer counts as down. */
+/** A store that takes longer than this counts as down. */
 const STORE_TIMEOUT_MS = 5000;
 /** Stored offsets change slowly, so those of a large fleet are loaded only every few reads. */
 const CLOCKS_PER_READ = 2500;
-const EMPTY = new RuleModel({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
+const EMPTY_MODEL = new RuleModel({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
 
 export interface HealthStores {
-  /** Undefined if it is known to be down. */
+  /** Undefined if PostgreSQL is known to be down. */
   readonly database: DatabaseStore['database'] | undefined;
   readonly redis: Redis;
 }
 
-/** Everything that health is derived from, at one time. */
-export interface Snapshot extends RuleContext {
+/** Point-in-time copy of all inputs of the health checks. */
+export interface HealthSnapshot extends RuleContext {
   /** Undefined while Redis is down. */
   readonly pipeline: PipelineState | undefined;
   readonly probe: ProbeResult | undefined;
   readonly routing: HealthRouting | undefined;
-  /** As `states`, even if they say more about the platform than about the devices. */
+  /** Like `states`, but also set during a platform outage, when every device looks offline. */
   readonly lastStates: DeviceStates | undefined;
   readonly clockOffsetsMs: ReadonlyMap<string, number>;
 }
 
-/** Reads snapshots. What has not changed keeps its identity, and with it the results that are cached for it. */
+/** Reads health snapshots. Unchanged parts keep their object identity, so that results cached for them stay valid. */
 export class SnapshotReader {
   readonly #stores: HealthStores;
   readonly #registry: RegistryReader;
   readonly #readBacklog: BacklogReader;
-  /** At most one, so that a database that hangs does not collect queries. */
+  /** At most one query is in flight, so that queries do not pile up on a hanging database. */
   #query: Promise<DatabaseState | undefined> | undefined;
   #reads = 0;
-  #model = EMPTY;
+  #model = EMPTY_MODEL;
   #clockOffsetsMs: ReadonlyMap<string, number> = new Map();
   #routing: { readonly json: string; readonly routing: HealthRouting } | undefined;
   #delivery: { readonly key: readonly unknown[]; readonly check: DeliveryCheck } | undefined;
@@ -66,8 +66,8 @@ export class SnapshotReader {
     this.#readBacklog = openBacklogReader(stores.redis);
   }
 
-  /** Never rejects: a store that fails is a finding. */
-  async read(): Promise<Snapshot> {
+  /** Never rejects: a failing store becomes a finding. */
+  async read(): Promise<HealthSnapshot> {
     const stored = await waitAtMost(STORE_TIMEOUT_MS, this.#readDatabase());
     this.#clockOffsetsMs = stored?.clockOffsetsMs ?? this.#clockOffsetsMs;
     const live = await waitAtMost(
@@ -106,7 +106,7 @@ export class SnapshotReader {
 
   async #readRedis(stored: DatabaseState | undefined) {
     const { redis } = this.#stores;
-    // First and alone: parsing a large registry must not age what it measures.
+    // Measure lag first, so that the time spent parsing a large registry does not inflate it.
     const [pipeline, probe] = await Promise.all([
       readPipeline(redis, this.#readBacklog),
       readProbe(redis, stored?.probeLinks ?? []),

@@ -4,26 +4,26 @@ import type { Finding } from '../../../core/health/finding.ts';
 import { RuleModel } from '../../../core/health/rule-model.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import type { Zones } from '../../zone-scope.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { HealthSnapshot } from './snapshot.ts';
 
 const MAX_VIEWS = 100;
 const views = new WeakMap<RuleModel, Map<string, RuleModel>>();
 
 /** The registry as users of these zones see it: their devices, and the rules that may concern them. */
-export function modelOfZones(whole: RuleModel, zones: Zones): RuleModel {
-  if (zones === null) return whole;
-  const known = views.get(whole) ?? new Map<string, RuleModel>();
-  views.set(whole, known);
+export function modelOfZones(full: RuleModel, zones: Zones): RuleModel {
+  if (zones === null) return full;
+  const cache = views.get(full) ?? new Map<string, RuleModel>();
+  views.set(full, cache);
   const key = JSON.stringify(zones);
-  let model = known.get(key);
+  let model = cache.get(key);
   if (model === undefined) {
-    const devices = whole.registry.devices.filter((device) => overlapsZones(zones, device.zones));
+    const devices = full.registry.devices.filter((device) => overlapsZones(zones, device.zones));
     const ids = new Set(devices.map(({ id }) => id));
-    const rules = whole.registry.rules.filter((rule) => isVisible(rule, zones, ids));
-    const disabledDevices = whole.registry.disabledDevices?.filter((device) => overlapsZones(zones, device.zones));
-    model = new RuleModel({ ...whole.registry, devices, disabledDevices, rules, unreadableRules: [] });
-    if (known.size >= MAX_VIEWS) known.clear();
-    known.set(key, model);
+    const rules = full.registry.rules.filter((rule) => isVisible(rule, zones, ids));
+    const disabledDevices = full.registry.disabledDevices?.filter((device) => overlapsZones(zones, device.zones));
+    model = new RuleModel({ ...full.registry, devices, disabledDevices, rules, unreadableRules: [] });
+    if (cache.size >= MAX_VIEWS) cache.clear();
+    cache.set(key, model);
   }
   return model;
 }
@@ -38,12 +38,12 @@ function isVisible(rule: Rule, zones: readonly string[], devices: ReadonlySet<st
 }
 
 /** The health of each rule, derived only from devices in these zones. Quorums are global, so only their outcome is shown. */
-export function assessRules(snapshot: Snapshot, zones: Zones): readonly RuleHealth[] {
+export function assessRules(snapshot: HealthSnapshot, zones: Zones): readonly RuleHealth[] {
   const model = modelOfZones(snapshot.model, zones);
   if (zones === null) return model.alerting.map((rule) => assessRule(rule, snapshot));
   return model.alerting.flatMap((rule) => {
     if (rule.kind === 'quorum') return [redactQuorum(assessRule(rule, snapshot))];
-    // A rule for everybody need not have devices in these zones.
+    // An unscoped rule need not have devices in these zones.
     if (!model.hasDevices(rule) && rule.scope.zones === undefined && rule.scope.devices === undefined) return [];
     const health = assessRule(rule, { ...snapshot, model });
     return [{ ...health, findings: health.findings.map((finding) => withOwnZones(finding, zones)) }];

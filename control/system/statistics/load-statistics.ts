@@ -10,21 +10,21 @@ import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
-import { countAlerts, type AlertStep } from './alert-figures.ts';
-import { loadCurrentFigures } from './current-figures.ts';
-import { loadIntake, type IntakeStep } from './intake-figures.ts';
-import { findNotes } from './find-notes.ts';
-import { countRefused, type RefusedStep } from './refusal-figures.ts';
-import { findScope, type StatisticsScope } from './statistics-scope.ts';
-import { loadTold, NOBODY_TOLD } from './told-figures.ts';
-import { availabilityOf, loadZoneFigures } from './zone-figures.ts';
+import { countAlerts, type AlertBucket } from './alert-statistics.ts';
+import { loadCurrentStatistics } from './current-statistics.ts';
+import { loadIntake, type IntakeBucket } from './intake-statistics.ts';
+import { findAnnotations } from './annotations.ts';
+import { countRejections, type RejectionBucket } from './rejection-statistics.ts';
+import { resolveStatisticsScope, type StatisticsScope } from './statistics-scope.ts';
+import { loadNotificationDelays, NO_NOTIFICATION_DELAYS } from './notification-delays.ts';
+import { availabilityOf, loadZoneStatistics } from './zone-statistics.ts';
 
 export interface StatisticsStores extends DeviceStores {
-  readonly blindSpots: CoverageService;
-  readonly members: ZoneMembershipCache;
+  readonly coverage: CoverageService;
+  readonly zoneMembership: ZoneMembershipCache;
 }
 
-export interface StatisticsChoice {
+export interface StatisticsQuery {
   readonly from: string;
   readonly to: string;
   readonly time_zone: string;
@@ -33,13 +33,13 @@ export interface StatisticsChoice {
 }
 
 const QUARTER_MS = QUARTER_HOUR_S * 1000;
-const LONGEST_MS = 400 * 86_400_000;
+const MAX_RANGE_MS = 400 * 86_400_000;
 
-/** Whoever looks at a year does not look for what came this minute. */
-const SHORT_MS = 8 * 86_400_000;
+/** Ranges longer than this are cached for a minute instead of a second. */
+const LONG_RANGE_MS = 8 * 86_400_000;
 
-/** What has come, who was heard and what was told in a range of time, which is widened to whole quarters of an hour. */
-export class StatisticsDesk {
+/** Computes ingest, uptime and alert statistics for a time range, which is widened to multiples of 15 minutes. */
+export class StatisticsService {
   readonly #stores: StatisticsStores;
   readonly #short = new TtlCache<Omit<Statistics, 'noticed'>>(1000);
   readonly #long = new TtlCache<Omit<Statistics, 'noticed'>>(60_000);
@@ -50,23 +50,26 @@ export class StatisticsDesk {
 
   async load(
     actor: Actor,
-    { from, to, time_zone: timeZone, ...narrowed }: StatisticsChoice,
+    { from, to, time_zone: timeZone, ...narrowed }: StatisticsQuery,
   ): Promise<Outcome<Statistics>> {
     const localTime = openTimeZone(timeZone);
     if (localTime === undefined) {
-      return refuseMember('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
+      return rejectField('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
     }
     const fromMs = Math.floor(Date.parse(from) / QUARTER_MS) * QUARTER_MS;
     const toMs = Math.ceil(Date.parse(to) / QUARTER_MS) * QUARTER_MS;
-    if (toMs - fromMs > LONGEST_MS) return refuseMember('from', 'is more than 400 days before to');
-    const scope = await findScope(this.#stores.database, actor, narrowed);
+    if (toMs - fromMs > MAX_RANGE_MS) return rejectField('from', 'is more than 400 days before to');
+    const scope = await resolveStatisticsScope(this.#stores.database, actor, narrowed);
     if (!scope.ok) return scope;
     const key = JSON.stringify([fromMs, toMs, timeZone, scope.value.zones, scope.value.device ?? null]);
-    const recent = toMs - fromMs > SHORT_MS ? this.#long : this.#short;
+    const cache = toMs - fromMs > LONG_RANGE_MS ? this.#long : this.#short;
     const range = { fromMs, toMs, timeZone, localTime };
-    const figures = await recent.get(key, async () => await sumUp(this.#stores, scope.value, range));
-    const isWhole = narrowed.zone === undefined && narrowed.device === undefined;
-    return accept({ ...figures, noticed: isWhole ? sharesOf(await this.#stores.blindSpots.find(actor)) : null });
+    const statistics = await cache.get(key, async () => await computeStatistics(this.#stores, scope.value, range));
+    const isUnfiltered = narrowed.zone === undefined && narrowed.device === undefined;
+    return accept({
+      ...statistics,
+      noticed: isUnfiltered ? coverageShares(await this.#stores.coverage.find(actor)) : null,
+    });
   }
 }
 
@@ -77,7 +80,7 @@ interface Range {
   readonly localTime: LocalTime;
 }
 
-async function sumUp(
+async function computeStatistics(
   stores: StatisticsStores,
   { zones, device }: Pick<StatisticsScope, 'zones' | 'device'>,
   { fromMs, toMs, timeZone, localTime }: Range,
@@ -87,14 +90,14 @@ async function sumUp(
   const stepsMs = localTime.bucketStarts(fromMs, toMs, step);
   const scope = { zones, device, stepsS: stepsMs.map((ms) => ms / 1000), toS: toMs / 1000 };
 
-  // One after the other: an embedded database has one session for everybody, who come in between.
-  const now = await loadCurrentFigures(stores, scope);
+  // Run sequentially, so that other queries can interleave on the embedded database's single session.
+  const now = await loadCurrentStatistics(stores, scope);
   const intake = await loadIntake(database, scope);
   const { steps: alerts, acknowledged } = await countAlerts(database, scope);
-  const told = alerts.length === 0 ? NOBODY_TOLD : await loadTold(database, scope);
-  const refused = await countRefused(database, scope);
-  const byZone = await loadZoneFigures(database, stores.members, scope, intake);
-  const notes = await findNotes(database, scope, { intake, refused, zones: byZone.map(({ zone }) => zone) });
+  const told = alerts.length === 0 ? NO_NOTIFICATION_DELAYS : await loadNotificationDelays(database, scope);
+  const refused = await countRejections(database, scope);
+  const byZone = await loadZoneStatistics(database, stores.zoneMembership, scope, intake);
+  const notes = await findAnnotations(database, scope, { intake, refused, zones: byZone.map(({ zone }) => zone) });
   return {
     from: new Date(fromMs).toISOString(),
     to: new Date(toMs).toISOString(),
@@ -117,24 +120,24 @@ async function sumUp(
   };
 }
 
-function sharesOf({ area_km2: { soon, late, never } }: CoverageReport): Statistics['noticed'] {
+function coverageShares({ area_km2: { soon, late, never } }: CoverageReport): Statistics['noticed'] {
   const all = soon + late + never;
   return all === 0 ? null : { share: (soon + late) / all, soon_share: soon / all };
 }
 
-const refuseMember = (member: string, detail: string) =>
-  rejectWith('schema-invalid', `${member} ${detail}`, [{ pointer: `/${member}`, detail }]);
+const rejectField = (field: string, detail: string) =>
+  rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 
 interface Counted {
-  readonly intake: readonly IntakeStep[];
-  readonly alerts: readonly AlertStep[];
-  readonly refused: readonly RefusedStep[];
+  readonly intake: readonly IntakeBucket[];
+  readonly alerts: readonly AlertBucket[];
+  readonly refused: readonly RejectionBucket[];
 }
 
 function describeStep(fromMs: number, number: number, counted: Counted): Statistics['steps'][number] {
   const isOwn = ({ step }: { readonly step: number }): boolean => step === number;
   const intake = counted.intake.filter(isOwn);
-  // All are looked at together: who was there all the time knows how often.
+  // All devices are sampled together, so the maximum is the bucket's number of samples.
   const samples = Math.max(0, ...intake.map((each) => each.samples));
   return {
     from: new Date(fromMs).toISOString(),
@@ -150,13 +153,13 @@ function sumOf<Name extends string>(items: readonly Readonly<Record<Name, number
   return items.reduce((sum, item) => sum + item[name], 0);
 }
 
-function bySeverity(steps: readonly AlertStep[]): Partial<Record<Severity, number>> {
+function bySeverity(steps: readonly AlertBucket[]): Partial<Record<Severity, number>> {
   const counts: Partial<Record<Severity, number>> = {};
   for (const { severity, alerts } of steps) counts[severity] = (counts[severity] ?? 0) + alerts;
   return counts;
 }
 
-function sumByCode(steps: readonly RefusedStep[]): ReadonlyMap<string, number> {
+function sumByCode(steps: readonly RejectionBucket[]): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const { code, refused } of steps) sums.set(code, (sums.get(code) ?? 0) + refused);
   return sums;

@@ -5,18 +5,18 @@ import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
 import { zoneNotFound } from '../../fleet/zones/visible-zones.ts';
 
-/** What figures are about: one device, or all devices in zones. */
+/** The devices and time buckets that statistics cover. */
 export interface StatisticsScope {
   readonly device: string | undefined;
-  /** Null for everywhere, those that are in no zone among them. */
+  /** Null for all devices, including those outside all zones. */
   readonly zones: readonly string[] | null;
-  /** When each step begins, Unix seconds; the last one ends at `toS`. */
+  /** Start of each time bucket in Unix seconds; the last one ends at `toS`. */
   readonly stepsS: readonly number[];
   readonly toS: number;
 }
 
-/** The zones that remain of those of an actor; a refusal for what the actor does not see. */
-export async function findScope(
+/** Narrows the actor's zones by the requested filter. Fails if the zone or device is hidden from the actor. */
+export async function resolveStatisticsScope(
   database: Pool,
   actor: Actor,
   { zone, device }: { readonly zone?: string | undefined; readonly device?: string | undefined },
@@ -36,9 +36,9 @@ export async function findScope(
   return accept({ device, zones });
 }
 
-/** SQL of the number of the step, from 1 on, in which a time is; $1 are `stepsS`. */
-export const stepOf = (time: string): string => `width_bucket(date_part('epoch', ${time}), $1::float8[])`;
+/** SQL expression for the 1-based bucket number of a time; $1 is `stepsS`. */
+export const bucketNumberSql = (time: string): string => `width_bucket(date_part('epoch', ${time}), $1::float8[])`;
 
-/** SQL that holds for times in the range; $2 is `toS`. */
-export const inRange = (time: string): string =>
+/** SQL condition: the time is within the range; $2 is `toS`. */
+export const inRangeSql = (time: string): string =>
   `${time} >= to_timestamp(($1::float8[])[1]) AND ${time} < to_timestamp($2::float8)`;

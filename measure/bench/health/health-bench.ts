@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
-import { toHealth } from '../../../control/system/health/present.ts';
+import { toHealthResponse } from '../../../control/system/health/present.ts';
 import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
@@ -52,7 +52,7 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
         await refreshLiveState(stores.redis);
         if (isChanging) await stores.redis.incr(redisKeys.registryVersion);
         const beforeMs = await readCostMs(stores);
-        const { rules } = toHealth(await monitor.invalidate().report(), 'en');
+        const { rules } = toHealthResponse(await monitor.invalidate().report(), 'en');
         costMs += (await readCostMs(stores)) - beforeMs;
         working = rules.filter((rule) => rule.can_fire === 'yes' && rule.notifies === 'yes').length;
       }

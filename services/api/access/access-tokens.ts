@@ -3,26 +3,26 @@ import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { SigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 
-/** Of the API alone: tokens for alerts and those of other programs open nothing here. */
+/** JWT audience of the API, so that alert stream tokens and tokens of other applications are rejected. */
 const AUDIENCE = 'telltale-api';
-const GOOD_FOR_S = 15 * 60;
-const ALERTS_GOOD_FOR_S = 60;
-/** Of the pages with the queues, which they open and nothing else. */
+const ACCESS_TOKEN_TTL_S = 15 * 60;
+const ALERTS_TOKEN_TTL_S = 60;
+/** JWT audience of the queue dashboard; these tokens grant no other access. */
 const QUEUES_AUDIENCE = 'telltale-queues';
-export const QUEUES_GOOD_FOR_S = 10 * 60;
+export const QUEUES_TOKEN_TTL_S = 10 * 60;
 
 export interface IssuedToken {
   readonly token: string;
   readonly expiresInS: number;
 }
 
-/** Whom a connection to `/ws/alerts` belongs to. */
+/** The session and zones of a `/ws/alerts` connection. */
 export interface AlertsBearer {
   readonly session: string;
   readonly zones: readonly string[] | null;
 }
 
-/** Short tokens (ES256) that name a session; what it may do is looked up each time. */
+/** Issues and verifies short-lived JWTs (ES256) that identify a session. Permissions are looked up on each use. */
 export class AccessTokens {
   readonly #keys: SigningKeys;
   readonly #alertsAudience: string;
@@ -35,14 +35,14 @@ export class AccessTokens {
   }
 
   async issue(session: string): Promise<IssuedToken> {
-    return { token: await this.#sign({}, session, AUDIENCE, GOOD_FOR_S), expiresInS: GOOD_FOR_S };
+    return { token: await this.#sign({}, session, AUDIENCE, ACCESS_TOKEN_TTL_S), expiresInS: ACCESS_TOKEN_TTL_S };
   }
 
-  /** For `/ws/alerts`: the broadcaster tells its bearer of its zones alone. */
+  /** Issues a token for `/ws/alerts`. The broadcaster sends its bearer only the alerts of the token's zones. */
   async issueForAlerts(account: string, { session, zones }: AlertsBearer): Promise<IssuedToken> {
     const claims = { sid: session, ...(zones !== null && { zones: [...zones] }) };
-    const token = await this.#sign(claims, account, this.#alertsAudience, ALERTS_GOOD_FOR_S);
-    return { token, expiresInS: ALERTS_GOOD_FOR_S };
+    const token = await this.#sign(claims, account, this.#alertsAudience, ALERTS_TOKEN_TTL_S);
+    return { token, expiresInS: ALERTS_TOKEN_TTL_S };
   }
 
   async verifyForAlerts(token: string): Promise<Outcome<AlertsBearer>> {
@@ -53,17 +53,17 @@ export class AccessTokens {
     return { ok: true, value: { session: sid, zones: Array.isArray(zones) ? zones.map(String) : null } };
   }
 
-  /** For the cookie of the pages with the queues, which send no other token. */
+  /** Issues the cookie token of the queue dashboard, which cannot send a bearer token. */
   async issueForQueues(session: string): Promise<string> {
-    return await this.#sign({}, session, QUEUES_AUDIENCE, QUEUES_GOOD_FOR_S);
+    return await this.#sign({}, session, QUEUES_AUDIENCE, QUEUES_TOKEN_TTL_S);
   }
 
-  /** The session. */
+  /** Returns the session id. */
   async verifyForQueues(token: string): Promise<Outcome<string>> {
     return await this.#verifySession(token, QUEUES_AUDIENCE);
   }
 
-  /** The session. */
+  /** Returns the session id. */
   async verify(token: string): Promise<Outcome<string>> {
     return await this.#verifySession(token, AUDIENCE);
   }
@@ -88,16 +88,16 @@ export class AccessTokens {
     }
   }
 
-  async #sign(claims: Record<string, unknown>, subject: string, audience: string, goodForS: number): Promise<string> {
+  async #sign(claims: Record<string, unknown>, subject: string, audience: string, ttlS: number): Promise<string> {
     const nowS = Math.floor(Date.now() / 1000);
     return await new SignJWT(claims)
       .setProtectedHeader({ alg: 'ES256', kid: this.#keys.keyId, typ: 'JWT' })
-      // Meshes know tokens by it.
+      // Service meshes select tokens by issuer.
       .setIssuer('telltale')
       .setSubject(subject)
       .setAudience(audience)
       .setIssuedAt(nowS)
-      .setExpirationTime(nowS + goodForS)
+      .setExpirationTime(nowS + ttlS)
       .sign(this.#keys.privateKey);
   }
 }

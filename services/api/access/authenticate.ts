@@ -9,28 +9,28 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Authenticate, Caller } from '../http/operation.ts';
 import type { PrivateCookie } from '../http/private-cookie.ts';
 import type { AccessTokens } from './access-tokens.ts';
-import { isFromHere } from './request-guard.ts';
-import type { RightsCache } from './rights-cache.ts';
+import { isLocalRequest } from './request-guard.ts';
+import type { PermissionsCache } from './permissions-cache.ts';
 
 const BEARER = /^Bearer ([\x21-\x7e]{1,4096})$/i;
-const MACHINE_TOKEN = /^ta_([0-9A-Za-z]{12})_([0-9A-Za-z_-]{43})$/;
+const API_TOKEN = /^ta_([0-9A-Za-z]{12})_([0-9A-Za-z_-]{43})$/;
 
 export interface AuthenticationOptions {
   readonly stores: DatabaseStore;
   readonly tokens: AccessTokens;
-  readonly rights: RightsCache;
+  readonly rights: PermissionsCache;
   readonly addressOf: (request: FastifyRequest) => string | null;
   readonly adminsNeedTwoFactors: boolean;
 }
 
-/** `Authorization: Bearer` is the only way into the API: a cookie alone authorises nothing there. */
+/** Authenticates by `Authorization: Bearer` only: a cookie alone never authorises an API request. */
 export function createAuthentication(options: AuthenticationOptions): Authenticate {
   const { stores, tokens, rights, addressOf } = options;
   return async (request): Promise<Outcome<Caller>> => {
     const [, token] = BEARER.exec(request.headers.authorization ?? '') ?? [];
     if (token === undefined)
       return rejectWith('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
-    const [, id, secret] = MACHINE_TOKEN.exec(token) ?? [];
+    const [, id, secret] = API_TOKEN.exec(token) ?? [];
     if (id !== undefined && secret !== undefined) {
       const found = await rights.find(token, async () => await findTokenPermissions(stores, { id, secret }));
       return found.ok ? callerOf(found.value, undefined, addressOf(request)) : found;
@@ -40,7 +40,7 @@ export function createAuthentication(options: AuthenticationOptions): Authentica
   };
 }
 
-/** For the pages with the queues: by the cookie that `POST /v1/jobs/queues` gives, which opens nothing else. */
+/** Authenticates the queue dashboard by the cookie from `POST /v1/jobs/queues`, which grants no other access. */
 export function createQueuesAuthentication(options: AuthenticationOptions, cookie: PrivateCookie): Authenticate {
   return async (request) => {
     const session = await options.tokens.verifyForQueues(cookie.read(request) ?? '');
@@ -54,13 +54,13 @@ async function admitSession(
   session: string,
 ): Promise<Outcome<Caller>> {
   const found = await rights.find(session, async () => await findSessionPermissions(stores, session));
-  if (found.ok && found.value.role === 'admin' && !isAboutOneself(request)) {
+  if (found.ok && found.value.role === 'admin' && !isSelfServiceRoute(request)) {
     const { hasPassword, hasSecondFactor, name } = found.value;
-    if (hasPassword === false && !isFromHere(request.raw)) return refusePasswordless(name);
+    if (hasPassword === false && !isLocalRequest(request.raw)) return rejectPasswordless(name);
     if (adminsNeedTwoFactors && hasSecondFactor === false) {
       return rejectWith(
         'second-factor-missing',
-        'admins need two factors here: add an authenticator to your account first',
+        'admins must use two-factor authentication: add an authenticator to your account first',
       );
     }
   }
@@ -73,13 +73,13 @@ const callerOf = (
   from: string | null,
 ): Outcome<Caller> => ({ ok: true, value: { actor: { name, role, zones, via: 'api', from }, session } });
 
-/** A link alone would be all that lies between an admin's rights and everybody who reaches the platform. */
-const refusePasswordless = (name: CallerPermissions['name']) =>
+/** Without a password, a sign-in link would be the only protection of a remotely reachable admin account. */
+const rejectPasswordless = (name: CallerPermissions['name']) =>
   rejectWith(
     'password-missing',
-    `admins who come from other machines need a password: set yours, by a new link of "telltale accounts link ${name.replace(/^operator:/, '')}" if need be`,
+    `admins who connect from other machines need a password: set yours, with a new link from "telltale accounts link ${name.replace(/^operator:/, '')}" if necessary`,
   );
 
-/** What somebody needs to add what is missing. */
-const isAboutOneself = ({ routeOptions }: FastifyRequest): boolean =>
+/** These routes stay available, so that the admin can add the missing password or authenticator. */
+const isSelfServiceRoute = ({ routeOptions }: FastifyRequest): boolean =>
   /^\/v1\/(me|sessions)\b/.test(routeOptions.url ?? '');

@@ -1,12 +1,12 @@
--- Counts an attempt to find a secret out, so that all processes together allow no more of them than one would.
+-- Counts an attempt to enter a secret, so that the limit holds across all processes.
 --
--- KEYS[1]  hash: how many there were since when, how many waits there have been, and until when there is one
--- ARGV     how many may be made within a minute before there is a wait
+-- KEYS[1]: hash with the attempt count, window start, number of lockouts and lockout end
+-- ARGV[1]: attempts allowed per minute before a lockout
 --
--- Returns 0 when the attempt may be made, else how long to wait, milliseconds.
+-- Returns 0 if the attempt is allowed, otherwise the remaining lockout in milliseconds.
 
 local MINUTE = 60000
-local LONGEST = 24 * 60 * MINUTE
+local MAX_LOCKOUT = 24 * 60 * MINUTE
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
@@ -22,10 +22,10 @@ if now - since > MINUTE then
 end
 count = count + 1
 if count >= tonumber(ARGV[1]) then
-  -- Each is twice as long as the one before.
-  wait_until = now + math.min(MINUTE * 2 ^ waits, LONGEST)
+  -- Each lockout is twice as long as the previous one.
+  wait_until = now + math.min(MINUTE * 2 ^ waits, MAX_LOCKOUT)
   count, waits = 0, waits + 1
 end
 redis.call('HSET', KEYS[1], 'count', count, 'since', string.format('%.0f', since), 'waits', waits, 'until', string.format('%.0f', wait_until))
-redis.call('PEXPIRE', KEYS[1], 2 * LONGEST)
+redis.call('PEXPIRE', KEYS[1], 2 * MAX_LOCKOUT)
 return 0

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { parseAddress } from '../../../platform/http/client-address.ts';
 
 export interface GuardOptions {
-  /** Where people reach the API; undefined for this machine alone. */
+  /** The API's public URL; undefined allows local access only. */
   readonly publicUrl: URL | undefined;
 }
 
@@ -14,16 +14,16 @@ export interface Denial {
   readonly location?: string;
 }
 
-const FORWARDING = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip'];
+const FORWARDING_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip'];
 const LOOPBACK_NAMES = new Set(['localhost', '127.0.0.1', '[::1]']);
-const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
+const SAFE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS']);
 const HOW_TO_FIX =
   'Set TELLTALE_API_PUBLIC_URL (CONSOLE_URL in Docker Compose) to the address that people open. ' +
   'A reverse proxy must forward Host unchanged, with its port; in nginx: proxy_set_header Host $http_host;';
 
 /**
- * Decides by where a request comes from, before anything else is looked at. Any page in a browser can reach this machine: a name
- * that points here, another port of the same host and a form of another site are all refused.
+ * Checks Host and Origin before any other processing. Any web page can send requests to this machine, so DNS rebinding,
+ * other ports of the same host and cross-site forms are all rejected.
  */
 export class RequestGuard {
   readonly #publicUrl: URL | undefined;
@@ -32,21 +32,24 @@ export class RequestGuard {
     this.#publicUrl = publicUrl;
   }
 
-  /** @param cookie name of ours that the request may carry */
+  /**
+   * Returns the reason to deny a request, if any.
+   * @param cookie name of the session cookie
+   */
   explainDenial(request: IncomingMessage, cookie: string): Denial | undefined {
     const { headers, method = 'GET' } = request;
     const host = headers.host ?? '';
-    const isLocal = isFromHere(request);
+    const isLocal = isLocalRequest(request);
     if (!isLocal && !this.#isPublicHost(host)) return this.#denyHost(host, request.url ?? '/');
     const own = isLocal ? `http://${host.toLowerCase()}` : this.#publicUrl?.origin;
     const { origin } = headers;
     if (origin !== undefined && origin !== own) {
       return deny(`cross-origin request refused: it has "Origin: ${origin}" and "Host: ${host}". ${HOW_TO_FIX}`);
     }
-    if (READS.has(method) || !hasCookie(headers.cookie, cookie)) return undefined;
-    if (origin === undefined) return deny('a browser that changes something says from which page');
+    if (SAFE_METHODS.has(method) || !hasCookie(headers.cookie, cookie)) return undefined;
+    if (origin === undefined) return deny('a state-changing request with a session cookie must have an Origin header');
     const isForm = headers['content-type'] !== undefined && !/^application\/json\b/i.test(headers['content-type']);
-    return isForm ? deny('a page that changes something sends application/json') : undefined;
+    return isForm ? deny('a state-changing request with a session cookie must send application/json') : undefined;
   }
 
   /** Proxies may spell out the default port. */
@@ -63,7 +66,7 @@ export class RequestGuard {
     const denial = deny(
       `${served}, but the request came from another machine or a proxy with "Host: ${host}". ${HOW_TO_FIX}`,
     );
-    // Only between loopback names of one port: behind a proxy that rewrites Host, a redirect would loop.
+    // Redirect only between loopback names on the same port: behind a proxy that rewrites Host, a redirect would loop.
     const isAlias = url !== undefined && isLoopback(url.host) && isLoopback(host) && host.endsWith(`:${url.port}`);
     return isAlias && path.startsWith('/') ? { ...denial, location: `${url.origin}${path}` } : denial;
   }
@@ -74,10 +77,10 @@ export function isExposed(publicUrl: string | undefined): boolean {
   return publicUrl !== undefined && !isLoopback(new URL(publicUrl).host);
 }
 
-/** Whether somebody on this machine asks, through nothing in between. */
-export function isFromHere({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): boolean {
+/** Whether the request comes directly from this machine, without a proxy. */
+export function isLocalRequest({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): boolean {
   const peer = parseAddress(socket.remoteAddress ?? '');
-  const isDirect = peer?.range() === 'loopback' && FORWARDING.every((name) => headers[name] === undefined);
+  const isDirect = peer?.range() === 'loopback' && FORWARDING_HEADERS.every((name) => headers[name] === undefined);
   return isDirect && isLoopback(headers.host ?? '');
 }
 

@@ -29,12 +29,12 @@ import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { Caller, Operations } from '../http/operation.ts';
-import { readVersion, tellVersion } from '../http/versions.ts';
+import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Alerts';
 const params = z.object({ id: z.string().max(64) });
 
-/** @param sender of CAP messages */
+/** @param sender sender fields of CAP messages */
 export function addAlertRoutes(operations: Operations, stores: Stores, sender: CapSender): void {
   operations.add({
     method: 'GET',
@@ -63,19 +63,19 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
   operations.add({
     method: 'GET',
     path: '/v1/alerts/:id',
-    summary: 'Get an alert with its history, the devices around it, and comments',
+    summary: 'Get an alert with its history, station evidence and comments',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
     params,
     reply: alertDetailsSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => tell(reply, await findAlert(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) => withVersionTag(reply, await findAlert(stores, actor, id)),
   });
 
   operations.add({
     method: 'GET',
     path: '/v1/alerts/:id/waveforms',
-    summary: 'Get the readings around an alert; they are kept as long as the alert',
+    summary: 'Get the waveforms of an alert; they are retained as long as the alert',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
@@ -87,7 +87,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
   operations.add({
     method: 'GET',
     path: '/v1/alerts/:id/cap',
-    summary: 'Get the last change of an alert as a CAP 1.2 message',
+    summary: 'Get the latest version of an alert as a CAP 1.2 message',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
@@ -97,16 +97,17 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     handle: async ({ actor }, { params: { id } }) => await loadAlertCap(stores, actor, id, sender),
   });
 
-  /** What was done to it is on the alert stream; the answer is the alert as it is then. */
-  const answer = async (
+  /** Responds with the alert as it is after the operator's transition. */
+  const respond = async (
     { actor }: Caller,
     { reply, done }: { readonly reply: FastifyReply; readonly done: Outcome<Transition> },
-  ): Promise<Outcome<Alert>> => (done.ok ? tell(reply, await findAlert(stores, actor, done.value.alert_id)) : done);
+  ): Promise<Outcome<Alert>> =>
+    done.ok ? withVersionTag(reply, await findAlert(stores, actor, done.value.alert_id)) : done;
 
   operations.add({
     method: 'PUT',
     path: '/v1/alerts/:id/acknowledgement',
-    summary: 'Acknowledge an alert; subscribers see who is looking after it',
+    summary: 'Acknowledge an alert; subscribers see who acknowledged it',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -114,29 +115,32 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     body: acknowledgeSchema,
     reply: alertSchema,
     handle: async (caller, { params: { id }, body, request, reply }) =>
-      await answer(caller, {
+      await respond(caller, {
         reply,
-        done: await acknowledgeAlert(stores, caller.actor, id, body, readVersion(request)),
+        done: await acknowledgeAlert(stores, caller.actor, id, body, readIfMatchVersion(request)),
       }),
   });
 
   operations.add({
     method: 'DELETE',
     path: '/v1/alerts/:id/acknowledgement',
-    summary: 'Give up an alert that you acknowledged',
+    summary: 'Withdraw your acknowledgement of an alert',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
     params,
     reply: alertSchema,
     handle: async (caller, { params: { id }, request, reply }) =>
-      await answer(caller, { reply, done: await unacknowledgeAlert(stores, caller.actor, id, readVersion(request)) }),
+      await respond(caller, {
+        reply,
+        done: await unacknowledgeAlert(stores, caller.actor, id, readIfMatchVersion(request)),
+      }),
   });
 
   operations.add({
     method: 'POST',
     path: '/v1/alerts/:id/comments',
-    summary: 'Comment on an alert; only colleagues see it',
+    summary: 'Add an internal comment to an alert',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -158,8 +162,8 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     body: alertCauseSchema,
     reply: alertSchema,
     handle: async ({ actor }, { params: { id }, body: { text }, reply }) => {
-      const explained = await setAlertCause(stores, actor, id, text);
-      return explained.ok ? tell(reply, await findAlert(stores, actor, id)) : explained;
+      const saved = await setAlertCause(stores, actor, id, text);
+      return saved.ok ? withVersionTag(reply, await findAlert(stores, actor, id)) : saved;
     },
   });
 
@@ -174,13 +178,13 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     body: cancelAlertSchema,
     reply: alertSchema,
     handle: async (caller, { params: { id }, body, request, reply }) => {
-      const done = await cancelAlert(stores, caller.actor, id, { note: body.reason }, readVersion(request));
-      return await answer(caller, { reply, done });
+      const done = await cancelAlert(stores, caller.actor, id, { note: body.reason }, readIfMatchVersion(request));
+      return await respond(caller, { reply, done });
     },
   });
 }
 
-function tell(reply: FastifyReply, found: Outcome<AlertDetails>): Outcome<AlertDetails> {
-  if (found.ok) tellVersion(reply, found.value.version);
+function withVersionTag(reply: FastifyReply, found: Outcome<AlertDetails>): Outcome<AlertDetails> {
+  if (found.ok) setVersionEtag(reply, found.value.version);
   return found;
 }

@@ -1,14 +1,14 @@
 import { jobSchema, startBacktestSchema } from '../../../contracts/api/jobs.ts';
 import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
-import type { JobDesk } from '../../../control/system/jobs/job-desk.ts';
+import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rule-input.ts';
 import type { Operations } from '../http/operation.ts';
 
-export function addBacktestRoutes(operations: Operations, desk: JobDesk): void {
+export function addBacktestRoutes(operations: Operations, jobs: JobService): void {
   operations.add({
     method: 'POST',
     path: '/v1/rules/backtests',
-    summary: 'Back-test a rule against the version in force; nobody is alerted',
+    summary: 'Backtest a rule against its active version; sends no notifications',
     tag: 'Rules',
     needs: 'operator',
     scope: 'zone',
@@ -19,7 +19,7 @@ export function addBacktestRoutes(operations: Operations, desk: JobDesk): void {
       const rule = parseRuleInput(given, '/rule');
       if (!rule.ok) return rule;
       const { definition, extensions } = splitRule(rule.value);
-      return await desk.start(actor, {
+      return await jobs.start(actor, {
         kind: 'rule-backtest',
         about: rule.value.id,
         input: { rule: definition, rule_extensions: extensions, period },

@@ -7,7 +7,7 @@ import { describeNamedPlace, listNamedPlaces } from '../../../control/alerting/p
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
-import { namedParams } from '../fleet/zone-routes.ts';
+import { slugIdParams } from '../fleet/zone-routes.ts';
 
 export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): void {
   const places = new PlaceDirectory();
@@ -41,7 +41,7 @@ export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): v
   operations.add({
     method: 'POST',
     path: '/v1/named-places',
-    summary: 'Name a place, which earthquake warnings then mention first',
+    summary: 'Add a named place, which earthquake warnings list first',
     tag: 'Places',
     needs: 'operator',
     scope: 'global',
@@ -61,7 +61,7 @@ export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): v
     tag: 'Places',
     needs: 'operator',
     scope: 'global',
-    params: namedParams,
+    params: slugIdParams,
     body: placeInputSchema,
     reply: placeSchema,
     handle: async ({ actor }, { params, body }) => {
@@ -77,7 +77,7 @@ export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): v
     tag: 'Places',
     needs: 'operator',
     scope: 'global',
-    params: namedParams,
+    params: slugIdParams,
     reply: placeSchema,
     handle: async ({ actor }, { params }) => {
       const written = await deletePlace(stores, actor, params.id);

@@ -21,14 +21,14 @@ import { setRuleEnabled } from '../../../control/alerting/rules/set-rule-enabled
 import type { Stores } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
-import type { Replays } from '../http/replays.ts';
-import { readVersion, tellVersion } from '../http/versions.ts';
-import { namedParams } from '../fleet/zone-routes.ts';
+import type { IdempotencyStore } from '../http/idempotency.ts';
+import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Rules';
 
 export interface RuleChangeStores extends Stores {
-  readonly replays: Replays;
+  readonly replays: IdempotencyStore;
 }
 
 export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeStores): void {
@@ -45,7 +45,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     handle: async ({ actor }, { body, request, reply }) => {
       const added = await stores.replays.once(request, reply, actor, async () => await save(stores, actor, body, 0));
       if (!added.ok) return added;
-      tellVersion(reply, added.value.version);
+      setVersionEtag(reply, added.value.version);
       void reply.header('location', `/v1/rules/${added.value.id}`);
       return added;
     },
@@ -58,18 +58,18 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     body: ruleDefinitionSchema,
     reply: savedRuleSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       const known = await findVisibleRule(stores, actor, id);
       if (!known.ok) return known;
       if ((body['id'] ?? id) !== id) {
-        const detail = `is ${id}: a rule keeps its id`;
+        const detail = `must be ${id}: a rule's id cannot be changed`;
         return rejectWith('schema-invalid', `id ${detail}`, [{ pointer: '/id', detail }]);
       }
-      const saved = await save(stores, actor, { ...body, id }, readVersion(request));
-      if (saved.ok) tellVersion(reply, saved.value.version);
+      const saved = await save(stores, actor, { ...body, id }, readIfMatchVersion(request));
+      if (saved.ok) setVersionEtag(reply, saved.value.version);
       return saved;
     },
   });
@@ -77,18 +77,21 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
   operations.add({
     method: 'PATCH',
     path: '/v1/rules/:id',
-    summary: 'Switch a rule on or off; switching it off cancels its alerts',
+    summary: 'Enable or disable a rule; disabling cancels its active alerts',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     body: ruleEnabledSchema,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, body: { enabled }, request, reply }) => {
-      const switched = await setRuleEnabled(stores, actor, id, { enabled, expectedVersion: readVersion(request) });
+      const switched = await setRuleEnabled(stores, actor, id, {
+        enabled,
+        expectedVersion: readIfMatchVersion(request),
+      });
       if (!switched.ok) return switched;
       const rule = await findVisibleRule(stores, actor, id);
-      if (rule.ok) tellVersion(reply, rule.value.version);
+      if (rule.ok) setVersionEtag(reply, rule.value.version);
       return rule;
     },
   });
@@ -100,10 +103,10 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: deletedRuleSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
-      const deleted = await deleteRule(stores, actor, id, readVersion(request));
+      const deleted = await deleteRule(stores, actor, id, readIfMatchVersion(request));
       return deleted.ok ? accept(deleted.value.result) : deleted;
     },
   });
@@ -111,7 +114,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
   operations.add({
     method: 'POST',
     path: '/v1/rules/checks',
-    summary: 'Check a rule without saving it',
+    summary: 'Validate a rule without saving it',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -129,9 +132,9 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
 }
 
 function addMuteRoutes(operations: Operations, stores: Stores): void {
-  const shared = { tag: TAG, needs: 'operator', scope: 'zone', params: namedParams, reply: mutedRuleSchema } as const;
+  const shared = { tag: TAG, needs: 'operator', scope: 'zone', params: slugIdParams, reply: mutedRuleSchema } as const;
   const path = '/v1/rules/:id/mutes';
-  const tell = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {
+  const toResponse = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {
     if (!muted.ok) return muted;
     const { devices, unknown_devices: unknown, ...rest } = muted.value.result;
     return accept({ ...rest, devices: devices && [...devices], unknown_devices: [...unknown] });
@@ -141,31 +144,31 @@ function addMuteRoutes(operations: Operations, stores: Stores): void {
     ...shared,
     method: 'POST',
     path,
-    summary: 'Mute a rule for a time',
+    summary: 'Mute a rule temporarily',
     body: muteRequestSchema,
     status: 201,
-    handle: async ({ actor }, { params: { id }, body }) => tell(await muteRule(stores, actor, id, body)),
+    handle: async ({ actor }, { params: { id }, body }) => toResponse(await muteRule(stores, actor, id, body)),
   });
 
   operations.add({
     ...shared,
     method: 'DELETE',
     path,
-    summary: 'End all mutes of a rule',
-    handle: async ({ actor }, { params: { id } }) => tell(await unmuteRule(stores, actor, id)),
+    summary: 'Unmute a rule',
+    handle: async ({ actor }, { params: { id } }) => toResponse(await unmuteRule(stores, actor, id)),
   });
 }
 
-/** @param seen 0 for a rule that is new */
+/** @param expectedVersion 0 for a new rule */
 async function save(
   stores: Stores,
   actor: Actor,
   given: Readonly<Record<string, unknown>>,
-  seen: number | undefined,
+  expectedVersion: number | undefined,
 ): Promise<Outcome<SavedRule>> {
   const rule = parseRuleInput(given);
   if (!rule.ok) return rule;
-  const warnings = await saveRule(stores, actor, rule.value, seen);
+  const warnings = await saveRule(stores, actor, rule.value, expectedVersion);
   if (!warnings.ok) return warnings;
   const saved = await findVisibleRule(stores, actor, rule.value.id);
   return saved.ok ? accept({ ...saved.value, warnings: [...warnings.value] }) : saved;

@@ -4,8 +4,8 @@ import { findVisibleRule, listVisibleRules, listRuleVersions } from '../../../co
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import type { Operations } from '../http/operation.ts';
-import { tellVersion } from '../http/versions.ts';
-import { namedParams } from '../fleet/zone-routes.ts';
+import { setVersionEtag } from '../http/versions.ts';
+import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Rules';
 
@@ -32,11 +32,11 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
       const rule = await findVisibleRule(stores, actor, id);
-      if (rule.ok) tellVersion(reply, rule.value.version);
+      if (rule.ok) setVersionEtag(reply, rule.value.version);
       return rule;
     },
   });
@@ -48,7 +48,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     query: pageQuerySchema,
     reply: rulesSchema,
     handle: async ({ actor }, { params: { id }, query }) => {

@@ -4,11 +4,13 @@ import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
 import { registerWithAccess } from '../http/access.ts';
 
-/** Names of built files change with what is in them. */
-const FOR_EVER = 'public, max-age=31536000, immutable';
+/** Built assets have content hashes in their names. */
+const IMMUTABLE_CACHE = 'public, max-age=31536000, immutable';
 
-/** Of its tiles: a route for each, and for what is compressed, would be most of the time that the API takes to start. */
-const MAP = 'map';
+/**
+ * Directory of the map tiles. They share one route, because a route per file would dominate the API's start-up time.
+ */
+const TILES_DIRECTORY = 'map';
 
 interface Tile {
   readonly z: string;
@@ -16,7 +18,7 @@ interface Tile {
   readonly y: string;
 }
 
-/** What addresses of its pages begin with. */
+/** First path segments of the console's pages. */
 const SECTIONS = [
   'alerts',
   'devices',
@@ -30,13 +32,12 @@ const SECTIONS = [
   'statistics',
 ];
 
-/** Browsers request these unasked. As 404s they would get an address with many viewers blocked for scanning. */
+/** Browsers request these automatically. As 404s they would get an address with many viewers blocked for scanning. */
 const IMPLICIT_ICONS = ['/favicon.ico', '/apple-touch-icon.png', '/apple-touch-icon-precomposed.png'];
 
 /**
- * The console, at every address that is no other route. Its pages are one document, which finds the right one by itself.
- *
- * @param mayBeEmbedded whether pages of others may show `/embed` in a frame
+ * Serves the console, a single-page application. Returns false if it is not built.
+ * @param mayBeEmbedded whether other sites may show `/embed` in a frame
  */
 export async function serveConsole(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<boolean> {
   if (!existsSync(join(folder, 'index.html'))) return false;
@@ -49,20 +50,22 @@ async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEm
     root: folder,
     preCompressed: true,
     wildcard: false,
-    globIgnore: ['**/*.gz', `${MAP}/**`],
+    globIgnore: ['**/*.gz', `${TILES_DIRECTORY}/**`],
     index: false,
     cacheControl: false,
     setHeaders: (reply, path) => {
-      void reply.header('cache-control', path.includes('/assets/') ? FOR_EVER : 'no-cache');
+      void reply.header('cache-control', path.includes('/assets/') ? IMMUTABLE_CACHE : 'no-cache');
     },
   });
   const page = { schema: { hide: true } };
   const tiles = new Set(
-    existsSync(join(folder, MAP)) ? readdirSync(join(folder, MAP), { recursive: true, encoding: 'utf8' }) : [],
+    existsSync(join(folder, TILES_DIRECTORY))
+      ? readdirSync(join(folder, TILES_DIRECTORY), { recursive: true, encoding: 'utf8' })
+      : [],
   );
-  server.get<{ Params: Tile }>(`/${MAP}/:z/:x/:y.pbf`, page, async ({ params: { z, x, y } }, reply) => {
+  server.get<{ Params: Tile }>(`/${TILES_DIRECTORY}/:z/:x/:y.pbf`, page, async ({ params: { z, x, y } }, reply) => {
     const tile = join(z, x, `${y}.pbf`);
-    return await (tiles.has(tile) ? reply.sendFile(join(MAP, tile)) : reply.callNotFound());
+    return await (tiles.has(tile) ? reply.sendFile(join(TILES_DIRECTORY, tile)) : reply.callNotFound());
   });
   for (const path of IMPLICIT_ICONS) server.get(path, page, async (_request, reply) => await reply.status(204).send());
   const paths = SECTIONS.flatMap((section) => [`/${section}`, `/${section}/*`]);
@@ -75,7 +78,7 @@ async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEm
   }
   server.get('/embed', page, async (_request, reply) => {
     if (!mayBeEmbedded) return await reply.header('cache-control', 'no-cache').sendFile('index.html');
-    // It changes nothing, and knows nobody.
+    // Framing is safe here: the page is read-only and unauthenticated.
     const policy = String(reply.getHeader('content-security-policy')).replace(
       /frame-ancestors [^;]*/,
       'frame-ancestors *',

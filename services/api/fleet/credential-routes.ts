@@ -21,28 +21,28 @@ import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { Operations } from '../http/operation.ts';
-import { PROJECTED_WITHIN_MS, type ChangeStores } from './device-changes.ts';
+import { PROJECTION_TIMEOUT_MS, type DeviceChangeStores } from './device-changes.ts';
 import { deviceParams, withVersion } from './device-routes.ts';
 
-const changing = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
+const common = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
 
-/** Keys, API keys and tokens of devices, and the end of a device. */
-export function addCredentialRoutes(operations: Operations, stores: ChangeStores): void {
+/** Routes for device keys, API keys, enrolment tokens, retirement and unit corrections. */
+export function addCredentialRoutes(operations: Operations, stores: DeviceChangeStores): void {
   const { replays } = stores;
 
-  /** Answers once the services know the change. */
-  const known = async <T>(changed: Outcome<RegistryWrite<T>>): Promise<Outcome<T>> => {
+  /** Waits until the change is projected to the services, then returns its result. */
+  const afterProjection = async <T>(changed: Outcome<RegistryWrite<T>>): Promise<Outcome<T>> => {
     if (!changed.ok) return changed;
-    await waitForProjection(stores.redis, changed.value.registryVersion, PROJECTED_WITHIN_MS);
+    await waitForProjection(stores.redis, changed.value.registryVersion, PROJECTION_TIMEOUT_MS);
     return { ok: true, value: changed.value.result };
   };
-  const done = async (changed: Outcome<RegistryWrite<unknown>>): Promise<Outcome<null>> => {
-    const answered = await known(changed);
-    return answered.ok ? { ok: true, value: null } : answered;
+  const noContent = async (changed: Outcome<RegistryWrite<unknown>>): Promise<Outcome<null>> => {
+    const projected = await afterProjection(changed);
+    return projected.ok ? { ok: true, value: null } : projected;
   };
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'POST',
     path: '/v1/devices/:id/keys',
     summary: 'Add a device key, or replace the old ones with it',
@@ -52,7 +52,7 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
     status: 201,
     handle: async ({ actor }, { params: { id }, body: { overlap_s: overlapS, ...key }, request, reply }) =>
       await replays.once(request, reply, actor, async () =>
-        known(
+        afterProjection(
           await (overlapS === undefined
             ? addKey(stores, actor, id, key)
             : rotateKey(stores, actor, id, { ...key, overlap_s: overlapS })),
@@ -61,83 +61,85 @@ export function addCredentialRoutes(operations: Operations, stores: ChangeStores
   });
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'DELETE',
     path: '/v1/devices/:id/keys/:key',
-    summary: 'Revoke a device key for good',
+    summary: 'Revoke a device key permanently',
     params: deviceParams.extend({ key: z.string().max(64) }),
     reply: z.null(),
     status: 204,
-    handle: async ({ actor }, { params: { id, key } }) => await done(await revokeKey(stores, actor, id, key)),
+    handle: async ({ actor }, { params: { id, key } }) => await noContent(await revokeKey(stores, actor, id, key)),
   });
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'POST',
     path: '/v1/devices/:id/api-keys',
-    summary: 'Make a new API key for a device; the old ones expire after the overlap',
+    summary: 'Rotate the API key of a device; the old keys expire after the overlap',
     params: deviceParams,
     body: renewApiKeySchema,
     reply: issuedApiKeySchema,
     status: 201,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await replays.once(request, reply, actor, async () => known(await rotateApiKey(stores, actor, id, body)));
+      return await replays.once(request, reply, actor, async () =>
+        afterProjection(await rotateApiKey(stores, actor, id, body)),
+      );
     },
   });
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'DELETE',
     path: '/v1/api-keys/:id',
-    summary: 'Revoke an API key for good; its id is the part between the underscores',
+    summary: 'Revoke an API key permanently; its id is the part between the underscores',
     params: z.object({ id: z.string().max(64) }),
     reply: z.null(),
     status: 204,
-    handle: async ({ actor }, { params: { id } }) => await done(await revokeApiKey(stores, actor, id)),
+    handle: async ({ actor }, { params: { id } }) => await noContent(await revokeApiKey(stores, actor, id)),
   });
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'POST',
     path: '/v1/enrolment-tokens',
-    summary: 'Make a token with which one device can enrol itself, once',
+    summary: 'Create a single-use enrolment token',
     body: addEnrolmentTokenSchema,
     reply: issuedEnrolmentTokenSchema,
     status: 201,
     handle: async ({ actor }, { body: { position, ...described }, request, reply }) => {
       void reply.header('cache-control', 'no-store');
-      const place = position && { lon: position.coordinates[0], lat: position.coordinates[1] };
-      const input = parseInput(newEnrolmentTokenSchema, { ...described, ...place });
+      const location = position && { lon: position.coordinates[0], lat: position.coordinates[1] };
+      const input = parseInput(newEnrolmentTokenSchema, { ...described, ...location });
       if (!input.ok) return input;
-      const make = async () => known(await issueEnrolmentToken(stores, actor, input.value));
-      return await replays.once(request, reply, actor, make);
+      const issue = async () => afterProjection(await issueEnrolmentToken(stores, actor, input.value));
+      return await replays.once(request, reply, actor, issue);
     },
   });
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'DELETE',
     path: '/v1/devices/:id',
-    summary: 'Retire a device for good; its history stays, and its id and keys cannot be used again',
+    summary: 'Retire a device; its history is retained, and its id and keys cannot be reused',
     params: deviceParams,
     reply: deviceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
-      const retired = await known(await retireDevice(stores, actor, id));
+      const retired = await afterProjection(await retireDevice(stores, actor, id));
       return retired.ok ? withVersion(reply, await describeDevice(stores, actor, id)) : retired;
     },
   });
 
   operations.add({
-    ...changing,
+    ...common,
     method: 'PUT',
     path: '/v1/devices/:id/metrics/:metric/unit',
-    summary: 'Correct the unit of a metric whose first reading came in a wrong one',
+    summary: 'Correct the unit of a metric whose first reading had the wrong unit',
     params: deviceParams.extend({ metric: z.string().max(200) }),
     body: correctUnitSchema,
     reply: correctedUnitSchema,
     handle: async ({ actor }, { params: { id, metric }, body: { unit } }) => {
-      const corrected = await known(await correctMetricUnit(stores, actor, id, metric, unit));
+      const corrected = await afterProjection(await correctMetricUnit(stores, actor, id, metric, unit));
       if (corrected.ok) await clearFirstSeenUnit(stores.redis, id, metric);
       return corrected;
     },

@@ -15,16 +15,16 @@ import { disableDevice, enableDevice } from '../../../control/fleet/devices/set-
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { Operations } from '../http/operation.ts';
-import { readVersion } from '../http/versions.ts';
-import type { Replays } from '../http/replays.ts';
+import { readIfMatchVersion } from '../http/versions.ts';
+import type { IdempotencyStore } from '../http/idempotency.ts';
 import { deviceParams, withVersion } from './device-routes.ts';
 
 const TAG = 'Devices';
-/** Whoever adds a device starts it next: ingest should know it by then. */
-export const PROJECTED_WITHIN_MS = 3000;
+/** A new device usually connects right away, so the response waits this long for ingest to learn about it. */
+export const PROJECTION_TIMEOUT_MS = 3000;
 
-export interface ChangeStores extends DeviceDetailStores {
-  readonly replays: Replays;
+export interface DeviceChangeStores extends DeviceDetailStores {
+  readonly replays: IdempotencyStore;
 }
 
 interface Secrets {
@@ -33,11 +33,11 @@ interface Secrets {
   readonly enrolment_expires_at: string | null;
 }
 
-export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStores): void {
+export function addDeviceChangeRoutes(operations: Operations, stores: DeviceChangeStores): void {
   operations.add({
     method: 'POST',
     path: '/v1/devices',
-    summary: 'Add a device: with its public key, or with a token with which it enrols itself',
+    summary: 'Add a device; without a public key, the response has an enrolment token',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -62,7 +62,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
               return { api_key, enrolment_token: null, enrolment_expires_at: null };
             }));
         if (!added.ok) return added;
-        await waitForProjection(stores.redis, added.value.registryVersion, PROJECTED_WITHIN_MS);
+        await waitForProjection(stores.redis, added.value.registryVersion, PROJECTION_TIMEOUT_MS);
         const device = withVersion(reply, await describeDevice(stores, actor, id));
         if (!device.ok) return device;
         void reply.header('cache-control', 'no-store').header('location', `/v1/devices/${encodeURIComponent(id)}`);
@@ -73,7 +73,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
   operations.add({
     method: 'PATCH',
     path: '/v1/devices/:id',
-    summary: 'Change the description of a device, or disable it',
+    summary: 'Update, disable or enable a device',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -83,8 +83,8 @@ export function addDeviceChangeRoutes(operations: Operations, stores: ChangeStor
     handle: async ({ actor }, { params: { id }, body: { disabled, retired, ...description }, request, reply }) => {
       const change = parseInput(deviceChangeSchema, description);
       if (!change.ok) return change;
-      // Also with nothing to describe: it looks whether somebody has changed the device since it was seen.
-      const changed = await updateDevice(stores, actor, id, change.value, readVersion(request));
+      // Runs even if no field changes, to check `If-Match`.
+      const changed = await updateDevice(stores, actor, id, change.value, readIfMatchVersion(request));
       if (!changed.ok) return changed;
       if (disabled !== undefined) {
         const switched = await switchTo(stores, actor, id, { disabled, evenRetired: retired === false });

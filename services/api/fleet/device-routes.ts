@@ -29,16 +29,16 @@ import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Operations } from '../http/operation.ts';
-import { tellVersion } from '../http/versions.ts';
+import { setVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Devices';
 export const deviceParams = z.object({ id: deviceIdSchema });
 
 export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStores): void {
-  const reading = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
+  const common = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices',
     summary: 'List devices, those with problems first',
     query: devicesQuerySchema,
@@ -47,23 +47,23 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
   });
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices/map',
-    summary: 'List all devices with what a map needs',
+    summary: 'List the position and state of all devices',
     query: mapDevicesQuerySchema,
     reply: mapDevicesSchema,
     handle: async ({ actor }, { query, reply }) => {
       const page = await listMapDevices(stores, actor, query);
       if (!page.ok) return page;
-      void reply.header('etag', tagOf(page.value.items, page.value.next));
+      void reply.header('etag', mapEtag(page.value.items, page.value.next));
       return { ok: true, value: { items: [...page.value.items], next: page.value.next } };
     },
   });
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices/activity',
-    summary: 'Get recent activity of devices, for small plots',
+    summary: 'Get recent peak values of devices, for sparklines',
     query: activityQuerySchema,
     reply: activitySchema,
     handle: async ({ actor }, { query }) => {
@@ -72,7 +72,7 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
   });
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices/:id',
     summary: 'Get a device with its keys, metrics and rules',
     params: deviceParams,
@@ -81,9 +81,9 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
   });
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices/:id/readings',
-    summary: 'Get readings of a device, as detailed as fits',
+    summary: 'Get readings of a device, downsampled to fit the time range',
     params: deviceParams,
     query: readingsQuerySchema,
     reply: readingsSchema,
@@ -91,7 +91,7 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
   });
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices/:id/clock',
     summary: 'Get the clock offset of a device',
     params: deviceParams,
@@ -100,9 +100,9 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
   });
 
   operations.add({
-    ...reading,
+    ...common,
     path: '/v1/devices/:id/refusals',
-    summary: 'Find out why a device was refused',
+    summary: 'List the recently rejected messages of a device',
     params: deviceParams,
     reply: deviceRejectionsSchema,
     handle: async ({ actor }, { params: { id } }) => await countDeviceRejections(stores, actor, id),
@@ -111,12 +111,14 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
 
 export function withVersion(reply: FastifyReply, described: Outcome<VersionedDevice>): Outcome<Device> {
   if (!described.ok) return described;
-  tellVersion(reply, described.value.version);
+  setVersionEtag(reply, described.value.version);
   return { ok: true, value: described.value.device };
 }
 
-/** Weak: when a device that is online was last heard changes all the time, and no map shows it. */
-function tagOf(devices: readonly MapDevice[], next: string | null): string {
+/**
+ * Weak ETag that ignores the last-seen time of online devices, which changes constantly and is not shown on the map.
+ */
+function mapEtag(devices: readonly MapDevice[], next: string | null): string {
   const shown = devices.map((device) => (device.state === 'online' ? { ...device, heard_at: null } : device));
   return `W/"${createHash('sha256')
     .update(JSON.stringify([shown, next]))

@@ -14,12 +14,12 @@ import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
-import { readVersion, tellVersion } from '../http/versions.ts';
-import { namedParams } from './zone-routes.ts';
+import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { slugIdParams } from './zone-routes.ts';
 
 const TAG = 'Zones';
-/** A country in detail. */
-const LARGEST_FILE_BYTES = 16 * 1024 * 1024;
+/** Enough for a detailed outline of a country. */
+const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
 export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStore): void {
   operations.add({
@@ -29,8 +29,8 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    largestBodyBytes: LARGEST_FILE_BYTES,
-    params: namedParams,
+    maxBodyBytes: MAX_BODY_BYTES,
+    params: slugIdParams,
     body: saveZoneSchema,
     reply: savedZoneSchema,
     handle: async ({ actor }, { params: { id }, body: { name, area }, request, reply }) => {
@@ -39,17 +39,17 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
         const errors = drawn.error.map((detail) => ({ pointer: '/area', detail }));
         return rejectWith('schema-invalid', drawn.error.join('; '), errors);
       }
-      const seen = request.headers['if-none-match'] === '*' ? 0 : readVersion(request);
+      const expectedVersion = request.headers['if-none-match'] === '*' ? 0 : readIfMatchVersion(request);
       const written = await importZones(
         stores,
         actor,
         drawn.value,
-        seen === undefined ? undefined : new Map([[id, seen]]),
+        expectedVersion === undefined ? undefined : new Map([[id, expectedVersion]]),
       );
       if (!written.ok) return written;
       const zone = await findVisibleZone(stores, actor, id);
       if (!zone.ok) return zone;
-      tellVersion(reply, zone.value.version);
+      setVersionEtag(reply, zone.value.version);
       return accept({ ...zone.value, changes: [...written.value.result.changes] });
     },
   });
@@ -61,10 +61,10 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: deletedZoneSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
-      const deleted = await deleteZone(stores, actor, id, readVersion(request));
+      const deleted = await deleteZone(stores, actor, id, readIfMatchVersion(request));
       return deleted.ok ? accept(deleted.value.result) : deleted;
     },
   });
@@ -72,16 +72,16 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
   operations.add({
     method: 'POST',
     path: '/v1/zones/imports',
-    summary: 'Import zones from GeoJSON: all of them or none. Zones with the same id are replaced',
+    summary: 'Import zones from GeoJSON atomically; zones with the same id are replaced',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    largestBodyBytes: LARGEST_FILE_BYTES,
+    maxBodyBytes: MAX_BODY_BYTES,
     body: importZonesSchema,
     reply: importedZonesSchema,
     handle: async ({ actor }, { body: { name, content, id_property: idProperty } }) => {
       const file = { name, content: Buffer.from(content, 'base64'), idProperty };
-      const written = inOwnWords(await importZoneFile(stores, actor, file));
+      const written = withApiFieldNames(await importZoneFile(stores, actor, file));
       if (!written.ok) return written;
       const { imported, changes } = written.value.result;
       return accept({ imported: [...imported], changes: [...changes] });
@@ -89,14 +89,14 @@ export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStor
   });
 }
 
-/** Advice names the option of the command line. */
-function inOwnWords<T>(outcome: Outcome<T>): Outcome<T> {
+/** Replaces the CLI flag in error messages with the API's field name. */
+function withApiFieldNames<T>(outcome: Outcome<T>): Outcome<T> {
   if (outcome.ok) return outcome;
-  const { detail, errors, ...refusal } = outcome.error;
-  const told = (text: string): string => text.replaceAll('--id-property', 'id_property');
+  const { detail, errors, ...rejection } = outcome.error;
+  const rewrite = (text: string): string => text.replaceAll('--id-property', 'id_property');
   return rejectWith(
-    refusal.code,
-    told(detail),
-    errors?.map((error) => ({ ...error, detail: told(error.detail) })),
+    rejection.code,
+    rewrite(detail),
+    errors?.map((error) => ({ ...error, detail: rewrite(error.detail) })),
   );
 }

@@ -4,10 +4,10 @@ import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-an
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { findVisibleZone, listVisibleZones } from '../../../control/fleet/zones/visible-zones.ts';
 import type { Operations } from '../http/operation.ts';
-import { tellVersion } from '../http/versions.ts';
+import { setVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Zones';
-export const namedParams = z.object({
+export const slugIdParams = z.object({
   id: z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens'),
 });
 
@@ -34,11 +34,11 @@ export function addZoneRoutes(operations: Operations, stores: DatabaseStore): vo
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: zoneWithAreaSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
       const zone = await findVisibleZone(stores, actor, id);
-      if (zone.ok) tellVersion(reply, zone.value.version);
+      if (zone.ok) setVersionEtag(reply, zone.value.version);
       return zone;
     },
   });

@@ -4,7 +4,7 @@ import type { OperationError } from '../../../control/outcome.ts';
 import { problemOf, sendProblem } from './problem-reply.ts';
 
 const SCOPES = {
-  global: 'refused for accounts and tokens that are limited to zones',
+  global: 'denied to accounts and tokens that are limited to zones',
   zone: "limited to the caller's zones",
   self: "concerns the caller's own account, sessions or jobs",
 } as const;
@@ -19,13 +19,13 @@ export interface Access {
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Required: see `refuseUndeclaredRoutes`. */
+    /** Required; see `denyUndeclaredRoutes`. */
     access?: Access | 'public';
   }
 }
 
-/** Default deny: a route that does not declare who may call it is refused for everybody. */
-export function refuseUndeclaredRoutes(server: FastifyInstance): void {
+/** Default deny: a route that does not declare its access rejects every request. */
+export function denyUndeclaredRoutes(server: FastifyInstance): void {
   server.addHook('onRequest', async (request, reply) => {
     if (request.is404 || request.routeOptions.config.access !== undefined) return;
     await sendProblem(reply, problemOf(403, 'forbidden', { detail: 'this route declares no role and scope' }));
@@ -46,14 +46,14 @@ export async function registerWithAccess(
   });
 }
 
-export function refuseAccess(
+export function checkAccess(
   { needs, scope }: Access,
   actor: Pick<Actor, 'name' | 'role' | 'zones'>,
 ): OperationError | undefined {
   return checkRole(needs, actor) ?? (scope === 'global' ? checkGlobalAccess(actor) : undefined);
 }
 
-/** The declaration as fields of an OpenAPI operation. */
+/** Converts an access declaration to fields of an OpenAPI operation. */
 export function describeAccess(access: Access | 'public'): object {
   if (access === 'public') return { 'x-scope': 'public' };
   const { needs, scope } = access;

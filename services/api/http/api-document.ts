@@ -5,7 +5,7 @@ import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-pro
 import { allowUnknownFields } from '../../../contracts/api/open-schema.ts';
 import { registerWithAccess } from './access.ts';
 
-/** Pages of the manual that explain what a group of routes is about; `console/build/manual-pages.ts` makes them. */
+/** Manual page for each OpenAPI tag, built by `console/build/manual-pages.ts`. */
 const MANUAL = {
   Accounts: 'people.html',
   Alerts: 'alerts.html',
@@ -25,8 +25,8 @@ const describeRoute: typeof jsonSchemaTransform = (route) => {
   return { ...described, schema: { ...described.schema, response: allowUnknownFields(described.schema.response) } };
 };
 
-/** OpenAPI 3.1 of all routes that are added afterwards, as JSON at `/docs/json` and as pages at `/docs`. */
-export async function describeApi(server: FastifyInstance): Promise<void> {
+/** Serves the OpenAPI 3.1 document of all routes added afterwards: JSON at `/docs/json`, Swagger UI at `/docs`. */
+export async function serveOpenApi(server: FastifyInstance): Promise<void> {
   await server.register(swagger, {
     openapi: {
       openapi: '3.1.0',
@@ -34,8 +34,8 @@ export async function describeApi(server: FastifyInstance): Promise<void> {
         title: 'Telltale',
         version: '1',
         description:
-          'What the console does, for programs too. Sign in with `POST /v1/sessions`, or send a machine token. Everything that is refused ' +
-          'is answered as `application/problem+json` (RFC 9457) with a stable `code`.',
+          'The HTTP API behind the Telltale console. Sign in with `POST /v1/sessions`, or send an API token. Every error ' +
+          'is returned as `application/problem+json` (RFC 9457) with a stable `code`.',
       },
       externalDocs: { description: 'Manual: how to use the API', url: '/manual/api.html' },
       tags: Object.entries(MANUAL).map(([name, page]) => ({

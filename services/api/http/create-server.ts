@@ -1,15 +1,15 @@
 import helmet from '@fastify/helmet';
 import Fastify, { type FastifyError, type FastifyInstance } from 'fastify';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { answerNotModified } from './not-modified.ts';
-import { problemOf, sendProblem, sendRefusal } from './problem-reply.ts';
+import { handleConditionalGet } from './not-modified.ts';
+import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
 import { InvalidInput, serializeByZod, validateByZod } from './validation.ts';
-import { refuseUndeclaredRoutes } from './access.ts';
+import { denyUndeclaredRoutes } from './access.ts';
 
-const LARGEST_BODY_BYTES = 1024 * 1024;
+const MAX_BODY_BYTES = 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 30_000;
 
-/** Words for what Fastify refuses by itself. */
+/** Problem codes for errors that Fastify raises itself. */
 const CODES: Readonly<Record<number, string>> = {
   400: 'malformed-request',
   413: 'payload-too-large',
@@ -17,12 +17,12 @@ const CODES: Readonly<Record<number, string>> = {
   431: 'headers-too-large',
 };
 
-/** A server that reads and answers as the whole API does, still without routes. */
+/** Creates the Fastify server with validation, security headers and error handling, but no routes. */
 export async function createServer(log: Logger): Promise<FastifyInstance> {
   const server = Fastify({
-    bodyLimit: LARGEST_BODY_BYTES,
+    bodyLimit: MAX_BODY_BYTES,
     requestTimeout: REQUEST_TIMEOUT_MS,
-    // A query may hold what nobody should read in a log.
+    // Query strings may contain sensitive data.
     logger: false,
     return503OnClosing: true,
     routerOptions: { ignoreTrailingSlash: false, maxParamLength: 256 },
@@ -32,7 +32,7 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
   server.removeContentTypeParser('text/plain');
   await server.register(helmet, {
     contentSecurityPolicy: {
-      // `upgrade-insecure-requests` of the defaults leaves a blank page where there is no TLS.
+      // The default `upgrade-insecure-requests` would leave a blank page without TLS.
       useDefaults: false,
       directives: {
         defaultSrc: ["'self'"],
@@ -44,17 +44,17 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
         imgSrc: ["'self'", 'data:', 'blob:'],
       },
     },
-    // Said by security-headers.ts, where people come by TLS.
+    // security-headers.ts sets HSTS, and only if the public URL uses HTTPS.
     strictTransportSecurity: false,
     referrerPolicy: { policy: 'no-referrer' },
   });
-  refuseUndeclaredRoutes(server);
-  answerNotModified(server);
+  denyUndeclaredRoutes(server);
+  handleConditionalGet(server);
   server.setNotFoundHandler(async (_request, reply) => {
-    await sendProblem(reply, problemOf(404, 'not-found', { detail: 'there is nothing at this address' }));
+    await sendProblem(reply, problemOf(404, 'not-found', { detail: 'no route matches this method and path' }));
   });
   server.setErrorHandler(async (error: FastifyError | InvalidInput, request, reply) => {
-    if (error instanceof InvalidInput) return await sendRefusal(reply, error.refusal);
+    if (error instanceof InvalidInput) return await sendOperationError(reply, error.reason);
     const status = error.statusCode ?? 500;
     if (status < 500) {
       return await sendProblem(
@@ -62,9 +62,9 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
         problemOf(status, CODES[status] ?? 'malformed-request', { detail: error.message }),
       );
     }
-    if (isStoreAway(error)) {
-      log.warn({ err: error, route: request.routeOptions.url }, 'the stores do not answer');
-      const detail = 'the database does not answer; try again in a moment';
+    if (isStoreUnavailable(error)) {
+      log.warn({ err: error, route: request.routeOptions.url }, 'a data store is unavailable');
+      const detail = 'the database is unavailable; try again in a moment';
       return await sendProblem(reply, problemOf(503, 'temporary-reduced-capacity', { detail, retry_after_s: 2 }));
     }
     log.error({ err: error, route: request.routeOptions.url }, 'a request failed');
@@ -76,12 +76,12 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
   return server;
 }
 
-/** What comes by itself: connections that broke, servers that start or that are full. */
-const PASSING = /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|57P0|53300|08|25006)/;
-/** The same where there are only words, as in all errors of Redis. */
-const SAID_PASSING =
+/** Codes of transient errors: broken connections, and a database that is starting, read-only or out of connections. */
+const TRANSIENT_CODES = /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|57P0|53300|08|25006)/;
+/** Transient errors that have only a message, such as all Redis errors. */
+const TRANSIENT_MESSAGES =
   /timeout|timed out|Connection (terminated|is closed)|Stream isn't writeable|max retries per request|^(LOADING|READONLY|CLUSTERDOWN) /i;
 
-function isStoreAway(error: Error & { readonly code?: string }): boolean {
-  return PASSING.test(error.code ?? '') || SAID_PASSING.test(error.message);
+function isStoreUnavailable(error: Error & { readonly code?: string }): boolean {
+  return TRANSIENT_CODES.test(error.code ?? '') || TRANSIENT_MESSAGES.test(error.message);
 }

@@ -3,29 +3,29 @@ import type { z } from 'zod';
 import { apiProblemSchema } from '../../../contracts/api/problems.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import { describeAccess, refuseAccess, type Access } from './access.ts';
-import { sendRefusal } from './problem-reply.ts';
+import { describeAccess, checkAccess, type Access } from './access.ts';
+import { sendOperationError } from './problem-reply.ts';
 
-/** Who asks, and in which session. */
+/** The authenticated actor of a request, and its session. */
 export interface Caller {
   readonly actor: Actor;
-  /** Undefined for a machine token. */
+  /** Undefined for an API token. */
   readonly session: string | undefined;
 }
 
 export type Authenticate = (request: FastifyRequest) => Promise<Outcome<Caller>>;
 
-type Read<Schema> = Schema extends z.ZodType ? z.output<Schema> : undefined;
+type Parsed<Schema> = Schema extends z.ZodType ? z.output<Schema> : undefined;
 
-export interface Asked<Params, Query, Body> {
-  readonly params: Read<Params>;
-  readonly query: Read<Query>;
-  readonly body: Read<Body>;
+export interface OperationRequest<Params, Query, Body> {
+  readonly params: Parsed<Params>;
+  readonly query: Parsed<Query>;
+  readonly body: Parsed<Body>;
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
 }
 
-interface Described<Params, Query, Body, Reply extends z.ZodType> {
+interface OperationSpec<Params, Query, Body, Reply extends z.ZodType> {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly summary: string;
@@ -34,33 +34,33 @@ interface Described<Params, Query, Body, Reply extends z.ZodType> {
   readonly query?: Query;
   readonly body?: Body;
   readonly reply: Reply;
-  /** Of a success. */
+  /** HTTP status on success; defaults to 200. */
   readonly status?: number;
-  /** Media type of a reply that is no JSON, but text. */
+  /** Media type of a non-JSON text response. */
   readonly type?: string;
-  /** Of a body that may be larger than others. */
-  readonly largestBodyBytes?: number;
+  /** Overrides the default request body limit. */
+  readonly maxBodyBytes?: number;
 }
 
 /** An operation for authenticated callers. */
 export interface Operation<Params, Query, Body, Reply extends z.ZodType>
-  extends Described<Params, Query, Body, Reply>, Access {
-  readonly handle: (caller: Caller, asked: Asked<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
+  extends OperationSpec<Params, Query, Body, Reply>, Access {
+  readonly handle: (caller: Caller, input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
 }
 
-/** What anybody may ask, such as to sign in. */
-export interface OpenOperation<Params, Query, Body, Reply extends z.ZodType> extends Described<
+/** An operation that needs no authentication, such as signing in. */
+export interface PublicOperation<Params, Query, Body, Reply extends z.ZodType> extends OperationSpec<
   Params,
   Query,
   Body,
   Reply
 > {
-  readonly handle: (asked: Asked<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
+  readonly handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
 }
 
 type Schema = z.ZodType | undefined;
 
-/** Adds routes in one manner: who may, what comes in, what goes out, and one form for all that is refused. */
+/** Registers routes with uniform access control, validation, serialisation and error responses. */
 export class Operations {
   readonly #server: FastifyInstance;
   readonly #authenticate: Authenticate;
@@ -74,36 +74,36 @@ export class Operations {
     operation: Operation<Params, Query, Body, Reply>,
   ): void {
     const { needs, scope, handle } = operation;
-    this.#route(operation, { needs, scope }, async (asked) => {
-      const caller = callerOf(asked.request);
-      return await handle(caller, asked);
+    this.#route(operation, { needs, scope }, async (input) => {
+      const caller = callerOf(input.request);
+      return await handle(caller, input);
     });
   }
 
   addOpen<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
-    operation: OpenOperation<Params, Query, Body, Reply>,
+    operation: PublicOperation<Params, Query, Body, Reply>,
   ): void {
     this.#route(operation, 'public', operation.handle);
   }
 
   #route<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
-    described: Described<Params, Query, Body, Reply>,
+    spec: OperationSpec<Params, Query, Body, Reply>,
     access: Access | 'public',
-    handle: (asked: Asked<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>,
+    handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>,
   ): void {
-    const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = described;
+    const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = spec;
     this.#server.route({
       method,
       url: path,
       config: { access },
-      ...(described.largestBodyBytes !== undefined && { bodyLimit: described.largestBodyBytes }),
-      // Before anything is read that was sent: whoever may not ask learns nothing of how to.
+      ...(spec.maxBodyBytes !== undefined && { bodyLimit: spec.maxBodyBytes }),
+      // Authorise before parsing the body, so that unauthorised callers see no validation errors.
       ...(access !== 'public' && {
         onRequest: async (request, reply) => {
           const caller = await this.#authenticate(request);
-          if (!caller.ok) return await sendRefusal(reply, caller.error);
-          const forbidden = refuseAccess(access, caller.value.actor);
-          if (forbidden !== undefined) return await sendRefusal(reply, forbidden);
+          if (!caller.ok) return await sendOperationError(reply, caller.error);
+          const forbidden = checkAccess(access, caller.value.actor);
+          if (forbidden !== undefined) return await sendOperationError(reply, forbidden);
           callers.set(request, caller.value);
         },
       }),
@@ -116,18 +116,18 @@ export class Operations {
         ...(body !== undefined && { body }),
         response: {
           [status]: type === undefined ? replySchema : { content: { [type]: { schema: replySchema } } },
-          default: REFUSED,
+          default: ERROR_RESPONSE,
         },
       },
       handler: async (request, reply) => {
         const outcome = await handle({
-          params: request.params as Read<Params>,
-          query: request.query as Read<Query>,
-          body: request.body as Read<Body>,
+          params: request.params as Parsed<Params>,
+          query: request.query as Parsed<Query>,
+          body: request.body as Parsed<Body>,
           request,
           reply,
         });
-        if (!outcome.ok) return await sendRefusal(reply, outcome.error);
+        if (!outcome.ok) return await sendOperationError(reply, outcome.error);
         if (type !== undefined && !reply.hasHeader('content-type')) void reply.type(`${type}; charset=utf-8`);
         return await reply.status(status).send(status === 204 ? undefined : outcome.value);
       },
@@ -135,9 +135,9 @@ export class Operations {
   }
 }
 
-/** Whatever is not done. */
-const REFUSED = {
-  description: 'Why it was not done',
+/** OpenAPI description of all error responses. */
+const ERROR_RESPONSE = {
+  description: 'Error, as problem details (RFC 9457)',
   content: { 'application/problem+json': { schema: apiProblemSchema } },
 };
 
@@ -145,6 +145,6 @@ const callers = new WeakMap<FastifyRequest, Caller>();
 
 function callerOf(request: FastifyRequest): Caller {
   const caller = callers.get(request);
-  if (caller === undefined) throw new Error('a request that needs a role has a caller');
+  if (caller === undefined) throw new Error('the request was not authenticated');
   return caller;
 }

@@ -2,9 +2,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 
 export interface PrivateCookieOptions {
   readonly name: string;
-  /** What it is sent to, with all that lies below. */
+  /** The cookie's `Path` attribute. */
   readonly path: string;
-  readonly goodForS: number;
+  readonly maxAgeS: number;
   readonly port: number;
   readonly isSecure: boolean;
   /** `Lax` for a cookie that must survive a redirect from another site. */
@@ -12,17 +12,17 @@ export interface PrivateCookieOptions {
 }
 
 /**
- * A token of a browser, which scripts cannot read. Browsers send cookies of one port to all ports of a host: the port is in the name,
- * so that two platforms on one machine do not sign each other out.
+ * An HttpOnly cookie. Browsers send cookies to every port of a host, so the name includes the port to keep two
+ * installations on one machine from signing each other out.
  */
 export class PrivateCookie {
   readonly name: string;
-  readonly #goodForS: number;
+  readonly #maxAgeS: number;
   readonly #attributes: string;
 
-  constructor({ name, path, goodForS, port, isSecure, sameSite = 'Strict' }: PrivateCookieOptions) {
+  constructor({ name, path, maxAgeS, port, isSecure, sameSite = 'Strict' }: PrivateCookieOptions) {
     this.name = `${name}-${port}`;
-    this.#goodForS = goodForS;
+    this.#maxAgeS = maxAgeS;
     this.#attributes = `Path=${path}; HttpOnly; SameSite=${sameSite}${isSecure ? '; Secure' : ''}`;
   }
 
@@ -31,9 +31,9 @@ export class PrivateCookie {
     return pairs.find((pair) => pair.startsWith(`${this.name}=`))?.slice(this.name.length + 1);
   }
 
-  /** Tokens have no character that would have to be escaped. */
+  /** Tokens contain no characters that need escaping. */
   set(reply: FastifyReply, token: string): void {
-    void reply.header('set-cookie', `${this.name}=${token}; Max-Age=${this.#goodForS}; ${this.#attributes}`);
+    void reply.header('set-cookie', `${this.name}=${token}; Max-Age=${this.#maxAgeS}; ${this.#attributes}`);
   }
 
   clear(reply: FastifyReply): void {

@@ -3,7 +3,7 @@ import { OPERATION_ERROR_STATUS } from '../../../contracts/operations/error-code
 import type { ApiProblem } from '../../../contracts/api/problems.ts';
 import type { OperationError } from '../../../control/outcome.ts';
 
-/** Titles are the same for each code; what has happened is in `detail`. */
+/** The title depends only on the code; specifics go in `detail`. */
 const titleOf = (code: string): string => `${code.charAt(0).toUpperCase()}${code.slice(1).replaceAll('-', ' ')}`;
 
 export function problemOf(
@@ -25,8 +25,8 @@ export async function sendProblem(reply: FastifyReply, problem: ApiProblem): Pro
     .send(problem);
 }
 
-export async function sendRefusal(reply: FastifyReply, refusal: OperationError): Promise<FastifyReply> {
-  const { code, detail, errors, challenge, retryAfterS } = refusal;
+export async function sendOperationError(reply: FastifyReply, error: OperationError): Promise<FastifyReply> {
+  const { code, detail, errors, challenge, retryAfterS } = error;
   return await sendProblem(
     reply,
     problemOf(OPERATION_ERROR_STATUS[code], code, {

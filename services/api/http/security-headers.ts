@@ -1,18 +1,26 @@
 import type { FastifyInstance } from 'fastify';
 
-/** What no page of ours asks a browser for, nor anything that it shows. */
-const UNUSED = ['camera', 'display-capture', 'geolocation', 'microphone', 'midi', 'payment', 'serial', 'usb'];
+/** Browser features that the console never uses. */
+const DISABLED_FEATURES = [
+  'camera',
+  'display-capture',
+  'geolocation',
+  'microphone',
+  'midi',
+  'payment',
+  'serial',
+  'usb',
+];
 const YEAR_S = 31_536_000;
 
 /**
- * What browsers are told beside the policies of create-server.ts.
- *
- * @param isSecure whether people reach the console by https:// alone; over http:// browsers pass the field over
+ * Adds the security headers that create-server.ts does not set.
+ * @param isSecure whether the console is served only over HTTPS; browsers ignore HSTS over HTTP
  */
-export function tellBrowsers(server: FastifyInstance, isSecure: boolean): void {
+export function addSecurityHeaders(server: FastifyInstance, isSecure: boolean): void {
   const fields = {
-    'permissions-policy': UNUSED.map((feature) => `${feature}=()`).join(', '),
-    // Of this name alone: others below it are not ours to speak for.
+    'permissions-policy': DISABLED_FEATURES.map((feature) => `${feature}=()`).join(', '),
+    // No `includeSubDomains`: subdomains may belong to other services.
     ...(isSecure && { 'strict-transport-security': `max-age=${YEAR_S}` }),
   };
   server.addHook('onRequest', (_request, reply, done) => {

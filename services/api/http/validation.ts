@@ -2,36 +2,36 @@ import type { FastifySchemaCompiler } from 'fastify';
 import type { z } from 'zod';
 import { parseInput, rejectWith, type OperationError } from '../../../control/outcome.ts';
 
-/** What does not fit its schema; the error handler answers it. */
+/** A request that fails schema validation; the error handler sends the response. */
 export class InvalidInput extends Error {
-  readonly refusal: OperationError;
+  readonly reason: OperationError;
   readonly part: string;
 
-  constructor(refusal: OperationError, part: string) {
-    super(refusal.detail);
-    this.refusal = refusal;
+  constructor(reason: OperationError, part: string) {
+    super(reason.detail);
+    this.reason = reason;
     this.part = part;
   }
 }
 
-/** No store keeps text with the character 0. Answers where it stands, as a JSON pointer. */
-function findZero(input: unknown): string | undefined {
+/** Returns the JSON pointer of the first string that contains NUL, which PostgreSQL cannot store. */
+function findNulCharacter(input: unknown): string | undefined {
   if (typeof input === 'string') return input.includes('\0') ? '' : undefined;
   if (typeof input !== 'object' || input === null) return undefined;
   for (const [name, value] of Object.entries(input)) {
-    const below = findZero(name) === undefined ? findZero(value) : '';
+    const below = findNulCharacter(name) === undefined ? findNulCharacter(value) : '';
     if (below !== undefined) return `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}${below}`;
   }
   return undefined;
 }
 
-/** Names members as all other ways do: by JSON pointers. */
+/** Validates a request part with zod and locates errors by JSON pointer. */
 export const validateByZod: FastifySchemaCompiler<z.ZodType> =
   ({ schema, httpPart = 'body' }) =>
   (input: unknown) => {
-    const pointer = findZero(input);
+    const pointer = findNulCharacter(input);
     if (pointer !== undefined) {
-      const detail = 'has a character that no text has';
+      const detail = 'must not contain a NUL character';
       const { error } = rejectWith('schema-invalid', `${pointer.slice(1)} ${detail}`, [{ pointer, detail }]);
       return { error: new InvalidInput(error, httpPart) };
     }
@@ -39,7 +39,7 @@ export const validateByZod: FastifySchemaCompiler<z.ZodType> =
     return parsed.ok ? { value: parsed.value } : { error: new InvalidInput(parsed.error, httpPart) };
   };
 
-/** Replies are checked too: what the document does not promise does not leave. */
+/** Responses are validated too, so that undocumented fields are never sent. */
 export const serializeByZod =
   ({ schema }: { schema: unknown }) =>
   (data: unknown): string =>

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 
 /** Sets the `ETag` that a client sends back as `If-Match` (RFC 9110), so that concurrent edits do not overwrite each other. */
-export function tellVersion(reply: FastifyReply, version: number): void {
+export function setVersionEtag(reply: FastifyReply, version: number): void {
   void reply.header('etag', `"${version}"`);
 }
 
@@ -15,8 +15,8 @@ export function withContentHash(tag: string, body: string): string {
   return `${tag.slice(0, -1)}.${createHash('sha256').update(body).digest('hex').slice(0, 16)}"`;
 }
 
-/** The version that was seen; undefined for whatever it is. A tag that is none of ours matches nothing. */
-export function readVersion({ headers }: FastifyRequest): number | undefined {
+/** Returns the version in `If-Match`, or undefined if any version is accepted. An unrecognised tag matches nothing. */
+export function readIfMatchVersion({ headers }: FastifyRequest): number | undefined {
   const tag = headers['if-match'];
   if (tag === undefined || tag === '*') return undefined;
   const [, version] = /^(?:W\/)?"(\d{1,15})(?:\.[0-9a-f]+)?"$/.exec(tag.trim()) ?? [];

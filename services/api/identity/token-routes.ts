@@ -6,15 +6,15 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
 import { listTokens } from '../../../control/identity/tokens/find-tokens.ts';
 import type { Operations } from '../http/operation.ts';
-import type { Replays } from '../http/replays.ts';
+import type { IdempotencyStore } from '../http/idempotency.ts';
 
 const TAG = 'Tokens';
 
-export function addTokenRoutes(operations: Operations, stores: DatabaseStore, replays: Replays): void {
+export function addTokenRoutes(operations: Operations, stores: DatabaseStore, replays: IdempotencyStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/tokens',
-    summary: 'List your machine tokens; admins also see those of the accounts they manage',
+    summary: 'List your API tokens; admins also see those of the accounts they manage',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
@@ -26,7 +26,7 @@ export function addTokenRoutes(operations: Operations, stores: DatabaseStore, re
   operations.add({
     method: 'POST',
     path: '/v1/tokens',
-    summary: 'Make a machine token; it is returned only now',
+    summary: 'Create an API token; its secret is shown only once',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
@@ -42,11 +42,13 @@ export function addTokenRoutes(operations: Operations, stores: DatabaseStore, re
   operations.add({
     method: 'DELETE',
     path: '/v1/tokens/:id',
-    summary: 'Revoke a machine token',
+    summary: 'Revoke an API token',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: z.object({ id: z.string().regex(/^[0-9A-Za-z]{12}$/, 'is the part of a token between its underscores') }),
+    params: z.object({
+      id: z.string().regex(/^[0-9A-Za-z]{12}$/, 'must be the part of a token between its underscores'),
+    }),
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { params: { id } }) => {

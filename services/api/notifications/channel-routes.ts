@@ -24,17 +24,17 @@ import { sendTestNotification } from '../../../control/notifications/channels/se
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Operations } from '../http/operation.ts';
-import type { Replays } from '../http/replays.ts';
-import { readVersion, tellVersion } from '../http/versions.ts';
-import { namedParams } from '../fleet/zone-routes.ts';
+import type { IdempotencyStore } from '../http/idempotency.ts';
+import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-export function addChannelRoutes(operations: Operations, stores: ChannelStores, replays: Replays): void {
+export function addChannelRoutes(operations: Operations, stores: ChannelStores, replays: IdempotencyStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/channels',
-    summary: 'List channels and whether they work',
+    summary: 'List channels with their status',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -46,7 +46,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
   operations.add({
     method: 'POST',
     path: '/v1/channels',
-    summary: 'Add a channel; the secret of a webhook is returned only now',
+    summary: 'Add a channel; the secret of a webhook is shown only once',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -68,24 +68,24 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: channelSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => tell(reply, await findChannel(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) => withVersionTag(reply, await findChannel(stores, actor, id)),
   });
 
   operations.add({
     method: 'PATCH',
     path: '/v1/channels/:id',
-    summary: 'Change a channel, or switch it off',
+    summary: 'Update, disable or enable a channel',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     body: channelChangeSchema,
     reply: channelSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
-      const changed = await changeChannel(stores, actor, id, body, readVersion(request));
-      return changed.ok ? tell(reply, await findChannel(stores, actor, id)) : changed;
+      const changed = await changeChannel(stores, actor, id, body, readIfMatchVersion(request));
+      return changed.ok ? withVersionTag(reply, await findChannel(stores, actor, id)) : changed;
     },
   });
 
@@ -96,7 +96,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { params: { id } }) => await removeChannel(stores, actor, id),
@@ -105,11 +105,11 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
   operations.add({
     method: 'POST',
     path: '/v1/channels/:id/secret',
-    summary: 'Make a new secret for a webhook; the old one also signs until the overlap ends',
+    summary: 'Rotate the secret of a webhook; requests carry both signatures until the overlap ends',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     body: rotateSecretSchema,
     reply: newChannelReplySchema,
     handle: async ({ actor }, { params: { id }, body, reply }) =>
@@ -123,15 +123,15 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: channelTestSchema,
     status: 202,
     handle: async ({ actor }, { params: { id } }) => await sendTestNotification(stores, actor, id),
   });
 }
 
-function tell(reply: FastifyReply, found: Outcome<Channel>): Outcome<Channel> {
-  if (found.ok) tellVersion(reply, found.value.version);
+function withVersionTag(reply: FastifyReply, found: Outcome<Channel>): Outcome<Channel> {
+  if (found.ok) setVersionEtag(reply, found.value.version);
   return found;
 }
 
@@ -139,10 +139,10 @@ async function withSecret(
   stores: ChannelStores,
   actor: Actor,
   reply: FastifyReply,
-  kept: Outcome<SavedChannel>,
+  saved: Outcome<SavedChannel>,
 ): Promise<Outcome<z.output<typeof newChannelReplySchema>>> {
-  if (!kept.ok) return kept;
-  const channel = tell(reply, await findChannel(stores, actor, kept.value.id));
+  if (!saved.ok) return saved;
+  const channel = withVersionTag(reply, await findChannel(stores, actor, saved.value.id));
   void reply.header('cache-control', 'no-store');
-  return channel.ok ? { ok: true, value: { channel: channel.value, secret: kept.value.secret } } : channel;
+  return channel.ok ? { ok: true, value: { channel: channel.value, secret: saved.value.secret } } : channel;
 }

@@ -24,7 +24,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
   operations.add({
     method: 'GET',
     path: '/v1/deliveries',
-    summary: 'List messages to people, newest first',
+    summary: 'List notification deliveries, newest first',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
@@ -36,7 +36,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
   operations.add({
     method: 'GET',
     path: '/v1/deliveries/:id',
-    summary: 'Get a message with each attempt to deliver it',
+    summary: 'Get a delivery with its attempts',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
@@ -48,7 +48,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
   operations.add({
     method: 'POST',
     path: '/v1/deliveries/:id/repeat',
-    summary: 'Send a message again, with the same id',
+    summary: 'Resend a notification with the same id',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -64,7 +64,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
   operations.add({
     method: 'GET',
     path: '/v1/me/push',
-    summary: 'List your browsers and apps that get push messages, and the key to subscribe another',
+    summary: 'List your push subscriptions and the public keys for new ones',
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
@@ -75,7 +75,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
   operations.add({
     method: 'POST',
     path: '/v1/me/push',
-    summary: 'Get push messages in this browser or app',
+    summary: 'Add a push subscription',
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
@@ -88,7 +88,7 @@ export function addDeliveryRoutes(operations: Operations, stores: ChannelStores)
   operations.add({
     method: 'DELETE',
     path: '/v1/me/push/:id',
-    summary: 'Stop push messages to a browser or app',
+    summary: 'Delete a push subscription',
     tag: TAG,
     needs: 'viewer',
     scope: 'self',

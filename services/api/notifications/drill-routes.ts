@@ -14,13 +14,13 @@ import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { findDrill, listDrills } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import type { Operations } from '../http/operation.ts';
-import type { Replays } from '../http/replays.ts';
+import type { IdempotencyStore } from '../http/idempotency.ts';
 
 const TAG = 'Drills';
 const params = z.object({ id: z.string().max(64) });
 
 export interface DrillOptions {
-  readonly replays: Replays;
+  readonly replays: IdempotencyStore;
   readonly addressOf: (request: FastifyRequest) => string | null;
 }
 
@@ -75,7 +75,7 @@ export function addDrillRoutes(
   operations.add({
     method: 'DELETE',
     path: '/v1/drills/:id',
-    summary: 'End a drill now; its report stays',
+    summary: 'End a drill now; its report is retained',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -88,7 +88,7 @@ export function addDrillRoutes(
   operations.addOpen({
     method: 'POST',
     path: '/v1/drills/answers',
-    summary: 'Confirm that the message of a drill arrived',
+    summary: 'Confirm receipt of a drill notification',
     tag: TAG,
     body: answerDrillSchema,
     reply: answeredDrillSchema,

@@ -2,23 +2,23 @@ import type { FastifyRequest } from 'fastify';
 import type { Stores } from '../../../control/stores.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Operations } from '../http/operation.ts';
-import { Replays } from '../http/replays.ts';
-import { addAccountMailRoutes } from './account-mail-routes.ts';
+import { IdempotencyStore } from '../http/idempotency.ts';
+import { addAccountEmailRoutes } from './account-email-routes.ts';
 import { addChannelRoutes } from './channel-routes.ts';
 import { addDeliveryRoutes } from './delivery-routes.ts';
 import { addDrillRoutes } from './drill-routes.ts';
 import { addRouteRoutes } from './route-routes.ts';
 
-/** Who is told of what, by what, and whether it arrives. */
+/** Registers the endpoints for channels, notification routes, deliveries, drills and account emails. */
 export function addNotificationRoutes(
   operations: Operations,
   stores: ChannelStores & Stores,
   addressOf: (request: FastifyRequest) => string | null,
 ): void {
-  const replays = new Replays(stores.redis, stores.keyRing);
+  const replays = new IdempotencyStore(stores.redis, stores.keyRing);
   addChannelRoutes(operations, stores, replays);
   addRouteRoutes(operations, stores, replays);
   addDeliveryRoutes(operations, stores);
   addDrillRoutes(operations, stores, { replays, addressOf });
-  addAccountMailRoutes(operations, stores);
+  addAccountEmailRoutes(operations, stores);
 }

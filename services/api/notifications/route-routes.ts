@@ -25,23 +25,23 @@ import type { StoredRoute } from '../../../control/notifications/routes/stored-r
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
-import type { Replays } from '../http/replays.ts';
-import { readVersion, tellVersion } from '../http/versions.ts';
-import { namedParams } from '../fleet/zone-routes.ts';
+import type { IdempotencyStore } from '../http/idempotency.ts';
+import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-/** Routes of messages: who is told of which alerts. */
-export function addRouteRoutes(operations: Operations, stores: DatabaseStore, replays: Replays): void {
+/** Registers the endpoints that manage notification routes. */
+export function addRouteRoutes(operations: Operations, stores: DatabaseStore, replays: IdempotencyStore): void {
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
-    const found = tell(reply, await findRoute(stores, actor, saved.id));
-    return found.ok ? accept({ ...found.value, ...ifAny(await warnAboutRoute(stores, actor, saved)) }) : found;
+    const found = withVersionTag(reply, await findRoute(stores, actor, saved.id));
+    return found.ok ? accept({ ...found.value, ...warningsField(await warnAboutRoute(stores, actor, saved)) }) : found;
   };
 
   operations.add({
     method: 'GET',
     path: '/v1/routes',
-    summary: 'List routes: who is told about which alerts, by which channels',
+    summary: 'List notification routes',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -53,7 +53,7 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
   operations.add({
     method: 'POST',
     path: '/v1/routes',
-    summary: 'Add a route',
+    summary: 'Add a notification route',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -82,34 +82,38 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     handle: async ({ actor }, { body, query }) => {
       const draft = { id: '', route: { ...body, all_clear: true }, reach: actor.zones, disabled: false };
       const warnings = await warnAboutRoute(stores, actor, draft, query.language);
-      return accept({ alerts: await previewRoute(stores, actor, body), days: ROUTE_PREVIEW_DAYS, ...ifAny(warnings) });
+      return accept({
+        alerts: await previewRoute(stores, actor, body),
+        days: ROUTE_PREVIEW_DAYS,
+        ...warningsField(warnings),
+      });
     },
   });
 
   operations.add({
     method: 'GET',
     path: '/v1/routes/:id',
-    summary: 'Get a route',
+    summary: 'Get a notification route',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: listedRouteSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => tell(reply, await findRoute(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) => withVersionTag(reply, await findRoute(stores, actor, id)),
   });
 
   operations.add({
     method: 'PATCH',
     path: '/v1/routes/:id',
-    summary: 'Change a route, or switch it off',
+    summary: 'Update, disable or enable a notification route',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     body: changeRouteSchema,
     reply: savedRouteSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
-      const changed = await changeRoute(stores, actor, id, body, readVersion(request));
+      const changed = await changeRoute(stores, actor, id, body, readIfMatchVersion(request));
       return changed.ok ? await describeSaved(reply, actor, changed.value) : changed;
     },
   });
@@ -117,20 +121,20 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
   operations.add({
     method: 'DELETE',
     path: '/v1/routes/:id',
-    summary: 'Remove a route; its waiting messages are not sent',
+    summary: 'Delete a notification route; its pending notifications are not sent',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: namedParams,
+    params: slugIdParams,
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { params: { id } }) => await removeRoute(stores, actor, id),
   });
 }
 
-const ifAny = (warnings: string[]) => (warnings.length === 0 ? {} : { warnings });
+const warningsField = (warnings: string[]) => (warnings.length === 0 ? {} : { warnings });
 
-function tell(reply: FastifyReply, found: Outcome<ListedRoute>): Outcome<ListedRoute> {
-  if (found.ok) tellVersion(reply, found.value.version);
+function withVersionTag(reply: FastifyReply, found: Outcome<ListedRoute>): Outcome<ListedRoute> {
+  if (found.ok) setVersionEtag(reply, found.value.version);
   return found;
 }

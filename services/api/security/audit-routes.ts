@@ -7,7 +7,7 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
 
-const placeSchema = z.tuple([z.int()]);
+const cursorSchema = z.tuple([z.int()]);
 
 export function addAuditRoutes(operations: Operations, stores: DatabaseStore): void {
   operations.add({
@@ -17,12 +17,12 @@ export function addAuditRoutes(operations: Operations, stores: DatabaseStore): v
     tag: 'Security',
     needs: 'admin',
     scope: 'global',
-    query: auditQuerySchema.extend({ action: z.enum(AUDIT_ACTIONS, 'is no action of the audit').optional() }),
+    query: auditQuerySchema.extend({ action: z.enum(AUDIT_ACTIONS, 'is not an audit action').optional() }),
     reply: auditSchema,
-    handle: async ({ actor }, { query: { limit, after, ...choice } }) => {
-      const place = decodePageCursor(placeSchema, after);
-      if (!place.ok) return place;
-      const entries = await readAudit(stores, actor, { ...choice, before: place.value?.[0], limit: limit + 1 });
+    handle: async ({ actor }, { query: { limit, after, ...filter } }) => {
+      const cursor = decodePageCursor(cursorSchema, after);
+      if (!cursor.ok) return cursor;
+      const entries = await readAudit(stores, actor, { ...filter, before: cursor.value?.[0], limit: limit + 1 });
       if (!entries.ok) return entries;
       return accept(pageOfRows(entries.value, limit, { map: (entry) => ({ ...entry }), sortKey: ({ seq }) => [seq] }));
     },

@@ -39,8 +39,8 @@ export function addDemoRoutes(operations: Operations, stores: Stores): void {
     reply: demoQuakeSchema,
     status: 202,
     handle: async ({ actor }) => {
-      const shaken = await startDemoQuake(stores, actor);
-      return shaken.ok ? { ok: true, value: { begins_at: new Date(shaken.value).toISOString() } } : shaken;
+      const started = await startDemoQuake(stores, actor);
+      return started.ok ? { ok: true, value: { begins_at: new Date(started.value).toISOString() } } : started;
     },
   });
 }

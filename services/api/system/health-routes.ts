@@ -2,7 +2,7 @@ import { healthQuerySchema, healthSchema } from '../../../contracts/api/health.t
 import { platformProblemsSchema } from '../../../contracts/api/platform.ts';
 import { probeStatusSchema } from '../../../contracts/api/probe.ts';
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
-import { toHealth, toProof, toTroubles } from '../../../control/system/health/present.ts';
+import { toHealthResponse, toProbeStatus, toPlatformProblems } from '../../../control/system/health/present.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
 
@@ -15,23 +15,23 @@ export function addHealthRoutes(operations: Operations, monitor: HealthMonitor):
     summary: 'Check whether each rule can fire and would notify anyone, with the cause and fix of each problem',
     query: healthQuerySchema,
     reply: healthSchema,
-    handle: async ({ actor }, { query }) => accept(toHealth(await monitor.report(actor), query.language)),
+    handle: async ({ actor }, { query }) => accept(toHealthResponse(await monitor.report(actor), query.language)),
   });
 
   operations.add({
     ...COMMON,
     path: '/v1/troubles',
-    summary: 'List problems that need somebody, worst first',
+    summary: 'List current problems, worst first',
     reply: platformProblemsSchema,
-    handle: async ({ actor }) => accept({ items: toTroubles(await monitor.report(actor)) }),
+    handle: async ({ actor }) => accept({ items: toPlatformProblems(await monitor.report(actor)) }),
   });
 
   operations.add({
     ...COMMON,
     path: '/v1/proof',
-    summary: 'Check whether an alert would reach people now, or what is broken',
+    summary: 'Get the result of the end-to-end probe and the first failing stage',
     tag: 'Notifications',
     reply: probeStatusSchema,
-    handle: async ({ actor }) => accept(toProof(await monitor.report(actor))),
+    handle: async ({ actor }) => accept(toProbeStatus(await monitor.report(actor))),
   });
 }

@@ -1,22 +1,22 @@
 import { platformSchema } from '../../../contracts/api/platform.ts';
 import type { DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
-import { countDevices } from '../../../control/system/describe-platform.ts';
+import { countDevices } from '../../../control/system/count-devices.ts';
 import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
 import { findDemo, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
 import type { Operations } from '../http/operation.ts';
-import type { AlertAccess } from './alert-access.ts';
+import type { BroadcasterAuthCheck } from './alert-access.ts';
 
 const TAG = 'Platform';
 
 export function addPlatformRoutes(
   operations: Operations,
   stores: DeviceDetailStores,
-  access: Pick<AlertAccess, 'needsToken'>,
+  access: Pick<BroadcasterAuthCheck, 'needsToken'>,
 ): void {
   operations.add({
     method: 'GET',
     path: '/v1/platform',
-    summary: 'Get the state of the platform in a few numbers',
+    summary: 'Get device counts and platform status',
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',

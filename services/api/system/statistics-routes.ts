@@ -1,18 +1,18 @@
 import { statisticsQuerySchema, statisticsSchema } from '../../../contracts/api/statistics.ts';
-import { StatisticsDesk, type StatisticsStores } from '../../../control/system/statistics/load-statistics.ts';
+import { StatisticsService, type StatisticsStores } from '../../../control/system/statistics/load-statistics.ts';
 import type { Operations } from '../http/operation.ts';
 
 export function addStatisticsRoutes(operations: Operations, stores: StatisticsStores): void {
-  const desk = new StatisticsDesk(stores);
+  const statistics = new StatisticsService(stores);
   operations.add({
     method: 'GET',
     path: '/v1/statistics',
-    summary: 'Get figures by hour or day: readings, silent devices, alerts',
+    summary: 'Get statistics by hour or day: readings, device uptime and alerts',
     tag: 'Statistics',
     needs: 'viewer',
     scope: 'zone',
     query: statisticsQuerySchema,
     reply: statisticsSchema,
-    handle: async ({ actor }, { query }) => await desk.load(actor, query),
+    handle: async ({ actor }, { query }) => await statistics.load(actor, query),
   });
 }

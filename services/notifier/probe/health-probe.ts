@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
-import { openProver, type ProverIdentity } from '../../../control/system/health/open-prover.ts';
+import { openProbeIdentity, type ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
 import { askService } from '../../../platform/http/request-service.ts';
 import { SERVICE_FIELD, signRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
@@ -47,7 +47,7 @@ export class HealthProbe {
   #graceUntilMs: number;
   readonly #log: ProbeLog;
   /** The last identity loaded from PostgreSQL, cached so that probing continues during a database outage. */
-  #identity: ProverIdentity | undefined;
+  #identity: ProbeIdentity | undefined;
   /** Consecutive probes for which the probe's API key was missing from Redis. */
   #keyMisses = 0;
   /** The key is replaced after this many misses. The threshold doubles each time that does not help. */
@@ -92,7 +92,7 @@ export class HealthProbe {
     // one.
     const isLost = this.#keyMisses >= this.#renewAfter;
     if (isLost) this.#renewAfter *= 2;
-    const opening = openProver(stores, isLost).catch(() => undefined);
+    const opening = openProbeIdentity(stores, isLost).catch(() => undefined);
     this.#identity = (await waitAtMost(IDENTITY_TIMEOUT_MS, opening)) ?? this.#identity;
     if (this.#identity === undefined) return await this.#checkServices();
     const sent = await sendProbeReading({ identity: this.#identity, redis, ingestUrl });

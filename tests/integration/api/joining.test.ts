@@ -5,8 +5,8 @@ import { addAccount } from '../../../control/identity/accounts/add-account.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { addPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { JobData } from '../../../control/system/jobs/job-data.ts';
-import { JOB_OPTIONS, JobDesk } from '../../../control/system/jobs/job-desk.ts';
-import { JobPapers } from '../../../control/system/jobs/job-papers.ts';
+import { JOB_OPTIONS, JobService } from '../../../control/system/jobs/job-service.ts';
+import { JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { beginSecondFactor } from '../../../control/identity/second-factor/change-second-factor.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -100,7 +100,7 @@ async function sealOthers(): Promise<number> {
   expectOk(await addPushTarget(people, person, { endpoint: 'https://push.example.org/1', keys, label: 'Phone' }));
   await using jobs = openJobQueue<JobData>('people', { url: api.stores.server.url, name: 'test' }, JOB_OPTIONS, LOG);
   await waitForRedis(jobs.redis, 5000);
-  const desk = new JobDesk(jobs.queue, new JobPapers(redis, people.keyRing));
+  const desk = new JobService(jobs.queue, new JobPayloadStore(redis, people.keyRing));
   expectOk(await desk.start(person, { kind: 'rule-backtest', about: 'shaking', input: {} }));
   return 4;
 }

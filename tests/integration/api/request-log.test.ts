@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { LoggedRequest } from '../../../contracts/api/security.ts';
-import { RequestLog, type AnsweredRequest } from '../../../services/api/security/traffic/request-log.ts';
+import { RequestLog, type CompletedRequest } from '../../../services/api/security/traffic/request-log.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writeMmdb } from '../../support/mmdb-file.ts';
 import { plantSecret } from '../../support/secrets.ts';
@@ -104,7 +104,7 @@ test('a file of the operator says where visitors are, also when another one take
   await eventually(async () => assert.deepEqual(await placeOf(HERE), ['GT', null]));
 });
 
-const request = (route: string): AnsweredRequest => ({
+const request = (route: string): CompletedRequest => ({
   ...{ atMs: Date.now(), address: HERE, method: 'GET', route, probe: null, status: 200, refused: false },
   ...{ who: null, tried: null, country: null, city: null },
 });

@@ -4,8 +4,8 @@ import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { LimitScript } from '../../../platform/redis/limit-script.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
-import { Attempts } from '../../../services/api/access/attempts.ts';
-import { VisitorLimits } from '../../../services/api/security/traffic/visitor-limits.ts';
+import { AttemptLimiter } from '../../../services/api/access/attempt-limiter.ts';
+import { ApiRateLimiter } from '../../../services/api/security/traffic/rate-limiter.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -23,7 +23,10 @@ const codeOf = (outcome: Outcome<null>): string => (outcome.ok ? 'right' : outco
 test('somebody who guesses gets no more attempts where several processes serve the API', async () => {
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
-  const [one, other] = [new Attempts({ ...opened, perMinute: 5 }), new Attempts({ ...opened, perMinute: 5 })];
+  const [one, other] = [
+    new AttemptLimiter({ ...opened, perMinute: 5 }),
+    new AttemptLimiter({ ...opened, perMinute: 5 }),
+  ];
   const codes: string[] = [];
   for (const process of [one, other, one, other, one, other, one])
     codes.push(codeOf(await process.guard('here ana', wrong)));
@@ -40,7 +43,7 @@ test('somebody who guesses gets no more attempts where several processes serve t
 test('each wait is twice as long as the one before', async () => {
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
-  const attempts = new Attempts({ ...opened, perMinute: 1 });
+  const attempts = new AttemptLimiter({ ...opened, perMinute: 1 });
   const waits: number[] = [];
   for (let count = 0; count < 3; count += 1) {
     assert.equal(codeOf(await attempts.guard('here ana', wrong)), 'unauthorized');
@@ -55,7 +58,7 @@ test('each wait is twice as long as the one before', async () => {
 test('while Redis is away or silent nobody waits for it, and each process counts for itself', async () => {
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
-  const attempts = new Attempts({ ...opened, perMinute: 3 });
+  const attempts = new AttemptLimiter({ ...opened, perMinute: 3 });
   const guess = async (who: string): Promise<readonly string[]> => {
     const codes: string[] = [];
     for (let count = 0; count < 4; count += 1) codes.push(codeOf(await attempts.guard(who, wrong)));
@@ -75,10 +78,10 @@ test('while Redis is away or silent nobody waits for it, and each process counts
 test('an account has one allowance, whichever process it asks', async () => {
   await using stores = await openWorkerStores();
   const script = new LimitScript(stores.redis);
-  const create = () => new VisitorLimits({ strangers: 8, people: 40 });
+  const create = () => new ApiRateLimiter({ strangers: 8, people: 40 });
   const [one, other] = [create(), create()];
-  const ask = (limits: VisitorLimits): boolean =>
-    limits.ask('people', 'operator:ana', '/v1/rules', Date.now()).isAllowed;
+  const ask = (limits: ApiRateLimiter): boolean =>
+    limits.consume('people', 'operator:ana', '/v1/rules', Date.now()).isAllowed;
   using _frozen = new ManualClock('Date.now');
   const burst = 10;
   for (let count = 0; count < burst; count += 1) assert.ok(ask(one));
@@ -86,5 +89,5 @@ test('an account has one allowance, whichever process it asks', async () => {
   assert.ok(ask(other), 'it has not heard of her');
   await Promise.all([one.share(script), other.share(script)]);
   assert.ok(!ask(other));
-  assert.ok(other.ask('people', 'operator:ben', '/v1/rules', Date.now()).isAllowed);
+  assert.ok(other.consume('people', 'operator:ben', '/v1/rules', Date.now()).isAllowed);
 });

@@ -54,7 +54,7 @@ import { confirmDrillReceipt } from '../../../control/notifications/drills/confi
 import { createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
-import { openProver } from '../../../control/system/health/open-prover.ts';
+import { openProbeIdentity } from '../../../control/system/health/probe-identity.ts';
 import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { createOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
@@ -409,7 +409,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   removePushTarget: async () => valueOf(await removePushTarget(people, MARIA, pushId)),
   openProver: async () => {
-    await openProver(people);
+    await openProbeIdentity(people);
   },
 };
 

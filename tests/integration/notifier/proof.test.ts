@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
-import { toProof } from '../../../control/system/health/present.ts';
+import { toProbeStatus } from '../../../control/system/health/present.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { WORKER_STREAMS } from '../../../core/health/finding.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -34,7 +34,7 @@ async function work(ms: number): Promise<void> {
   for (const tag of [0, ...WORKER_STREAMS])
     await stores.redis.hset(redisKeys.lease(tag), { owner: 'worker', until: Date.now() + ms });
 }
-const findProof = async () => toProof(await new HealthMonitor(stores).report());
+const findProof = async () => toProbeStatus(await new HealthMonitor(stores).report());
 const broken = async (): Promise<string | undefined> => (await findProof()).broken?.link;
 
 test('the first part that does not do its work is named', async () => {

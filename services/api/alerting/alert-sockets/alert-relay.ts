@@ -10,44 +10,50 @@ import type { Logger } from '../../../../platform/log/logger.ts';
 import type { AccessTokens, AlertsBearer } from '../../access/access-tokens.ts';
 import type { Denial } from '../../access/request-guard.ts';
 import { RelayedSocket } from './relayed-socket.ts';
-import { refuseAccess, type Access } from '../../http/access.ts';
+import { checkAccess, type Access } from '../../http/access.ts';
 
 export const ALERTS_PATH = '/ws/alerts';
 /** Upgrades bypass Fastify's hooks. The broadcaster filters by the zones in the token. */
 const ACCESS: Access = { needs: 'viewer', scope: 'zone' };
 
-/** With the rights that it was let in with. */
-type Admitted = AlertsBearer & Pick<CallerPermissions, 'role'>;
+/** A subscriber's role and zones at connection time. */
+type AdmittedBearer = AlertsBearer & Pick<CallerPermissions, 'role'>;
 
-interface Subscriber extends Admitted {
-  /** The rights that the database last returned. */
+interface Subscriber extends AdmittedBearer {
+  /** The permissions that the database last returned. */
   readonly rights: CallerPermissions;
-  /** Monotonic time at which the relay renews its token, unless the database confirms its rights before. */
+  /**
+   * Monotonic time at which the relay renews the subscriber's token, unless the database confirms the permissions
+   * first.
+   */
   renewAtMs: number;
 }
 
 export interface AlertRelayOptions {
-  /** Of a broadcaster, `http://host:port`, or `https:` for mutual TLS. */
+  /** Broadcaster URL: `http://host:port`, or `https:` for mutual TLS. */
   readonly broadcaster: URL;
   readonly certificate: ServiceCertificate | undefined;
   readonly tokens: AccessTokens;
   readonly explainDenial: (request: IncomingMessage) => Denial | undefined;
   readonly addressOf: (request: IncomingMessage) => string | null;
-  readonly findRights: (bearer: AlertsBearer) => Promise<Outcome<CallerPermissions>>;
-  /** Field of a request to the broadcaster that proves who asks, and for whom; undefined where services have no keys. */
+  readonly findPermissions: (bearer: AlertsBearer) => Promise<Outcome<CallerPermissions>>;
+  /**
+   * Creates the header that authenticates the API and the client address to the broadcaster; undefined without service
+   * keys.
+   */
   readonly sign: ((forwardedFor: string) => string) | undefined;
   readonly log: Logger;
 }
 
-const ANSWER_WITHIN_MS = 10_000;
-/** Together with what the rights are kept for, below the 5 s within which whoever loses a right loses it. */
-const LOOK_EVERY_MS = 1000;
-/** Rights that stay unconfirmed for this long mean that the database is down or hangs. */
+const UPSTREAM_TIMEOUT_MS = 10_000;
+/** This interval plus the permissions cache TTL must not exceed the 5 s revocation guarantee. */
+const RECHECK_INTERVAL_MS = 1000;
+/** Permissions that stay unconfirmed for this long mean that the database is down or hanging. */
 const OUTAGE_AFTER_MS = 3000;
 /** A third of a token's lifetime. */
-const RENEW_EVERY_MS = 20_000;
-/** What others wrote about where the request comes from, or who sends it. */
-const FORWARDING = new Set([
+const RENEW_INTERVAL_MS = 20_000;
+/** Client-supplied headers about the request's origin or sender, which are not forwarded. */
+const STRIPPED_HEADERS = new Set([
   // A service mesh routes by Host, so it must name the broadcaster. The request guard has already checked Origin.
   'host',
   'origin',
@@ -60,22 +66,22 @@ const FORWARDING = new Set([
 ]);
 
 /**
- * `/ws/alerts` for the console: the request goes to a broadcaster as it came, once it is known who asks. A connection ends when its
- * account loses the rights that it was opened with.
+ * Proxies `/ws/alerts` from the console to a broadcaster after authenticating the client. Closes a connection when its
+ * account's permissions change.
  */
 export class AlertRelay {
   readonly #options: AlertRelayOptions;
   readonly #sockets = new Map<RelayedSocket, Subscriber>();
-  readonly #looking: NodeJS.Timeout;
+  readonly #timer: NodeJS.Timeout;
 
   constructor(options: AlertRelayOptions) {
     this.#options = options;
-    this.#looking = setInterval(() => {
-      void this.#look();
+    this.#timer = setInterval(() => {
+      void this.#recheckPermissions();
       this.#renewUnconfirmed().catch((error: unknown) =>
         options.log.warn({ err: error }, 'a token could not be renewed'),
       );
-    }, LOOK_EVERY_MS);
+    }, RECHECK_INTERVAL_MS);
   }
 
   get size(): number {
@@ -86,29 +92,29 @@ export class AlertRelay {
     server.on('upgrade', (request: IncomingMessage, client: Duplex, head: Buffer) => {
       client.on('error', () => client.destroy());
       this.#admit(request, client, head).catch((error: unknown) => {
-        this.#options.log.error({ err: error }, 'a subscriber could not be let through');
-        refuse(client, 503, 'the alerts cannot be reached now');
+        this.#options.log.error({ err: error }, 'cannot relay an alert stream connection');
+        rejectUpgrade(client, 503, 'the alert stream is unavailable');
       });
     });
   }
 
   close(): void {
-    clearInterval(this.#looking);
+    clearInterval(this.#timer);
     for (const socket of this.#sockets.keys()) socket.destroy();
   }
 
   async #admit(request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
-    const { explainDenial, tokens, findRights } = this.#options;
+    const { explainDenial, tokens, findPermissions } = this.#options;
     const denial = explainDenial(request);
-    if (denial !== undefined) return refuse(client, denial.status, denial.detail);
-    if (request.url !== ALERTS_PATH) return refuse(client, 404, `subscribers connect to ${ALERTS_PATH}`);
+    if (denial !== undefined) return rejectUpgrade(client, denial.status, denial.detail);
+    if (request.url !== ALERTS_PATH) return rejectUpgrade(client, 404, `subscribers connect to ${ALERTS_PATH}`);
     const token = /(?:^|[\s,])bearer\.([\w.-]+)/.exec(request.headers['sec-websocket-protocol'] ?? '')?.[1];
     const bearer = await tokens.verifyForAlerts(token ?? '');
-    const rights = bearer.ok ? await findRights(bearer.value) : bearer;
+    const rights = bearer.ok ? await findPermissions(bearer.value) : bearer;
     if (!bearer.ok || !rights.ok)
-      return refuse(client, 401, 'sign in: the token comes as the subprotocol bearer.<token>');
-    const forbidden = refuseAccess(ACCESS, rights.value);
-    if (forbidden !== undefined) return refuse(client, 403, forbidden.detail);
+      return rejectUpgrade(client, 401, 'sign in and send the token as the subprotocol bearer.<token>');
+    const forbidden = checkAccess(ACCESS, rights.value);
+    if (forbidden !== undefined) return rejectUpgrade(client, 403, forbidden.detail);
     const renewAtMs = performance.now() + OUTAGE_AFTER_MS;
     this.#connect(request, client, head, { ...bearer.value, role: rights.value.role, rights: rights.value, renewAtMs });
   }
@@ -123,12 +129,12 @@ export class AlertRelay {
       ...(sign === undefined ? [] : [SERVICE_FIELD, sign(forwardedFor)]),
     ];
     const url = new URL(ALERTS_PATH, broadcaster);
-    const upstream = requestService(url, { headers, timeout: ANSWER_WITHIN_MS }, certificate);
+    const upstream = requestService(url, { headers, timeout: UPSTREAM_TIMEOUT_MS }, certificate);
     client.once('close', () => upstream.destroy());
-    upstream.on('timeout', () => upstream.destroy(new Error('the broadcaster does not answer')));
+    upstream.on('timeout', () => upstream.destroy(new Error('the broadcaster timed out')));
     upstream.on('error', (error) => {
       log.warn({ err: error }, 'the broadcaster cannot be reached');
-      refuse(client, 503, 'the alerts cannot be reached now');
+      rejectUpgrade(client, 503, 'the alert stream is unavailable');
     });
     upstream.on('response', (response) => {
       client.write(headOf(response));
@@ -145,16 +151,16 @@ export class AlertRelay {
     upstream.end();
   }
 
-  async #look(): Promise<void> {
+  async #recheckPermissions(): Promise<void> {
     for (const [socket, bearer] of this.#sockets) {
       try {
-        const rights = await this.#options.findRights(bearer);
+        const rights = await this.#options.findPermissions(bearer);
         if (!rights.ok) socket.close('the session has ended');
-        else if (!isSame(rights.value, bearer)) socket.close('the rights of the account have changed');
+        else if (!hasSameAccess(rights.value, bearer)) socket.close('the rights of the account have changed');
         else bearer.renewAtMs = performance.now() + OUTAGE_AFTER_MS;
       } catch (error) {
-        // Nobody loses alerts because the database is away: who was let in stays until it answers.
-        this.#options.log.debug({ err: error }, 'rights could not be looked up');
+        // A database outage must not interrupt alerts: existing connections stay open.
+        this.#options.log.debug({ err: error }, 'cannot look up permissions');
         return;
       }
     }
@@ -170,17 +176,17 @@ export class AlertRelay {
         zones: rights.zones,
       });
       if (socket.sendUpstream(JSON.stringify({ type: 'authenticate', token }))) {
-        subscriber.renewAtMs = performance.now() + RENEW_EVERY_MS;
+        subscriber.renewAtMs = performance.now() + RENEW_INTERVAL_MS;
       }
     }
   }
 }
 
-const isSame = (a: Pick<Admitted, 'role' | 'zones'>, b: Pick<Admitted, 'role' | 'zones'>): boolean =>
+const hasSameAccess = (a: Pick<AdmittedBearer, 'role' | 'zones'>, b: Pick<AdmittedBearer, 'role' | 'zones'>): boolean =>
   a.role === b.role && JSON.stringify(a.zones) === JSON.stringify(b.zones);
 
 function withoutForwarding(rawHeaders: readonly string[]): string[] {
-  return rawHeaders.filter((_, index) => !FORWARDING.has((rawHeaders[index & ~1] ?? '').toLowerCase()));
+  return rawHeaders.filter((_, index) => !STRIPPED_HEADERS.has((rawHeaders[index & ~1] ?? '').toLowerCase()));
 }
 
 function headOf({ statusCode = 502, statusMessage = '', rawHeaders }: IncomingMessage): string {
@@ -197,7 +203,7 @@ const REASONS: Readonly<Record<number, string>> = {
   503: 'Service Unavailable',
 };
 
-function refuse(client: Duplex, status: number, detail: string): void {
+function rejectUpgrade(client: Duplex, status: number, detail: string): void {
   if (client.destroyed) return;
   const body = `${detail}\n`;
   client.end(

@@ -2,7 +2,7 @@ const HEAD_END = Buffer.from('\r\n\r\n');
 
 /** Tracks the frame boundaries in one direction of a WebSocket (RFC 6455), so that the relay can insert a frame. */
 export class FrameFollower {
-  /** What of the handshake's end has been seen; undefined once frames come. */
+  /** Last bytes of the handshake, used to detect its end; undefined once frames have started. */
   #head: Buffer | undefined;
   #frameHead = Buffer.alloc(0);
   #payloadLeft = 0;
@@ -17,7 +17,10 @@ export class FrameFollower {
     return this.#head === undefined && this.#payloadLeft === 0 && this.#frameHead.length === 0;
   }
 
-  /** Takes what was sent. @returns where in it the first frame ends; undefined when none does */
+  /**
+   * Consumes a chunk.
+   * @returns the offset at which the first frame ends; undefined if none ends in this chunk
+   */
   push(chunk: Buffer): number | undefined {
     let at = this.#head === undefined ? 0 : this.#skipHead(chunk, this.#head);
     let firstEnd = at > 0 && at <= chunk.length && this.isBetweenFrames ? at : undefined;
@@ -39,7 +42,7 @@ export class FrameFollower {
     return firstEnd;
   }
 
-  /** Where the first frame begins in a chunk; its length when the handshake is not over. */
+  /** Returns the offset of the first frame, or the chunk's length if the handshake continues. */
   #skipHead(chunk: Buffer, before: Buffer): number {
     const seen = Buffer.concat([before, chunk]);
     const end = seen.indexOf(HEAD_END);
@@ -52,7 +55,7 @@ export class FrameFollower {
   }
 }
 
-/** Including the masking key, if there is one; undefined while the length is incomplete. */
+/** Payload length including any masking key; undefined while the length field is incomplete. */
 function payloadLength(head: Buffer): number | undefined {
   if (head.length < 2) return undefined;
   const short = (head[1] ?? 0) & 0x7f;

@@ -2,19 +2,19 @@ import type { Duplex } from 'node:stream';
 import { clientTextFrame } from './client-frame.ts';
 import { FrameFollower } from './frame-follower.ts';
 
-/** Close codes of RFC 6455. */
+/** WebSocket close code (RFC 6455). */
 const POLICY_VIOLATION = 1008;
-const GOODBYE_MS = 1000;
+const CLOSE_TIMEOUT_MS = 1000;
 
-/** A subscriber's connection and the one to the broadcaster behind it: all that comes goes through as it is. */
+/** Pipes bytes unchanged between a subscriber's socket and its broadcaster connection. */
 export class RelayedSocket {
   readonly #client: Duplex;
   readonly #upstream: Duplex;
   readonly #frames = new FrameFollower();
   readonly #clientFrames = new FrameFollower('client');
-  #goodbye: Buffer | undefined;
+  #closeFrame: Buffer | undefined;
 
-  /** @param head of the broadcaster's answer, which has not been sent yet */
+  /** @param head the broadcaster's handshake response, which has not been forwarded yet */
   constructor(client: Duplex, upstream: Duplex, head: string) {
     this.#client = client;
     this.#upstream = upstream;
@@ -25,26 +25,26 @@ export class RelayedSocket {
     }
     client.pipe(upstream);
     client.on('data', (chunk: Buffer) => this.#clientFrames.push(chunk));
-    // Whoever reads slowly is the broadcaster's to judge: what waits for a reader waits there.
+    // Propagate backpressure, so that the broadcaster detects slow consumers and the relay buffers nothing.
     client.on('drain', () => upstream.resume());
-    upstream.on('data', (chunk: Buffer) => this.#pass(chunk));
+    upstream.on('data', (chunk: Buffer) => this.#forward(chunk));
     upstream.on('end', () => client.end());
-    this.#pass(Buffer.from(head, 'latin1'));
+    this.#forward(Buffer.from(head, 'latin1'));
   }
 
-  /** Tells the subscriber why, between two frames, and ends both connections. */
+  /** Sends a close frame with the reason at the next frame boundary, then ends both connections. */
   close(reason: string): void {
-    if (this.#goodbye !== undefined) return;
+    if (this.#closeFrame !== undefined) return;
     const payload = Buffer.concat([Buffer.of(POLICY_VIOLATION >> 8, POLICY_VIOLATION & 0xff), Buffer.from(reason)]);
-    this.#goodbye = Buffer.concat([Buffer.of(0x88, payload.length), payload]);
-    if (this.#frames.isBetweenFrames) this.#sayGoodbye(this.#goodbye);
-    // A frame that never ends keeps nobody.
-    else setTimeout(() => this.destroy(), GOODBYE_MS).unref();
+    this.#closeFrame = Buffer.concat([Buffer.of(0x88, payload.length), payload]);
+    if (this.#frames.isBetweenFrames) this.#sendClose(this.#closeFrame);
+    // Do not wait forever for an unfinished frame.
+    else setTimeout(() => this.destroy(), CLOSE_TIMEOUT_MS).unref();
   }
 
   /** Sends a message to the broadcaster on the subscriber's behalf. Returns false if the subscriber is in the middle of a frame. */
   sendUpstream(text: string): boolean {
-    if (this.#goodbye !== undefined) return false;
+    if (this.#closeFrame !== undefined) return false;
     if (!this.#clientFrames.isBetweenFrames || !this.#upstream.writable) return false;
     this.#upstream.write(clientTextFrame(text));
     return true;
@@ -55,16 +55,16 @@ export class RelayedSocket {
     this.#upstream.destroy();
   }
 
-  #pass(chunk: Buffer): void {
+  #forward(chunk: Buffer): void {
     const frameEnd = this.#frames.push(chunk);
-    if (this.#goodbye !== undefined && frameEnd !== undefined) {
+    if (this.#closeFrame !== undefined && frameEnd !== undefined) {
       this.#client.write(chunk.subarray(0, frameEnd));
-      return this.#sayGoodbye(this.#goodbye);
+      return this.#sendClose(this.#closeFrame);
     }
     if (!this.#client.write(chunk)) this.#upstream.pause();
   }
 
-  #sayGoodbye(frame: Buffer): void {
+  #sendClose(frame: Buffer): void {
     this.#upstream.removeAllListeners('data');
     this.#client.end(frame, () => this.destroy());
   }

@@ -10,7 +10,7 @@ import { findAccount, listAccounts } from '../../../../control/identity/accounts
 import type { AccountStores, AccountRecord } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
 import type { Operations } from '../../http/operation.ts';
-import { readVersion, tellVersion } from '../../http/versions.ts';
+import { readIfMatchVersion, setVersionEtag } from '../../http/versions.ts';
 
 const TAG = 'Accounts';
 
@@ -36,7 +36,7 @@ export function addAccountRoutes(operations: Operations, stores: AccountStores):
   operations.add({
     method: 'POST',
     path: '/v1/accounts',
-    summary: 'Add an account; POST /v1/accounts/{handle}/links makes the link that signs the person in',
+    summary: 'Add an account; POST /v1/accounts/{handle}/links creates its sign-in link',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -63,7 +63,7 @@ export function addAccountRoutes(operations: Operations, stores: AccountStores):
   operations.add({
     method: 'POST',
     path: '/v1/accounts/:handle/links',
-    summary: 'Make a link that signs somebody in once, within an hour; with `purpose=reset` it asks for a new password',
+    summary: 'Create a one-time sign-in link, valid for an hour; with `purpose=reset` it asks for a new password',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -88,13 +88,13 @@ export function addAccountRoutes(operations: Operations, stores: AccountStores):
     body: accountChangeSchema,
     reply: accountSchema,
     handle: async ({ actor }, { params: { handle }, body, request, reply }) =>
-      withVersion(reply, await changeAccount(stores, actor, handle, body, readVersion(request))),
+      withVersion(reply, await changeAccount(stores, actor, handle, body, readIfMatchVersion(request))),
   });
 }
 
 function withVersion(reply: FastifyReply, found: Outcome<AccountRecord>): Outcome<Account> {
   if (!found.ok) return found;
-  tellVersion(reply, found.value.version);
+  setVersionEtag(reply, found.value.version);
   return { ok: true, value: toAccount(found.value) };
 }
 

@@ -5,13 +5,13 @@ import { addInvitation, withdrawInvitation } from '../../../../control/identity/
 import { listInvitations } from '../../../../control/identity/invitations/find-invitations.ts';
 import type { DatabaseStore } from '../../../../control/stores.ts';
 import type { Operations } from '../../http/operation.ts';
-import type { Replays } from '../../http/replays.ts';
+import type { IdempotencyStore } from '../../http/idempotency.ts';
 
-const ruling = { tag: 'Accounts', needs: 'admin', scope: 'zone' } as const;
+const common = { tag: 'Accounts', needs: 'admin', scope: 'zone' } as const;
 
-export function addInvitationRoutes(operations: Operations, stores: DatabaseStore, replays: Replays): void {
+export function addInvitationRoutes(operations: Operations, stores: DatabaseStore, replays: IdempotencyStore): void {
   operations.add({
-    ...ruling,
+    ...common,
     method: 'GET',
     path: '/v1/invitations',
     summary: 'List unused invitations',
@@ -21,10 +21,10 @@ export function addInvitationRoutes(operations: Operations, stores: DatabaseStor
   });
 
   operations.add({
-    ...ruling,
+    ...common,
     method: 'POST',
     path: '/v1/invitations',
-    summary: 'Make an invitation: the link /#join=<code> of the console works once, within a week',
+    summary: 'Create an invitation; the console link /#join=<code> works once and expires after a week',
     body: addInvitationSchema,
     reply: addedInvitationSchema,
     status: 201,
@@ -35,10 +35,10 @@ export function addInvitationRoutes(operations: Operations, stores: DatabaseStor
   });
 
   operations.add({
-    ...ruling,
+    ...common,
     method: 'DELETE',
     path: '/v1/invitations/:id',
-    summary: 'Withdraw an invitation',
+    summary: 'Revoke an invitation',
     params: z.object({ id: z.uuid() }),
     reply: z.null(),
     status: 204,

@@ -17,19 +17,19 @@ import { findOwnAccount, type AccountRecord } from '../../../../control/identity
 import type { Outcome } from '../../../../control/outcome.ts';
 import { decideReauthentication, findRecentSignIn } from '../../../../control/identity/sessions/reauthentication.ts';
 import { accept } from '../../../../core/result.ts';
-import type { Attempts } from '../../access/attempts.ts';
+import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
-import type { RightsCache } from '../../access/rights-cache.ts';
+import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
-import { readVersion, tellVersion } from '../../http/versions.ts';
+import { readIfMatchVersion, setVersionEtag } from '../../http/versions.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
-/** The caller's own account. */
+/** Routes for the caller's own account. */
 export function addProfileRoutes(
   operations: Operations,
   stores: PasswordStores,
-  { attempts, rights }: { readonly attempts: Attempts; readonly rights: RightsCache },
+  { attempts, rights }: { readonly attempts: AttemptLimiter; readonly rights: PermissionsCache },
 ): void {
   const toMe = async (
     found: Outcome<AccountRecord>,
@@ -39,7 +39,7 @@ export function addProfileRoutes(
     if (!found.ok) return found;
     const { version, zones, ...account } = found.value;
     const recent = await findRecentSignIn(stores.database, session);
-    tellVersion(reply, version);
+    setVersionEtag(reply, version);
     return accept({
       ...account,
       zones: zones === null ? null : [...zones],
@@ -68,7 +68,7 @@ export function addProfileRoutes(
       const account = await findOwnAccount(stores, actor);
       if (!account.ok) return account;
       return await toMe(
-        await changeAccount(stores, actor, account.value.handle, body, readVersion(request)),
+        await changeAccount(stores, actor, account.value.handle, body, readIfMatchVersion(request)),
         session,
         reply,
       );
@@ -88,9 +88,9 @@ export function addProfileRoutes(
         setOwnPassword(stores, actor, body, session),
       );
       if (!ended.ok) return ended;
-      for (const other of ended.value) rights.forget(other);
-      // The cached rights may still say that the password is missing.
-      if (session !== undefined) rights.forget(session);
+      for (const other of ended.value) rights.invalidate(other);
+      // The cached permissions may still say that the password is missing.
+      if (session !== undefined) rights.invalidate(session);
       return accept(null);
     },
   });

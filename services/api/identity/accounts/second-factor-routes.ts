@@ -9,22 +9,21 @@ import {
   enableSecondFactor,
   renewRecoveryCodes,
 } from '../../../../control/identity/second-factor/change-second-factor.ts';
-import type { Attempts } from '../../access/attempts.ts';
-import type { RightsCache } from '../../access/rights-cache.ts';
+import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
+import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
-/** The codes that signing in asks for beside a password. */
+/** Routes for managing two-factor authentication. */
 export function addSecondFactorRoutes(
   operations: Operations,
   stores: AccountStores,
-  { attempts, rights }: { readonly attempts: Attempts; readonly rights: RightsCache },
+  { attempts, rights }: { readonly attempts: AttemptLimiter; readonly rights: PermissionsCache },
 ): void {
-  /** Nobody finds a code out by trying, also not with somebody else's session. */
+  /** Rate-limits code checks, so that a stolen session cannot be used to guess codes. */
   const limited = async <T>(actor: Actor, change: () => Promise<Outcome<T>>): Promise<Outcome<T>> => {
-    if (!actor.name.startsWith('operator:'))
-      return rejectWith('forbidden', 'this needs an account, not a machine token');
+    if (!actor.name.startsWith('operator:')) return rejectWith('forbidden', 'this needs an account, not an API token');
     return await attempts.guardSignedIn(`code of ${actor.name}`, change);
   };
   const codesOf = (made: Outcome<readonly string[]>): Outcome<z.input<typeof recoveryCodesSchema>> =>
@@ -34,7 +33,7 @@ export function addSecondFactorRoutes(
     ...own,
     method: 'POST',
     path: '/v1/me/second-factor',
-    summary: 'Get a secret for your authenticator; PUT a code of it to switch it on',
+    summary: 'Start two-factor setup; returns the TOTP secret',
     reply: totpSecretSchema,
     status: 201,
     handle: async ({ actor, session }, { reply }) => {
@@ -47,14 +46,14 @@ export function addSecondFactorRoutes(
     ...own,
     method: 'PUT',
     path: '/v1/me/second-factor',
-    summary: 'Switch your second factor on with a first code; returns the recovery codes',
+    summary: 'Enable two-factor authentication with a first code; returns the recovery codes',
     body: twoFactorCodeSchema,
     reply: recoveryCodesSchema,
     handle: async ({ actor, session }, { body: { code }, reply }) => {
       void reply.header('cache-control', 'no-store');
       const enabled = await limited(actor, async () => enableSecondFactor(stores, actor, code, Date.now()));
-      // Who was refused for having none goes on at once.
-      if (session !== undefined) rights.forget(session);
+      // Drop the cached permissions, so that an admin who lacked two-factor authentication gets access immediately.
+      if (session !== undefined) rights.invalidate(session);
       return codesOf(enabled);
     },
   });
@@ -63,7 +62,7 @@ export function addSecondFactorRoutes(
     ...own,
     method: 'DELETE',
     path: '/v1/me/second-factor',
-    summary: 'Remove your second factor',
+    summary: 'Disable two-factor authentication',
     body: twoFactorCodeSchema,
     reply: z.null(),
     status: 204,

@@ -7,7 +7,7 @@ import { findOwnAccount } from '../../../../control/identity/accounts/stored-acc
 import { rejectWith } from '../../../../control/outcome.ts';
 import { reauthenticate } from '../../../../control/identity/sessions/reauthentication.ts';
 import { unlinkOwnIdentity } from '../../../../control/identity/sso/link-identity.ts';
-import type { Attempts } from '../../access/attempts.ts';
+import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
 import type { Operations } from '../../http/operation.ts';
 import type { ProviderFlow } from '../sessions/provider-flow.ts';
@@ -16,7 +16,7 @@ interface SsoRouteOptions {
   /** Undefined if single sign-on is not configured. */
   readonly flow: ProviderFlow | undefined;
   readonly stores: PasswordStores;
-  readonly attempts: Attempts;
+  readonly attempts: AttemptLimiter;
   readonly maySignUp: boolean;
   readonly addressOf: (request: FastifyRequest) => string | null;
 }
@@ -28,7 +28,7 @@ const own = {
   scope: 'self',
   body: reauthenticationSchema,
 } as const;
-const refuseUnconfigured = () =>
+const ssoNotConfigured = () =>
   rejectWith('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');
 
 export function addSsoRoutes(
@@ -43,11 +43,11 @@ export function addSsoRoutes(
     handle: async ({ actor, session }, { body: { current }, reply }) => {
       const account = await findOwnAccount(stores, actor);
       if (!account.ok) return account;
-      if (flow === undefined) return refuseUnconfigured();
-      const proved = await limitPasswordGuesses(attempts, actor, current, () =>
+      if (flow === undefined) return ssoNotConfigured();
+      const verified = await limitPasswordGuesses(attempts, actor, current, () =>
         reauthenticate(stores, account.value, { session, current }),
       );
-      return proved.ok ? await flow.begin(reply, { linkToSession: session }) : proved;
+      return verified.ok ? await flow.begin(reply, { linkToSession: session }) : verified;
     },
   });
 
@@ -71,7 +71,7 @@ export function addSsoRoutes(
     body: joinWithSsoSchema,
     reply: ssoRedirectSchema,
     handle: async ({ body: registration, request, reply }) => {
-      if (flow === undefined) return refuseUnconfigured();
+      if (flow === undefined) return ssoNotConfigured();
       if (registration.code === undefined && !maySignUp)
         return rejectWith('forbidden', 'you need an invitation: ask an admin for one');
       const checked = await attempts.guard(`${addressOf(request) ?? ''} join with sso`, () =>

@@ -7,19 +7,19 @@ import { accept } from '../../../../core/result.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { PrivateCookie } from '../../http/private-cookie.ts';
-import { checksSchema, describeProviderError, type Provider } from './provider.ts';
+import { oidcChecksSchema, describeProviderError, type OidcProvider } from './provider.ts';
 
-export const BEGIN_PATH = '/v1/sessions/provider';
-export const CALLBACK_PATH = `${BEGIN_PATH}/callback`;
+export const SSO_START_PATH = '/v1/sessions/provider';
+export const SSO_CALLBACK_PATH = `${SSO_START_PATH}/callback`;
 
 /** What to do with the identity; a plain sign-in has neither field. */
 const intentSchema = z.object({ linkToSession: z.string().optional(), registration: joinWithSsoSchema.optional() });
-export type Intent = z.infer<typeof intentSchema>;
-const stateSchema = checksSchema.extend(intentSchema.shape);
+export type SsoIntent = z.infer<typeof intentSchema>;
+const stateSchema = oidcChecksSchema.extend(intentSchema.shape);
 type FlowState = z.infer<typeof stateSchema>;
 
 interface FlowOptions {
-  readonly provider: Provider;
+  readonly provider: OidcProvider;
   readonly keyRing: KeyRing;
   readonly publicUrl: URL | undefined;
   readonly port: number;
@@ -30,29 +30,29 @@ interface FlowOptions {
 export class ProviderFlow {
   readonly #options: FlowOptions;
   readonly #cookie: PrivateCookie;
-  readonly #place: Parameters<KeyRing['seal']>[1];
+  readonly #sealContext: Parameters<KeyRing['seal']>[1];
 
   constructor(options: FlowOptions) {
     const { port, publicUrl } = options;
     this.#options = options;
-    this.#place = { table: 'cookies', column: 'provider', row: String(port) };
+    this.#sealContext = { table: 'cookies', column: 'provider', row: String(port) };
     this.#cookie = new PrivateCookie({
       name: 'telltale-provider',
-      path: BEGIN_PATH,
-      goodForS: 600,
+      path: SSO_START_PATH,
+      maxAgeS: 600,
       port,
       isSecure: publicUrl?.protocol === 'https:',
       sameSite: 'Lax',
     });
   }
 
-  async begin(reply: FastifyReply, intent: Intent): Promise<Outcome<{ readonly url: string }>> {
+  async begin(reply: FastifyReply, intent: SsoIntent): Promise<Outcome<{ readonly url: string }>> {
     const { provider, keyRing, log } = this.#options;
     try {
-      const { url, checks } = await provider.begin(this.#urlOf(reply.request, CALLBACK_PATH));
+      const { url, checks } = await provider.begin(this.#urlOf(reply.request, SSO_CALLBACK_PATH));
       this.#cookie.set(
         reply.header('cache-control', 'no-store'),
-        keyRing.seal(JSON.stringify({ ...checks, ...intent }), this.#place),
+        keyRing.seal(JSON.stringify({ ...checks, ...intent }), this.#sealContext),
       );
       return accept({ url: url.href });
     } catch (error) {
@@ -64,12 +64,12 @@ export class ProviderFlow {
     }
   }
 
-  /** Reads and clears the cookie. Undefined if it is missing, forged or expired. */
+  /** Reads and clears the state cookie. Returns undefined if it is missing, forged or expired. */
   takeState(reply: FastifyReply): FlowState | undefined {
     this.#cookie.clear(reply.header('cache-control', 'no-store'));
     try {
       const state = stateSchema.parse(
-        JSON.parse(this.#options.keyRing.open(this.#cookie.read(reply.request) ?? '', this.#place)),
+        JSON.parse(this.#options.keyRing.open(this.#cookie.read(reply.request) ?? '', this.#sealContext)),
       );
       return state.ends_at_ms < Date.now() ? undefined : state;
     } catch {

@@ -6,7 +6,7 @@ import { linkOwnIdentity } from '../../../../control/identity/sso/link-identity.
 import { signInByIdentity } from '../../../../control/identity/sso/sign-in-by-identity.ts';
 import type { Identity } from '../../../../control/identity/sso/stored-identity.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
-import { BEGIN_PATH, CALLBACK_PATH, type Intent, type ProviderFlow } from './provider-flow.ts';
+import { SSO_START_PATH, SSO_CALLBACK_PATH, type SsoIntent, type ProviderFlow } from './provider-flow.ts';
 import { describeProviderError } from './provider.ts';
 
 export interface ProviderRouteOptions {
@@ -19,7 +19,7 @@ export interface ProviderRouteOptions {
 
 const SIGN_IN = '/sign-in';
 const PROFILE = '/settings/profile';
-/** Values of `?refused=` that differ from the refusal's code. */
+/** Values of `?refused=` that differ from the error code. */
 const REASONS: Partial<Record<OperationError['code'], string>> = {
   'not-found': 'unknown',
   unauthorized: 'invitation-invalid',
@@ -30,12 +30,12 @@ export function addProviderRoutes(server: FastifyInstance, options: ProviderRout
   const { flow, addressOf, log } = options;
   const hidden = { schema: { hide: true }, config: { access: 'public' } } as const;
 
-  server.get(BEGIN_PATH, hidden, async (_request, reply) => {
+  server.get(SSO_START_PATH, hidden, async (_request, reply) => {
     const begun = await flow.begin(reply, {});
     return await reply.redirect(begun.ok ? begun.value.url : `${SIGN_IN}?refused=provider-away`);
   });
 
-  server.get(CALLBACK_PATH, hidden, async (request, reply) => {
+  server.get(SSO_CALLBACK_PATH, hidden, async (request, reply) => {
     const state = flow.takeState(reply);
     if (state === undefined) return await reply.redirect(`${SIGN_IN}?refused=not-begun`);
     try {
@@ -52,19 +52,19 @@ export function addProviderRoutes(server: FastifyInstance, options: ProviderRout
 async function handleIdentity(
   { stores, maySignUp, log }: ProviderRouteOptions,
   identity: Identity,
-  { linkToSession, registration }: Intent,
+  { linkToSession, registration }: SsoIntent,
   address: string | null,
 ): Promise<string> {
-  const refused = (page: string, { code, detail }: OperationError): string => {
+  const redirectWithError = (page: string, { code, detail }: OperationError): string => {
     log.warn({ issuer: identity.issuer, reason: detail }, 'single sign-on refused');
     return `${page}?refused=${REASONS[code] ?? code}`;
   };
   if (linkToSession === undefined) {
     const code = await signInByIdentity(stores, identity, { address, maySignUp, registration });
-    return code.ok ? `/#welcome=${code.value}` : refused(SIGN_IN, code.error);
+    return code.ok ? `/#welcome=${code.value}` : redirectWithError(SIGN_IN, code.error);
   }
   const rights = await findSessionPermissions(stores, linkToSession);
   if (!rights.ok) return `${PROFILE}?refused=not-begun`;
   const linked = await linkOwnIdentity(stores, { ...rights.value, via: 'api', from: address }, identity);
-  return linked.ok ? PROFILE : refused(PROFILE, linked.error);
+  return linked.ok ? PROFILE : redirectWithError(PROFILE, linked.error);
 }

@@ -19,40 +19,40 @@ import type { Identity } from '../../../../control/identity/sso/stored-identity.
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { parseIdentity } from './identity-claims.ts';
 
-export interface ProviderOptions {
+export interface OidcProviderOptions {
   readonly issuer: URL;
   readonly clientId: string;
   readonly clientSecret: string | undefined;
   readonly clientAuth: 'auto' | 'client_secret_basic' | 'client_secret_post';
   readonly log: Logger;
-  /** What people call it. */
+  /** Display name of the provider. */
   readonly name: string;
 }
 
-/** What the answer of the provider has to fit; kept by the browser that has begun. */
-export const checksSchema = z.strictObject({
+/** Values that the provider's callback must match, stored in the browser that started the sign-in. */
+export const oidcChecksSchema = z.strictObject({
   state: z.string(),
   nonce: z.string(),
   verifier: z.string(),
   ends_at_ms: z.number(),
 });
-export type Checks = z.infer<typeof checksSchema>;
+export type OidcChecks = z.infer<typeof oidcChecksSchema>;
 
-const SIGN_IN_WITHIN_MS = 10 * 60_000;
+const SIGN_IN_TIMEOUT_MS = 10 * 60_000;
 const TIMEOUT_S = 10;
 
-/** A provider of OpenID Connect, found by discovery when somebody first asks: code flow with PKCE, state and nonce. */
-export class Provider {
+/** OpenID Connect client with lazy discovery. Uses the authorization code flow with PKCE, state and nonce. */
+export class OidcProvider {
   readonly name: string;
-  readonly #options: ProviderOptions;
+  readonly #options: OidcProviderOptions;
   #configuration: Promise<Configuration> | undefined;
 
-  constructor(options: ProviderOptions) {
+  constructor(options: OidcProviderOptions) {
     this.name = options.name;
     this.#options = options;
   }
 
-  async begin(callback: URL): Promise<{ readonly url: URL; readonly checks: Checks }> {
+  async begin(callback: URL): Promise<{ readonly url: URL; readonly checks: OidcChecks }> {
     const configuration = await this.#discover();
     const [state, nonce, verifier] = [randomState(), randomNonce(), randomPKCECodeVerifier()];
     const url = buildAuthorizationUrl(configuration, {
@@ -63,11 +63,14 @@ export class Provider {
       state,
       nonce,
     });
-    return { url, checks: { state, nonce, verifier, ends_at_ms: Date.now() + SIGN_IN_WITHIN_MS } };
+    return { url, checks: { state, nonce, verifier, ends_at_ms: Date.now() + SIGN_IN_TIMEOUT_MS } };
   }
 
-  /** Rejects whatever does not fit what was begun. @param url at which the browser came back */
-  async finish(url: URL, { state, nonce, verifier }: Checks): Promise<Identity> {
+  /**
+   * Exchanges the code and verifies the state and nonce.
+   * @param url the callback URL that the browser requested
+   */
+  async finish(url: URL, { state, nonce, verifier }: OidcChecks): Promise<Identity> {
     const configuration = await this.#discover();
     const tokens = await authorizationCodeGrant(configuration, url, {
       pkceCodeVerifier: verifier,
@@ -90,7 +93,7 @@ export class Provider {
 
   async #discover(): Promise<Configuration> {
     const { issuer, clientId, clientSecret } = this.#options;
-    // oxlint-disable-next-line typescript/no-deprecated -- It is marked so to stand out: settings allow http:// on this machine alone.
+    // oxlint-disable-next-line typescript/no-deprecated -- Deprecated only to stand out; the settings allow http:// only on loopback.
     const execute = issuer.protocol === 'http:' ? [allowInsecureRequests] : [];
     this.#configuration ??= discovery(issuer, clientId, clientSecret, createClientAuth(this.#options), {
       execute,
@@ -99,7 +102,7 @@ export class Provider {
     try {
       return await this.#configuration;
     } catch (error) {
-      // It may be back for the next one.
+      // Retry discovery on the next sign-in.
       this.#configuration = undefined;
       throw error;
     }
@@ -114,7 +117,7 @@ export function describeProviderError(error: unknown): string {
   return [error.message, code, cause].filter((part) => part !== undefined).join(': ');
 }
 
-function createClientAuth({ clientSecret, clientAuth }: ProviderOptions): ClientAuth {
+function createClientAuth({ clientSecret, clientAuth }: OidcProviderOptions): ClientAuth {
   if (clientSecret === undefined) return None();
   return (server, ...request) => {
     const offered = server.token_endpoint_auth_methods_supported ?? ['client_secret_basic'];

@@ -1,5 +1,5 @@
 import { PrivateCookie, type PrivateCookieOptions } from '../../http/private-cookie.ts';
 
-/** Has the refresh token of a browser. */
+/** The cookie that holds a browser's refresh token. */
 export const openSessionCookie = (server: Pick<PrivateCookieOptions, 'port' | 'isSecure'>): PrivateCookie =>
-  new PrivateCookie({ ...server, name: 'telltale-refresh', path: '/v1/sessions', goodForS: 30 * 86_400 });
+  new PrivateCookie({ ...server, name: 'telltale-refresh', path: '/v1/sessions', maxAgeS: 30 * 86_400 });

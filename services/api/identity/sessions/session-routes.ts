@@ -37,28 +37,28 @@ import {
 } from '../../../../control/identity/sessions/sign-in.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { AccessTokens } from '../../access/access-tokens.ts';
-import type { Attempts } from '../../access/attempts.ts';
-import type { RightsCache } from '../../access/rights-cache.ts';
+import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
+import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
 import type { PrivateCookie } from '../../http/private-cookie.ts';
-import { notesOf } from '../../security/traffic/visit-notes.ts';
+import { requestNotes } from '../../security/traffic/request-notes.ts';
 
 export interface SessionOptions {
   readonly stores: PasswordStores;
   readonly tokens: AccessTokens;
-  readonly rights: RightsCache;
-  readonly attempts: Attempts;
+  readonly rights: PermissionsCache;
+  readonly attempts: AttemptLimiter;
   readonly cookie: PrivateCookie;
   readonly addressOf: (request: FastifyRequest) => string | null;
-  /** Whether anybody may make an account. */
+  /** Whether open sign-up is enabled. */
   readonly maySignUp: boolean;
-  /** Of OpenID Connect, where people sign in elsewhere too. */
+  /** The OpenID Connect provider, if single sign-on is configured. */
   readonly provider: { readonly name: string } | undefined;
   readonly providerMaxAgeS: number;
 }
 
 const TAG = 'Sessions';
-const nothingSchema = z.null();
+const emptySchema = z.null();
 
 export function addSessionRoutes(operations: Operations, options: SessionOptions): void {
   const { stores, tokens, rights, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
@@ -73,17 +73,18 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       case 'password':
         return await signInByPassword(stores, { name: body.email, password: body.password }, source);
       case 'code': {
-        const half = verifyTwoFactorChallenge(stores.keyRing, body.challenge, Date.now());
-        if (half === undefined) return rejectWith('unauthorized', 'this took too long: begin again with your password');
-        const opened = await signInByCode(stores, half, body.code, source, Date.now());
+        const pending = verifyTwoFactorChallenge(stores.keyRing, body.challenge, Date.now());
+        if (pending === undefined)
+          return rejectWith('unauthorized', 'the sign-in has expired: start again with your password');
+        const opened = await signInByCode(stores, pending, body.code, source, Date.now());
         return opened.ok ? { ok: true, value: { opened: opened.value } } : opened;
       }
     }
   };
 
-  /** What the client keeps, in the way in which it can keep it. */
-  const answer = async (opened: OpenedSession, reply: FastifyReply): Promise<Session> => {
-    notesOf(reply.request).who = `operator:${opened.account.handle}`;
+  /** Issues the session's tokens. A browser gets its refresh token in a cookie, a script in the body. */
+  const issueTokens = async (opened: OpenedSession, reply: FastifyReply): Promise<Session> => {
+    requestNotes(reply.request).who = `operator:${opened.account.handle}`;
     const access = await tokens.issue(opened.session);
     const refreshToken = makeRefreshToken(stores.keyRing, opened);
     const common = { access_token: access.token, expires_in_s: access.expiresInS };
@@ -96,23 +97,23 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
   operations.addOpen({
     method: 'POST',
     path: '/v1/sessions',
-    summary: 'Sign in with a password or a one-time link, then with a code if there is a second factor',
+    summary: 'Sign in with a password or a one-time link, then with a two-factor code if enabled',
     tag: TAG,
     body: signInSchema,
     reply: sessionSchema,
     status: 201,
     handle: async ({ body, request, reply }) => {
       const source = { client: body.client, address: addressOf(request), providerMaxAgeS };
-      const key = `${source.address ?? ''} ${nameOf(body, stores.keyRing)}`;
+      const key = `${source.address ?? ''} ${attemptKeyOf(body, stores.keyRing)}`;
       const signedIn = await attempts.guard(key, async () => await openSession(body, source));
       if (!signedIn.ok) {
-        // Of what was typed nothing is kept: it may be a password in the wrong field.
-        notesOf(request).tried = signedIn.error.about ?? '';
+        // Log only known usernames, never the typed text: it may be a password entered in the wrong field.
+        requestNotes(request).tried = signedIn.error.about ?? '';
         return signedIn;
       }
-      if ('opened' in signedIn.value) return { ok: true, value: await answer(signedIn.value.opened, reply) };
+      if ('opened' in signedIn.value) return { ok: true, value: await issueTokens(signedIn.value.opened, reply) };
       const challenge = createTwoFactorChallenge(stores.keyRing, signedIn.value.pending, Date.now());
-      const needed = rejectWith('second-factor-needed', 'send a code of your authenticator too, with this challenge');
+      const needed = rejectWith('second-factor-needed', 'send a code from your authenticator with this challenge');
       return { ok: false, error: { ...needed.error, challenge } };
     },
   });
@@ -120,7 +121,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
   operations.addOpen({
     method: 'POST',
     path: '/v1/accounts/join',
-    summary: 'Make an account with an invitation, or without one if sign-up is open, and sign in',
+    summary: 'Create an account with an invitation, or without one if sign-up is open, and sign in',
     tag: TAG,
     body: joinSchema,
     reply: sessionSchema,
@@ -129,11 +130,11 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       if (code === undefined && !maySignUp)
         return rejectWith('forbidden', 'you need an invitation: ask an admin for one');
       const source = { client, address: addressOf(request) };
-      // Hashing passwords takes time, which nobody gets for nothing.
+      // Rate-limited, because password hashing is expensive.
       const joined = await attempts.guard(`${source.address ?? ''} join`, async () =>
         signUp(stores, person, code, source),
       );
-      return joined.ok ? { ok: true, value: await answer(joined.value, reply) } : joined;
+      return joined.ok ? { ok: true, value: await issueTokens(joined.value, reply) } : joined;
     },
   });
 
@@ -144,7 +145,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     tag: TAG,
     body: previewInvitationSchema,
     reply: invitationPreviewSchema,
-    // Its own counter: a successful preview must not reset the limit on joining.
+    // Uses a separate counter: a successful preview must not reset the limit on joining.
     handle: async ({ body: { code }, request }) =>
       await attempts.guard(`${addressOf(request) ?? ''} preview`, async () => await previewInvitation(stores, code)),
   });
@@ -152,7 +153,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
   operations.addOpen({
     method: 'GET',
     path: '/v1/sessions/ways',
-    summary: 'List the ways to sign in',
+    summary: 'List the available sign-in methods',
     tag: TAG,
     reply: signInOptionsSchema,
     handle: async () => {
@@ -165,7 +166,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
   operations.add({
     method: 'GET',
     path: '/v1/sessions',
-    summary: 'List your sessions, newest first',
+    summary: 'List your sessions, most recently used first',
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
@@ -181,13 +182,13 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     needs: 'viewer',
     scope: 'self',
     params: z.object({ id: z.uuid() }),
-    reply: nothingSchema,
+    reply: emptySchema,
     status: 204,
     handle: async ({ actor }, { params: { id } }) => {
       const ended = await endSessions(stores, actor, { session: id });
       if (!ended.ok) return ended;
       if (ended.value === 0) return rejectWith('not-found', `there is no session ${id}`);
-      rights.forget(id);
+      rights.invalidate(id);
       return { ok: true, value: null };
     },
   });
@@ -205,13 +206,13 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
         stores.keyRing,
         ('secret' in body ? cookie.read(request) : body.refresh_token) ?? '',
       );
-      const isProved = !('secret' in body) || isBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
-      if (claim === undefined || !isProved) {
-        return rejectWith('unauthorized', 'there is no session to go on with: sign in');
+      const isVerified = !('secret' in body) || isBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
+      if (claim === undefined || !isVerified) {
+        return rejectWith('unauthorized', 'there is no session to refresh: sign in');
       }
       const refreshed = await refreshSession(stores, claim, { client, address: addressOf(request) }, Date.now());
       if (!refreshed.ok) return refreshed;
-      return { ok: true, value: await answer(refreshed.value, reply) };
+      return { ok: true, value: await issueTokens(refreshed.value, reply) };
     },
   });
 
@@ -225,7 +226,10 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     reply: alertsTokenSchema,
     handle: async ({ actor, session }, { reply }) => {
       if (session === undefined)
-        return rejectWith('forbidden', 'programs connect to a broadcaster, with a token from "telltale token"');
+        return rejectWith(
+          'forbidden',
+          'API tokens cannot be used here: connect to a broadcaster with a token from "telltale token"',
+        );
       void reply.header('cache-control', 'no-store');
       const bearer = { session, zones: actor.zones };
       const { token, expiresInS } = await tokens.issueForAlerts(actor.name.replace(/^operator:/, ''), bearer);
@@ -244,13 +248,13 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       tag: TAG,
       needs: 'viewer',
       scope: 'self',
-      reply: nothingSchema,
+      reply: emptySchema,
       status: 204,
       handle: async ({ actor, session }, { reply }) => {
         if (session === undefined) return rejectWith('forbidden', 'a token has no session: revoke it instead');
         const ended = await endSessions(stores, actor, which === 'all' ? 'all' : { session });
         if (!ended.ok) return ended;
-        rights.forget(session);
+        rights.invalidate(session);
         cookie.clear(reply);
         return { ok: true, value: null };
       },
@@ -258,8 +262,8 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
   }
 }
 
-/** Whose secret somebody may be guessing. */
-function nameOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): string {
+/** Identifies the secret that a request may be guessing, for the attempt limit. */
+function attemptKeyOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): string {
   switch (body.method) {
     case 'link':
       return 'link';

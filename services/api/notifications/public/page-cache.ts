@@ -7,10 +7,10 @@ import { PublicHistory } from '../../../../control/notifications/subscribers/pub
 import { PublicPageService } from '../../../../control/notifications/subscribers/public-page.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 
-/** Adds to the delay of a warning, on top of the page's polling interval. */
+/** This TTL adds to the delay of a warning, on top of the page's polling interval. */
 const TTL_MS = 500;
-/** Without viewers, so that there is a history to show when an outage and an earthquake coincide. */
-const WARM_EVERY_MS = 60_000;
+/** Refresh even without viewers, so that there is a history to show when an outage and an earthquake coincide. */
+const WARM_INTERVAL_MS = 60_000;
 
 interface CachedPage {
   readonly page: PublicPage;
@@ -20,10 +20,10 @@ interface CachedPage {
 }
 
 /** `GET /v1/public`, loaded, serialised and compressed once for all viewers. */
-export class PageCache {
+export class PublicPageCache {
   readonly #pages: PublicPageService;
   readonly #log: Logger;
-  readonly #recent = new TtlCache<CachedPage | undefined>(TTL_MS);
+  readonly #cache = new TtlCache<CachedPage | undefined>(TTL_MS);
   #timer: NodeJS.Timeout | undefined;
   #isFailing = false;
 
@@ -36,7 +36,7 @@ export class PageCache {
   }
 
   async start(): Promise<void> {
-    this.#timer = setInterval(() => void this.#load(), WARM_EVERY_MS);
+    this.#timer = setInterval(() => void this.#load(), WARM_INTERVAL_MS);
     await this.#load();
   }
 
@@ -44,9 +44,9 @@ export class PageCache {
     clearInterval(this.#timer);
   }
 
-  /** Undefined while the current state is unknown. Failures are cached too. */
+  /** Returns undefined while the current state is unknown. Failures are cached too. */
   async read(): Promise<CachedPage | undefined> {
-    return await this.#recent.get('', async () => await this.#load());
+    return await this.#cache.get('', async () => await this.#load());
   }
 
   async #load(): Promise<CachedPage | undefined> {

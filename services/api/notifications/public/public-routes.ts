@@ -11,15 +11,15 @@ import { rejectWith } from '../../../../control/outcome.ts';
 import { confirmSubscription, subscribe } from '../../../../control/notifications/subscribers/subscriptions.ts';
 import { accept } from '../../../../core/result.ts';
 import type { Operations } from '../../http/operation.ts';
-import type { PageCache } from './page-cache.ts';
+import type { PublicPageCache } from './page-cache.ts';
 
 const TAG = 'Public page';
 const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
-/** Where an operator has opened the public page; nobody has to sign in. */
+/** Unauthenticated routes, registered only if the public page is enabled. */
 export function addPublicRoutes(
   operations: Operations,
-  stores: ChannelStores & { readonly cache: Pick<PageCache, 'read'> },
+  stores: ChannelStores & { readonly cache: Pick<PublicPageCache, 'read'> },
   addressOf: (request: FastifyRequest) => string | null,
 ): void {
   operations.addOpen({
@@ -48,7 +48,7 @@ export function addPublicRoutes(
   operations.addOpen({
     method: 'POST',
     path: '/v1/public/subscriptions',
-    summary: 'Subscribe to earthquakes around a place by e-mail; a link in the first mail confirms it',
+    summary: 'Subscribe to earthquakes around a place by email; requires confirmation',
     tag: TAG,
     body: newSubscriptionSchema,
     reply: z.null(),
@@ -59,7 +59,7 @@ export function addPublicRoutes(
   operations.addOpen({
     method: 'POST',
     path: '/v1/public/subscriptions/confirmation',
-    summary: 'Confirm a subscription with the code of the first mail',
+    summary: 'Confirm a subscription with the token from the confirmation email',
     tag: TAG,
     body: subscriptionTokenSchema,
     reply: confirmedSubscriptionSchema,

@@ -3,23 +3,23 @@ import type { Pool } from 'pg';
 import { PartitionCreator } from '../../../../platform/postgres/partitions.ts';
 import { storeRequests, type LoggedRequest } from '../../../../platform/postgres/request-store.ts';
 
-/** A request that was answered just now. */
-export type AnsweredRequest = Omit<LoggedRequest, 'id' | 'times'>;
+/** A request whose response was just sent. */
+export type CompletedRequest = Omit<LoggedRequest, 'id' | 'times'>;
 
-/** Different ones that wait for the database, about 500 bytes each. */
-const MOST_WAITING = 10_000;
-const STORED_AT_ONCE = 2000;
-const LARGEST_ID = 2 ** 31;
+/** Maximum number of distinct buffered requests, about 500 bytes each. */
+const MAX_BUFFERED = 10_000;
+const BATCH_SIZE = 2000;
+const MAX_ID = 2 ** 31;
 
 /**
- * Writes down what the API was asked, in batches: nobody who asks waits for it. Those that are alike are counted together, so that a
- * flood of one kind takes a row a second; beyond what has room here they are counted as dropped.
+ * Buffers the request log and writes it in batches, off the request path. Identical requests are merged, so that a
+ * flood takes one row per second. Requests that overflow the buffer are counted as dropped.
  */
 export class RequestLog {
   readonly #database: Pool;
   readonly #partitions: PartitionCreator;
   readonly #onDropped: (count: number) => void;
-  readonly #waiting = new Map<string, { readonly request: Omit<LoggedRequest, 'times'>; times: number }>();
+  readonly #buffer = new Map<string, { readonly request: Omit<LoggedRequest, 'times'>; times: number }>();
 
   constructor(database: Pool, onDropped: (count: number) => void) {
     this.#database = database;
@@ -27,25 +27,25 @@ export class RequestLog {
     this.#onDropped = onDropped;
   }
 
-  /** How many different ones wait. */
+  /** Number of distinct buffered requests. */
   get size(): number {
-    return this.#waiting.size;
+    return this.#buffer.size;
   }
 
-  note(request: AnsweredRequest): void {
+  note(request: CompletedRequest): void {
     const { atMs: _at, ...kind } = request;
     const key = JSON.stringify(Object.values(kind));
-    const known = this.#waiting.get(key);
+    const known = this.#buffer.get(key);
     if (known !== undefined) known.times += 1;
-    else if (this.#waiting.size >= MOST_WAITING) this.#onDropped(1);
-    else this.#waiting.set(key, { request: { ...request, id: randomInt(LARGEST_ID) }, times: 1 });
+    else if (this.#buffer.size >= MAX_BUFFERED) this.#onDropped(1);
+    else this.#buffer.set(key, { request: { ...request, id: randomInt(MAX_ID) }, times: 1 });
   }
 
-  /** Stores what waits. What could not be stored waits on, with what came meanwhile. */
+  /** Writes the buffer to PostgreSQL. A failed batch is merged back into the buffer. */
   async store(): Promise<void> {
-    while (this.#waiting.size > 0) {
-      const batch = [...this.#waiting].slice(0, STORED_AT_ONCE);
-      for (const [key] of batch) this.#waiting.delete(key);
+    while (this.#buffer.size > 0) {
+      const batch = [...this.#buffer].slice(0, BATCH_SIZE);
+      for (const [key] of batch) this.#buffer.delete(key);
       const requests = batch.map(([, { request, times }]) => ({ ...request, times }));
       try {
         const timesUs = requests.map(({ atMs }) => atMs * 1000);
@@ -54,8 +54,8 @@ export class RequestLog {
       } catch (error) {
         this.#partitions.clearCache();
         for (const [key, entry] of batch) {
-          const since = this.#waiting.get(key);
-          this.#waiting.set(key, { ...entry, times: entry.times + (since?.times ?? 0) });
+          const since = this.#buffer.get(key);
+          this.#buffer.set(key, { ...entry, times: entry.times + (since?.times ?? 0) });
         }
         throw error;
       }

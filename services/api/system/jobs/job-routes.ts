@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { jobDetailsSchema, jobSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
-import type { JobDesk } from '../../../../control/system/jobs/job-desk.ts';
+import type { JobService } from '../../../../control/system/jobs/job-service.ts';
 import type { Operations } from '../../http/operation.ts';
 
 const TAG = 'Jobs';
-const params = z.object({ id: z.uuid('is the id of a job') });
+const params = z.object({ id: z.uuid('must be a job id') });
 
-export function addJobRoutes(operations: Operations, desk: JobDesk): void {
+export function addJobRoutes(operations: Operations, jobs: JobService): void {
   operations.add({
     method: 'GET',
     path: '/v1/jobs',
@@ -15,19 +15,19 @@ export function addJobRoutes(operations: Operations, desk: JobDesk): void {
     needs: 'viewer',
     scope: 'self',
     reply: jobsSchema,
-    handle: async ({ actor }) => ({ ok: true, value: { items: [...(await desk.list(actor))], next: null } }),
+    handle: async ({ actor }) => ({ ok: true, value: { items: [...(await jobs.list(actor))], next: null } }),
   });
 
   operations.add({
     method: 'GET',
     path: '/v1/jobs/:id',
-    summary: 'Get a job with its result, which is kept for a day',
+    summary: 'Get a job with its result, which is retained for a day',
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
     params,
     reply: jobDetailsSchema,
-    handle: async ({ actor }, { params: { id } }) => await desk.find(actor, id),
+    handle: async ({ actor }, { params: { id } }) => await jobs.find(actor, id),
   });
 
   operations.add({
@@ -39,6 +39,6 @@ export function addJobRoutes(operations: Operations, desk: JobDesk): void {
     scope: 'self',
     params,
     reply: jobSchema,
-    handle: async ({ actor }, { params: { id } }) => await desk.stop(actor, id),
+    handle: async ({ actor }, { params: { id } }) => await jobs.stop(actor, id),
   });
 }

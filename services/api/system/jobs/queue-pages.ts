@@ -5,20 +5,20 @@ import { BullMQAdapter } from '@bull-board/api/bullMQAdapter';
 import { FastifyAdapter } from '@bull-board/fastify';
 import type { FastifyInstance } from 'fastify';
 import type { Queue } from '../../../../platform/jobs/job-queues.ts';
-import { QUEUES_GOOD_FOR_S } from '../../access/access-tokens.ts';
+import { QUEUES_TOKEN_TTL_S } from '../../access/access-tokens.ts';
 import type { Authenticate } from '../../http/operation.ts';
 import { PrivateCookie, type PrivateCookieOptions } from '../../http/private-cookie.ts';
 import { QUEUES_ACCESS } from './queue-routes.ts';
-import { refuseAccess, registerWithAccess } from '../../http/access.ts';
+import { checkAccess, registerWithAccess } from '../../http/access.ts';
 
 const require = createRequire(import.meta.url);
 
 const PATH = '/admin/jobs';
-/** Of the console, where admins get their cookie. */
+/** The console page that issues the dashboard's cookie. */
 const JOBS_PAGE = '/settings/jobs';
 
-/** As that of the console, but for the `base` that these pages name. */
-const POLICY = [
+/** Like the console's Content-Security-Policy, but allows the `base` element that bull-board uses. */
+const CONTENT_SECURITY_POLICY = [
   "default-src 'self'",
   "base-uri 'self'",
   "form-action 'none'",
@@ -28,36 +28,36 @@ const POLICY = [
 ].join('; ');
 
 export const openQueuesCookie = (server: Pick<PrivateCookieOptions, 'port' | 'isSecure'>): PrivateCookie =>
-  new PrivateCookie({ ...server, name: 'telltale-queues', path: PATH, goodForS: QUEUES_GOOD_FOR_S });
+  new PrivateCookie({ ...server, name: 'telltale-queues', path: PATH, maxAgeS: QUEUES_TOKEN_TTL_S });
 
-/** Without the routes that change something. */
-class ReadingAdapter extends FastifyAdapter {
+/** A bull-board adapter without the routes that modify queues. */
+class ReadOnlyAdapter extends FastifyAdapter {
   override setApiRoutes(routes: Parameters<FastifyAdapter['setApiRoutes']>[0]): FastifyAdapter {
     return super.setApiRoutes(routes.filter(({ method }) => method === 'get'));
   }
 }
 
-/** How many jobs wait, run and have failed, and why: nothing of what they are about. */
-function show(queue: Queue): BullMQAdapter {
-  const shown = new BullMQAdapter(queue, { readOnlyMode: true });
-  shown.setFormatter('data', () => ({}));
-  shown.setFormatter('returnValue', () => null);
-  return shown;
+/** Shows job counts and failures, but hides job data and results. */
+function toRedactedAdapter(queue: Queue): BullMQAdapter {
+  const adapter = new BullMQAdapter(queue, { readOnlyMode: true });
+  adapter.setFormatter('data', () => ({}));
+  adapter.setFormatter('returnValue', () => null);
+  return adapter;
 }
 
-/** Without fonts of another site, and without what is shown for a moment while scripts load: its styles stand in its elements. */
-const clean = (page: string): string =>
+/** Removes third-party fonts and the loading placeholder, whose inline styles violate the policy. */
+const sanitisePage = (page: string): string =>
   page.replace(/<link href="https:[^>]*>/, '').replace(/(<div id="root">)[\s\S]*?(<\/div>\s*<script defer)/, '$1$2');
 
-/** The pages of bull-board, for admins; everybody else gets to the jobs page of the console. */
-export async function serveQueues(
+/** Serves the bull-board queue dashboard to admins and redirects everyone else to the console. */
+export async function serveQueueDashboard(
   server: FastifyInstance,
   queues: readonly Queue[],
   authenticate: Authenticate,
 ): Promise<void> {
-  const pages = new ReadingAdapter();
+  const pages = new ReadOnlyAdapter();
   createBullBoard({
-    queues: queues.map(show),
+    queues: queues.map(toRedactedAdapter),
     serverAdapter: pages,
     options: {
       uiBasePath: dirname(require.resolve('@bull-board/ui/package.json')),
@@ -65,7 +65,7 @@ export async function serveQueues(
         boardTitle: 'Telltale',
         miscLinks: [{ text: 'Console', url: JOBS_PAGE }],
         hideDocsLink: true,
-        // Both are about all that uses this Redis.
+        // Both would expose other users of the same Redis server.
         hideRedisDetails: true,
         showWorkers: false,
       },
@@ -76,16 +76,17 @@ export async function serveQueues(
       const caller = await authenticate(request);
       void reply.headers({
         'cache-control': 'no-store',
-        'content-security-policy': POLICY,
-        // A page that is left open goes back when its cookie has ended.
-        refresh: `${QUEUES_GOOD_FOR_S}; url=${JOBS_PAGE}`,
+        'content-security-policy': CONTENT_SECURITY_POLICY,
+        // Return to the console when the cookie expires.
+        refresh: `${QUEUES_TOKEN_TTL_S}; url=${JOBS_PAGE}`,
       });
-      // No refusal: a page goes on asking when its cookie has ended, and would have its reader blocked.
-      if (!caller.ok || refuseAccess(QUEUES_ACCESS, caller.value.actor) !== undefined) await reply.redirect(JOBS_PAGE);
+      // Redirect instead of rejecting: the page keeps polling after its cookie expires, which would get the user
+      // blocked.
+      if (!caller.ok || checkAccess(QUEUES_ACCESS, caller.value.actor) !== undefined) await reply.redirect(JOBS_PAGE);
     });
     scope.addHook('onSend', (_request, reply, payload, done) => {
       const isPage = String(reply.getHeader('content-type')).startsWith('text/html');
-      done(null, isPage && typeof payload === 'string' ? clean(payload) : payload);
+      done(null, isPage && typeof payload === 'string' ? sanitisePage(payload) : payload);
     });
     await scope.register(pages.registerPlugin(), { prefix: PATH });
   });

@@ -6,10 +6,10 @@ import type { Access } from '../../http/access.ts';
 import type { Operations } from '../../http/operation.ts';
 import type { PrivateCookie } from '../../http/private-cookie.ts';
 
-/** Queues have the jobs of everybody. */
+/** Queues contain the jobs of all users. */
 export const QUEUES_ACCESS: Access = { needs: 'admin', scope: 'global' };
 
-/** How an admin gets to the pages with the queues, which cannot send an access token. */
+/** Issues the cookie for the queue dashboard, which cannot send an access token. */
 export function addQueueRoutes(operations: Operations, tokens: AccessTokens, cookie: PrivateCookie): void {
   operations.add({
     method: 'POST',
@@ -20,7 +20,8 @@ export function addQueueRoutes(operations: Operations, tokens: AccessTokens, coo
     reply: z.null(),
     status: 204,
     handle: async ({ session }, { reply }) => {
-      if (session === undefined) return rejectWith('forbidden', 'these pages are for people: sign in to the console');
+      if (session === undefined)
+        return rejectWith('forbidden', 'the queue dashboard needs a session: sign in to the console');
       cookie.set(reply, await tokens.issueForQueues(session));
       return accept(null);
     },

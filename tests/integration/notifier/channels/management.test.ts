@@ -13,7 +13,7 @@ import { sendTestNotification } from '../../../../control/notifications/channels
 import { findDelivery } from '../../../../control/notifications/deliveries/list-deliveries.ts';
 import { startDrill } from '../../../../control/notifications/drills/start-drill.ts';
 import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
-import { toTroubles } from '../../../../control/system/health/present.ts';
+import { toPlatformProblems } from '../../../../control/system/health/present.ts';
 import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
 import { runTelltale } from '../../../support/command-line.ts';
 import { ADMIN, valueOf } from '../../../support/control.ts';
@@ -177,7 +177,7 @@ test("a denied relay and a 410 are reported as problems, in the server's words",
   await platform.tell('raised');
   const { database } = platform.stores;
   await eventually(async () => {
-    const problems = JSON.stringify(toTroubles(await new HealthMonitor(platform.stores).report()));
+    const problems = JSON.stringify(toPlatformProblems(await new HealthMonitor(platform.stores).report()));
     assert.match(problems, /554 5\.7\.1 Relay access denied/);
     assert.match(problems, /410: decommissioned/);
     assert.equal((await find('siren')).state, 'disabled');

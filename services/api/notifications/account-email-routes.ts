@@ -6,11 +6,11 @@ import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Accounts';
 
-export function addAccountMailRoutes(operations: Operations, stores: AccountStores): void {
+export function addAccountEmailRoutes(operations: Operations, stores: AccountStores): void {
   operations.add({
     method: 'POST',
     path: '/v1/accounts/:handle/invitation',
-    summary: 'Mail somebody a link that signs them in once',
+    summary: 'Email a one-time sign-in link to a user',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -23,13 +23,13 @@ export function addAccountMailRoutes(operations: Operations, stores: AccountStor
   operations.addOpen({
     method: 'POST',
     path: '/v1/recoveries',
-    summary: 'Get a sign-in link by e-mail; the answer is the same for every address',
+    summary: 'Request a password reset email; the response is the same for every address',
     tag: 'Sessions',
     body: recoverySchema,
     reply: z.null(),
     status: 204,
     handle: ({ body }) => {
-      // Not waited for: how long it takes would tell whether there is an account.
+      // Not awaited: the response time would reveal whether the account exists.
       void sendPasswordResetEmail(stores, body.email).catch(() => undefined);
       return Promise.resolve({ ok: true, value: null });
     },

@@ -2,7 +2,7 @@ import { coverageReportSchema } from '../../../contracts/api/coverage.ts';
 import type { CoverageService } from '../../../control/fleet/coverage/coverage-service.ts';
 import type { Operations } from '../http/operation.ts';
 
-export function addBlindSpotRoutes(operations: Operations, desk: CoverageService): void {
+export function addCoverageRoutes(operations: Operations, coverage: CoverageService): void {
   operations.add({
     method: 'GET',
     path: '/v1/blind-spots',
@@ -11,6 +11,6 @@ export function addBlindSpotRoutes(operations: Operations, desk: CoverageService
     needs: 'viewer',
     scope: 'zone',
     reply: coverageReportSchema,
-    handle: async ({ actor }) => ({ ok: true, value: await desk.find(actor) }),
+    handle: async ({ actor }) => ({ ok: true, value: await coverage.find(actor) }),
   });
 }

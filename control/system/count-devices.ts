@@ -2,7 +2,7 @@ import type { Platform } from '../../contracts/api/platform.ts';
 import { deviceVisibleSql, type Actor } from '../actor.ts';
 import { RANKED_STATES, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
 
-/** How many devices there are in each state, of those that an actor sees. */
+/** Counts the devices visible to the actor, by state. */
 export async function countDevices({ database, contacts }: DeviceStores, actor: Actor): Promise<Platform['devices']> {
   const fleet = await contacts.read();
   const { rows } = await database.query<{ rank: number; devices: number }>(

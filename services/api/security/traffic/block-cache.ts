@@ -3,16 +3,16 @@ import type { Pool } from 'pg';
 import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import { loadClientBlocks } from '../../../../control/security/traffic/list-blocks.ts';
 
-/** Whom the API refuses, as it was a moment ago: nobody waits for the database to be refused. */
-export class VisitorBlocks {
+/** In-memory copy of the API blocks, so that checking a request needs no database query. */
+export class ClientBlockCache {
   readonly #database: Pool;
-  readonly #refusedCountries: ReadonlySet<string>;
+  readonly #blockedCountries: ReadonlySet<string>;
   #blocks: readonly ClientBlock[] = [];
   #byAddress: ReadonlyMap<string, readonly ClientBlock[]> = new Map();
 
-  constructor(database: Pool, refusedCountries: readonly string[]) {
+  constructor(database: Pool, blockedCountries: readonly string[]) {
     this.#database = database;
-    this.#refusedCountries = new Set(refusedCountries);
+    this.#blockedCountries = new Set(blockedCountries);
   }
 
   get size(): number {
@@ -29,39 +29,42 @@ export class VisitorBlocks {
     this.#byAddress = byAddress;
   }
 
-  /** What operators refuse, to everybody there. @param source as an address is counted */
+  /**
+   * Finds an operator or country block, which applies to everyone.
+   * @param source IPv4 address or IPv6 /64
+   */
   findForAll(source: string | null, country: string | null): Pick<ClientBlock, 'expires_at'> | undefined {
-    if (country !== null && this.#refusedCountries.has(country)) return { expires_at: null };
+    if (country !== null && this.#blockedCountries.has(country)) return { expires_at: null };
     const [text = ''] = (source ?? '').split('/');
     return this.#blocks.find(
       (block) =>
         block.made_by !== 'system' &&
-        isInForce(block) &&
-        (block.country === null ? isIn(text, block.address ?? '') : block.country === country),
+        isActive(block) &&
+        (block.country === null ? isInNetwork(text, block.address ?? '') : block.country === country),
     );
   }
 
-  /** Of whoever has not signed in, for what somebody at the address has tried. */
-  findForStrangers(source: string | null): ClientBlock | undefined {
+  /** Finds the automatic block of unauthenticated requests from an address. */
+  findForAnonymous(source: string | null): ClientBlock | undefined {
     return this.#find(source, null);
   }
 
-  /** Of one account or token at one address. */
+  /** Finds the automatic block of one account or token at an address. */
   findFor(source: string | null, who: string): ClientBlock | undefined {
     return this.#find(source, who);
   }
 
   #find(source: string | null, who: string | null): ClientBlock | undefined {
-    // Nearly always there are none.
+    // Fast path: there are usually no blocks.
     if (this.#byAddress.size === 0) return undefined;
-    return this.#byAddress.get(source ?? '')?.find((block) => block.who === who && isInForce(block));
+    return this.#byAddress.get(source ?? '')?.find((block) => block.who === who && isActive(block));
   }
 }
 
-const isInForce = ({ expires_at: expiresAt }: ClientBlock): boolean =>
+const isActive = ({ expires_at: expiresAt }: ClientBlock): boolean =>
   expiresAt === null || Date.parse(expiresAt) > Date.now();
 
-function isIn(address: string, network: string): boolean {
+function isInNetwork(address: string, network: string): boolean {
   if (!ipaddr.isValid(address)) return false;
   const parsed = ipaddr.parse(address);
   const [text = '', bits] = network.split('/');

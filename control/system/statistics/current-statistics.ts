@@ -5,8 +5,8 @@ import type { StatisticsScope } from './statistics-scope.ts';
 
 const SECOND_US = 1e6;
 
-/** How it is now: rates are those in which the devices that are online have sent of late. */
-export async function loadCurrentFigures(
+/** Returns the current device counts and the recent message and reading rates of the online devices. */
+export async function loadCurrentStatistics(
   { database, contacts }: DeviceStores,
   { zones, device }: Pick<StatisticsScope, 'zones' | 'device'>,
 ): Promise<Statistics['now']> {

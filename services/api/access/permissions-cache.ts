@@ -1,7 +1,7 @@
 import type { Outcome } from '../../../control/outcome.ts';
 import type { CallerPermissions } from '../../../control/identity/sessions/find-permissions.ts';
 
-/** Whoever loses a right loses it within this time. */
+/** Upper bound on how long a revoked permission stays effective. */
 const GOOD_FOR_MS = 4000;
 const MOST_KEPT = 10_000;
 
@@ -11,7 +11,7 @@ interface Known {
 }
 
 /** What sessions and tokens may do, read again every few seconds and once for all who ask at the same time. */
-export class RightsCache {
+export class PermissionsCache {
   readonly #known = new Map<string, Known>();
 
   async find(key: string, read: () => Promise<Outcome<CallerPermissions>>): Promise<Outcome<CallerPermissions>> {
@@ -31,7 +31,7 @@ export class RightsCache {
   }
 
   /** After a change that the server itself has made. */
-  forget(key: string): void {
+  invalidate(key: string): void {
     this.#known.delete(key);
   }
 }

@@ -4,33 +4,33 @@ import type { JobResult } from '../../contracts/api/jobs.ts';
 import type { Actor } from '../../control/actor.ts';
 import type { DatabaseBudget } from '../../control/alerting/backtest/database-budget.ts';
 import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
-import type { JobPapers } from '../../control/system/jobs/job-papers.ts';
-import type { JobWork } from '../../control/system/jobs/job-work.ts';
+import type { JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
+import type { JobRunContext } from '../../control/system/jobs/job-context.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import { findPermissionsByName } from '../../control/identity/sessions/find-permissions.ts';
 import type { Stores } from '../../control/stores.ts';
 import type { Job } from '../../platform/jobs/job-queues.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { JobOutcome, JobsMetrics } from './metrics.ts';
-import { JOBS } from './run-job.ts';
+import { JOB_HANDLERS } from './run-job.ts';
 
-const LOOK_FOR_STOP_EVERY_MS = 1000;
+const STOP_POLL_INTERVAL_MS = 1000;
 
 export interface JobsContext {
   readonly stores: Stores;
-  readonly papers: JobPapers;
+  readonly payloads: JobPayloadStore;
   readonly pace: DatabaseBudget;
   readonly timeLimitS: number;
-  /** Whether somebody wants no more of a job. */
+  /** Whether a user has requested that the job stop. */
   readonly isStopped: (id: string) => Promise<boolean>;
   readonly metrics: JobsMetrics;
   readonly log: Logger;
 }
 
-/** Runs one job after the other for those who have asked for them, with the rights that they have by then. */
+/** Runs queued jobs with their owners' current permissions. */
 export class JobWorker {
   readonly #context: JobsContext;
-  readonly #ending = new AbortController();
+  readonly #shutdown = new AbortController();
   #running = 0;
 
   constructor(context: JobsContext) {
@@ -41,9 +41,9 @@ export class JobWorker {
     return this.#running;
   }
 
-  /** What runs is begun anew by another process, or after the next start. */
+  /** Interrupts running jobs; another process, or the next start, retries them. */
   end(): void {
-    this.#ending.abort();
+    this.#shutdown.abort();
   }
 
   async work(job: Job<JobData>, token: string | undefined): Promise<void> {
@@ -67,60 +67,62 @@ export class JobWorker {
   }
 
   async #run(job: Job<JobData>, token: string | undefined): Promise<JobOutcome> {
-    const { stores, papers, pace, timeLimitS } = this.#context;
+    const { stores, payloads, pace, timeLimitS } = this.#context;
     const { by, kind, stopped } = jobDataSchema.parse(job.data);
     const id = job.id ?? '';
-    const input = await papers.read('input', id);
-    const isDecided = (await papers.read('plan', id)) !== undefined;
-    if (stopped && !isDecided) throw new UnrecoverableError('somebody has stopped it');
-    if (input === undefined) throw new UnrecoverableError('it waited for over a day: ask for it again');
-    const actor = takeOutcome(await findPermissionsByName(stores, by));
+    const input = await payloads.read('input', id);
+    const hasPlan = (await payloads.read('plan', id)) !== undefined;
+    if (stopped && !hasPlan) throw new UnrecoverableError('the job was stopped');
+    if (input === undefined) throw new UnrecoverableError('the job was queued for over a day: start it again');
+    const actor = unwrapOutcome(await findPermissionsByName(stores, by));
     const stop = new AbortController();
-    const over = AbortSignal.timeout(timeLimitS * 1000);
-    const signal = AbortSignal.any([stop.signal, over, this.#ending.signal]);
-    const work: JobWork = {
+    const timeout = AbortSignal.timeout(timeLimitS * 1000);
+    const signal = AbortSignal.any([stop.signal, timeout, this.#shutdown.signal]);
+    const work: JobRunContext = {
       signal,
-      ending: this.#ending.signal,
+      shutdown: this.#shutdown.signal,
       pace,
-      tell: async (share) => await job.updateProgress(share),
+      reportProgress: async (share) => await job.updateProgress(share),
     };
     const done = new AbortController();
-    void this.#watch(job, stop, done.signal);
+    void this.#pollForStop(job, stop, done.signal);
     let result: Outcome<JobResult> | undefined;
     try {
-      const asker: Actor = { ...actor, via: 'api', from: null };
-      result = await JOBS[kind]({ stores, papers }, asker, { id, input }, work);
+      const owner: Actor = { ...actor, via: 'api', from: null };
+      result = await JOB_HANDLERS[kind]({ stores, payloads }, owner, { id, input }, work);
     } finally {
       done.abort();
     }
-    if (result === undefined && this.#ending.signal.aborted) {
+    if (result === undefined && this.#shutdown.signal.aborted) {
       await job.moveToWait(token);
       throw new WaitingError();
     }
     if (result === undefined) {
       throw new UnrecoverableError(
-        over.aborted ? `it took longer than ${timeLimitS} s: ask for less` : 'somebody has stopped it',
+        timeout.aborted
+          ? `the job exceeded its time limit of ${timeLimitS} s: use a shorter period or a smaller file`
+          : 'the job was stopped',
       );
     }
-    await papers.write('result', id, takeOutcome(result));
-    await papers.drop('input', id);
-    await papers.drop('plan', id);
+    await payloads.write('result', id, unwrapOutcome(result));
+    await payloads.drop('input', id);
+    await payloads.drop('plan', id);
     return 'done';
   }
 
-  async #watch(job: Job<JobData>, stop: AbortController, done: AbortSignal): Promise<void> {
+  async #pollForStop(job: Job<JobData>, stop: AbortController, done: AbortSignal): Promise<void> {
     while (!done.aborted && !stop.signal.aborted) {
       try {
-        await delay(LOOK_FOR_STOP_EVERY_MS, undefined, { signal: done });
+        await delay(STOP_POLL_INTERVAL_MS, undefined, { signal: done });
         if (await this.#context.isStopped(job.id ?? '')) stop.abort();
       } catch {
-        // It is done, or Redis is away for a moment.
+        // The job has finished, or Redis is briefly unavailable.
       }
     }
   }
 }
 
-function takeOutcome<T>(outcome: Outcome<T>): T {
+function unwrapOutcome<T>(outcome: Outcome<T>): T {
   if (!outcome.ok) throw new UnrecoverableError(outcome.error.detail);
   return outcome.value;
 }

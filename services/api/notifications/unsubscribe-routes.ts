@@ -5,30 +5,30 @@ import { isOptOutToken, setRouteEmailsEnabled } from '../../../control/notificat
 import { endSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
 import type { Operations } from '../http/operation.ts';
 
-const LEAVE = '/leave/';
+const UNSUBSCRIBE_PATH = '/leave/';
 const params = z.object({ token: z.string().max(200) });
 const tag = 'Notifications';
 
-/** Mail programs send the form of RFC 8058, and nothing else here takes forms. */
-function acceptLeaveForms(server: FastifyInstance): void {
+/** Accepts form bodies only for one-click unsubscribe (RFC 8058). */
+function acceptUnsubscribeForms(server: FastifyInstance): void {
   const types = ['application/x-www-form-urlencoded', 'multipart/form-data'];
   server.addContentTypeParser(types, { parseAs: 'buffer' }, ({ url }, _body, done) => {
-    if (url.startsWith(LEAVE)) done(null, undefined);
+    if (url.startsWith(UNSUBSCRIBE_PATH)) done(null, undefined);
     else done(Object.assign(new Error('send application/json'), { statusCode: 415 }), undefined);
   });
 }
 
-/** Where the link at the end of a mail leads; nobody has to sign in. */
-export function addLeaveRoutes(
+/** Routes behind the unsubscribe link of an email. They need no sign-in. */
+export function addUnsubscribeRoutes(
   server: FastifyInstance,
   operations: Operations,
   stores: ChannelStores,
   addressOf: (request: FastifyRequest) => string | null,
 ): void {
-  acceptLeaveForms(server);
-  // RFC 8058: mail programs post here by themselves, with a form that says nothing else.
+  acceptUnsubscribeForms(server);
+  // Email clients post here for one-click unsubscribe (RFC 8058); the form body is ignored.
   operations.addOpen({
-    ...{ method: 'POST', path: `${LEAVE}:token`, summary: 'Unsubscribe', tag, params },
+    ...{ method: 'POST', path: `${UNSUBSCRIBE_PATH}:token`, summary: 'Unsubscribe', tag, params },
     ...{ reply: z.null(), status: 204 },
     handle: async ({ params: { token }, request }) =>
       isOptOutToken(token)
@@ -36,7 +36,13 @@ export function addLeaveRoutes(
         : await endSubscription(stores, token, addressOf(request)),
   });
   operations.addOpen({
-    ...{ method: 'DELETE', path: `${LEAVE}:token`, summary: 'Get the mails of a route again', tag, params },
+    ...{
+      method: 'DELETE',
+      path: `${UNSUBSCRIBE_PATH}:token`,
+      summary: 'Resubscribe to the emails of a route',
+      tag,
+      params,
+    },
     ...{ reply: z.null(), status: 204 },
     handle: async ({ params: { token }, request }) =>
       await setRouteEmailsEnabled(stores, token, true, addressOf(request)),

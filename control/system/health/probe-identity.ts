@@ -11,42 +11,48 @@ import { changeRegistry } from '../../change-registry.ts';
 import { generateApiKey } from '../../fleet/credentials/api-key-registration.ts';
 import { parseKeyBytes } from '../../fleet/credentials/key-registration.ts';
 
-/** What the platform signs with when it proves its own way. */
-export interface ProverIdentity {
+/** Credentials of the probe device, with which the platform tests its own pipeline. */
+export interface ProbeIdentity {
   readonly signer: PackSigner;
   readonly apiKey: string;
-  /** By which the projection knows it. */
+  /** Id under which the API key is projected to Redis. */
   readonly apiKeyId: string;
 }
 
-const PLACE = { table: 'prover', column: 'secrets_sealed', row: PROBE_DEVICE_ID };
+const SEAL_CONTEXT = { table: 'prover', column: 'secrets_sealed', row: PROBE_DEVICE_ID };
 const secretsSchema = z.object({ api_key: z.string(), private_key: z.string() });
 
-/** Made when there is none, and anew when the key ring does not open it any more. @param isLost the projection does not have it */
-export async function openProver(stores: AccountStores, isLost = false): Promise<ProverIdentity> {
-  const stored = await loadProver(stores);
+/**
+ * Loads the probe device's credentials, creating them if they are missing or cannot be decrypted.
+ * @param isLost true if the projection lacks them, which forces new ones
+ */
+export async function openProbeIdentity(stores: AccountStores, isLost = false): Promise<ProbeIdentity> {
+  const stored = await loadIdentity(stores);
   const known = isLost ? undefined : tryOpen(stores.keyRing, stored);
   if (known !== undefined) return known;
-  await makeProver(stores, stored);
-  const made = tryOpen(stores.keyRing, await loadProver(stores));
-  if (made === undefined) throw new Error('another notifier has another TELLTALE_API_KEY_RING: it has to be the same');
-  return made;
+  await createIdentity(stores, stored);
+  const created = tryOpen(stores.keyRing, await loadIdentity(stores));
+  if (created === undefined)
+    throw new Error('another notifier uses a different TELLTALE_API_KEY_RING: all must use the same');
+  return created;
 }
 
-interface StoredProver {
+interface StoredIdentity {
   readonly api_key_id: string;
   readonly sealed: string;
 }
 
-async function loadProver({ database }: AccountStores): Promise<StoredProver | undefined> {
-  const { rows } = await database.query<StoredProver>('SELECT api_key_id, secrets_sealed AS sealed FROM prover');
+async function loadIdentity({ database }: AccountStores): Promise<StoredIdentity | undefined> {
+  const { rows } = await database.query<StoredIdentity>('SELECT api_key_id, secrets_sealed AS sealed FROM prover');
   return rows[0];
 }
 
-function tryOpen(keyRing: KeyRing, stored: StoredProver | undefined): ProverIdentity | undefined {
+function tryOpen(keyRing: KeyRing, stored: StoredIdentity | undefined): ProbeIdentity | undefined {
   if (stored === undefined) return undefined;
   try {
-    const { api_key: apiKey, private_key: key } = secretsSchema.parse(JSON.parse(keyRing.open(stored.sealed, PLACE)));
+    const { api_key: apiKey, private_key: key } = secretsSchema.parse(
+      JSON.parse(keyRing.open(stored.sealed, SEAL_CONTEXT)),
+    );
     const signer = { name: `${PROBE_DEVICE_ID}/${PROBE_KEY_ID}`, key: createPrivateKey(key) };
     return { signer, apiKey, apiKeyId: stored.api_key_id };
   } catch {
@@ -54,8 +60,10 @@ function tryOpen(keyRing: KeyRing, stored: StoredProver | undefined): ProverIden
   }
 }
 
-/** @param unreadable what takes its place; what another notifier has made meanwhile stays */
-async function makeProver(stores: AccountStores, unreadable: StoredProver | undefined): Promise<void> {
+/**
+ * @param unreadable the credentials to replace; if another notifier has already replaced them, its credentials are kept
+ */
+async function createIdentity(stores: AccountStores, unreadable: StoredIdentity | undefined): Promise<void> {
   const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = parseKeyBytes(PROBE_DEVICE_ID, PROBE_KEY_ID, pair.publicKey.export({ type: 'spki', format: 'der' }));
   if (!key.ok) throw new Error(key.error.detail);
@@ -72,7 +80,7 @@ async function makeProver(stores: AccountStores, unreadable: StoredProver | unde
        WHERE prover.secrets_sealed = $8`,
       [
         ...[PROBE_DEVICE_ID, Buffer.from(publicKey), thumbprint, registration.id, Buffer.from(registration.hash)],
-        ...[stores.keyRing.seal(JSON.stringify(secrets), PLACE), version, unreadable?.sealed ?? null],
+        ...[stores.keyRing.seal(JSON.stringify(secrets), SEAL_CONTEXT), version, unreadable?.sealed ?? null],
       ],
     );
     const after = { key: PROBE_KEY_ID, thumbprint };

@@ -7,25 +7,25 @@ import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-/** Longer than anybody tries again. */
-const KEPT_S = 86_400;
-/** Whoever creates something answers by then, or never. */
-const LONGEST_S = 60;
+/** Longer than any client keeps retrying. */
+const RESPONSE_TTL_S = 86_400;
+/** Expiry of the in-progress marker, in case the process dies during the request. */
+const IN_PROGRESS_TTL_S = 60;
 const KEY = /^[\x21-\x7e]{1,200}$/;
 
 const recordSchema = z.object({
-  /** Of what was asked for. */
+  /** Hash of the request's method, URL and body. */
   asked: z.string(),
-  /** Sealed, because it may hold secrets; null while it is being done. */
+  /** The response, encrypted because it may contain secrets; null while the request is in progress. */
   answer: z.string().nullable(),
 });
 type ReplayRecord = z.infer<typeof recordSchema>;
 
 /**
- * `Idempotency-Key`: who asks again for a creation, because no answer came, gets the first one. Only what was created is kept: a
- * refusal changes nothing, and may be another one the next time.
+ * Implements `Idempotency-Key`: a retried creation gets the original response. Errors are not stored, because they
+ * change nothing and a retry may succeed.
  */
-export class Replays {
+export class IdempotencyStore {
   readonly #redis: Redis;
   readonly #keyRing: KeyRing;
 
@@ -43,22 +43,22 @@ export class Replays {
     const given = request.headers['idempotency-key'];
     if (given === undefined) return await create();
     if (typeof given !== 'string' || !KEY.test(given)) {
-      return rejectWith('schema-invalid', 'Idempotency-Key is one word of at most 200 characters');
+      return rejectWith('schema-invalid', 'Idempotency-Key must be at most 200 printable characters without spaces');
     }
     const asked = digest(`${request.method} ${request.url}\n${JSON.stringify(request.body)}`);
     const row = digest(`${name}\n${given}`);
     const key = redisKeys.idempotentResponse(row);
-    const begun = await this.#redis.set(key, JSON.stringify({ asked, answer: null }), 'EX', LONGEST_S, 'NX');
-    if (begun === null) {
-      // It was made by the same function.
+    const claimed = await this.#redis.set(key, JSON.stringify({ asked, answer: null }), 'EX', IN_PROGRESS_TTL_S, 'NX');
+    if (claimed === null) {
+      // The cast is safe: the same operation stored this response.
       return this.#replay(await this.#redis.get(key), asked, row, reply) as Outcome<T>;
     }
     try {
       const created = await create();
       if (!created.ok) await this.#redis.del(key);
       else {
-        const answer = this.#keyRing.seal(JSON.stringify(created.value), placeOf(row));
-        await this.#redis.set(key, JSON.stringify({ asked, answer } satisfies ReplayRecord), 'EX', KEPT_S);
+        const answer = this.#keyRing.seal(JSON.stringify(created.value), sealContext(row));
+        await this.#redis.set(key, JSON.stringify({ asked, answer } satisfies ReplayRecord), 'EX', RESPONSE_TTL_S);
       }
       return created;
     } catch (error) {
@@ -75,13 +75,13 @@ export class Replays {
     if (record === undefined || record.answer === null) {
       return rejectWith(
         'idempotency-key-used',
-        'the first request with this Idempotency-Key is still being done: ask again in a moment',
+        'the first request with this Idempotency-Key is still in progress: try again in a moment',
       );
     }
     void reply.header('cache-control', 'no-store').header('idempotency-replayed', 'true');
-    return { ok: true, value: JSON.parse(this.#keyRing.open(record.answer, placeOf(row))) };
+    return { ok: true, value: JSON.parse(this.#keyRing.open(record.answer, sealContext(row))) };
   }
 }
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('base64url');
-const placeOf = (row: string) => ({ table: 'replays', column: 'answer', row });
+const sealContext = (row: string) => ({ table: 'replays', column: 'answer', row });

@@ -25,23 +25,23 @@ import { listOpenSessions } from '../../../../control/security/traffic/list-open
 import { listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { accept } from '../../../../core/result.ts';
 import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
-import type { RightsCache } from '../../access/rights-cache.ts';
+import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
 
 const TAG = 'Security';
 
-interface VisitorRouteOptions {
+interface TrafficRouteOptions {
   readonly stores: Stores;
   readonly places: AddressPlaces;
-  readonly rights: RightsCache;
+  readonly rights: PermissionsCache;
 }
 
-/** Who comes, what they try, and whom the API refuses. */
-export function addVisitorRoutes(operations: Operations, { stores, places, rights }: VisitorRouteOptions): void {
+/** Routes for the request log, security events, sessions and blocks. */
+export function addTrafficRoutes(operations: Operations, { stores, places, rights }: TrafficRouteOptions): void {
   operations.add({
     method: 'GET',
     path: '/v1/security',
-    summary: 'The last 24 hours at a glance: who came, who was refused, what needs a look',
+    summary: 'Get traffic, rejections and anomalies of the last 24 hours',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -57,7 +57,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'GET',
     path: '/v1/requests',
-    summary: 'What the API was asked, the newest first; never what was asked with it',
+    summary: 'List API requests, newest first; parameters and bodies are not logged',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -72,7 +72,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'GET',
     path: '/v1/requests/export',
-    summary: 'The same as CSV, at most 100,000 lines',
+    summary: 'Export up to 100,000 API requests as CSV',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -83,7 +83,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
       const written = await exportRequests(stores, actor, query);
       if (!written.ok) return written;
       void reply.header('content-disposition', 'attachment; filename="requests.csv"');
-      // It leaves piece by piece, and is the text that the schema promises.
+      // The body is streamed; the response schema describes it as a string.
       return accept(Readable.from(written.value) as unknown as string);
     },
   });
@@ -91,7 +91,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'GET',
     path: '/v1/security-events',
-    summary: 'What has happened to the safety of the platform, of devices and of people, the newest first',
+    summary: 'List security events, newest first',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -106,7 +106,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'GET',
     path: '/v1/security/sessions',
-    summary: 'Everybody who is signed in',
+    summary: 'List the active sessions of all users',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -121,7 +121,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'DELETE',
     path: '/v1/accounts/:handle/sessions',
-    summary: 'Sign somebody out everywhere',
+    summary: 'End all sessions of an account',
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
@@ -130,7 +130,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
     handle: async ({ actor }, { params: { handle } }) => {
       const ended = await endAccountSessions(stores, actor, handle);
       if (!ended.ok) return ended;
-      for (const session of ended.value) rights.forget(session);
+      for (const session of ended.value) rights.invalidate(session);
       return accept({ ended: ended.value.length });
     },
   });
@@ -138,7 +138,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'GET',
     path: '/v1/blocks',
-    summary: 'Whom the API refuses now; devices are heard whatever is in this list',
+    summary: 'List active API blocks; they do not affect device ingest',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -152,7 +152,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'POST',
     path: '/v1/blocks',
-    summary: 'Refuse an address, a network or a country',
+    summary: 'Block an address, network or country',
     tag: TAG,
     needs: 'admin',
     scope: 'global',
@@ -165,7 +165,7 @@ export function addVisitorRoutes(operations: Operations, { stores, places, right
   operations.add({
     method: 'DELETE',
     path: '/v1/blocks/:id',
-    summary: 'Let somebody in again',
+    summary: 'Remove a block',
     tag: TAG,
     needs: 'admin',
     scope: 'global',

@@ -13,74 +13,75 @@ import type { ResourceStack } from '../../../../platform/lifecycle/resource-stac
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { LimitScript } from '../../../../platform/redis/limit-script.ts';
 import type { ApiConfig } from '../../config.ts';
-import { createVisitorMetrics, registerVisitorSizes } from '../../metrics.ts';
-import { VisitorGuard } from './guard-visitors.ts';
+import { createTrafficMetrics, registerTrafficGauges } from '../../metrics.ts';
+import { TrafficGuard } from './traffic-guard.ts';
 import { logRequests } from './log-requests.ts';
 import { RequestLog } from './request-log.ts';
-import { notesOf } from './visit-notes.ts';
-import { VisitorBlocks } from './visitor-blocks.ts';
-import { VisitorLimits } from './visitor-limits.ts';
+import { requestNotes } from './request-notes.ts';
+import { ClientBlockCache } from './block-cache.ts';
+import { ApiRateLimiter } from './rate-limiter.ts';
 
-export interface VisitorParts {
+export interface TrafficControlOptions {
   readonly config: ApiConfig;
   readonly stores: Stores;
   readonly registry: Registry;
   readonly resources: ResourceStack;
   readonly log: Logger;
   readonly sourceOf: (request: Pick<FastifyRequest, 'raw'>) => string | null;
-  /** In place of the usual one. */
+  /** Overrides the default interval of the abuse check. */
   readonly watchEveryMs?: number | undefined;
 }
 
-export interface Visitors {
-  readonly guard: VisitorGuard;
+export interface TrafficControl {
+  readonly guard: TrafficGuard;
   readonly places: AddressPlaces;
-  /** Before the server has hooks and routes of others: what they refuse is written down too. */
+  /** Call before adding other hooks and routes, so that their rejections are logged too. */
   readonly watch: (server: FastifyInstance) => void;
 }
 
-const STORE_EVERY_MS = 1000;
-const REFRESH_BLOCKS_EVERY_MS = 2000;
-const SHARE_LIMITS_EVERY_MS = 500;
-const REFRESH_PLACES_EVERY_MS = 5000;
-/** Whoever is beyond the limits is refused so much later, at most. */
-const WATCH_EVERY_MS = 15_000;
-/** Without a block for so long the next one is a first one again. */
-const QUIET_MS = 7 * 86_400_000;
-/** Nobody who uses the console comes by these. */
-const PROBES = 5;
-const ACCOUNTS = 5;
+const FLUSH_INTERVAL_MS = 1000;
+const BLOCKS_REFRESH_INTERVAL_MS = 2000;
+const LIMITS_SYNC_INTERVAL_MS = 500;
+const GEOIP_REFRESH_INTERVAL_MS = 5000;
+/** Maximum delay before a client that exceeds the limits is blocked. */
+const ABUSE_CHECK_INTERVAL_MS = 15_000;
+/** After this long without a block, the block duration resets. */
+const OFFENCE_RESET_MS = 7 * 86_400_000;
+/** Thresholds that normal use of the console never reaches. */
+const MAX_SCANNED_PATHS = 5;
+const MAX_GUESSED_ACCOUNTS = 5;
 
-/** Everything about who asks: the log, the limits, and whom the API refuses. */
-export async function openVisitors(parts: VisitorParts): Promise<Visitors> {
-  const { config, stores, registry, resources, log, watchEveryMs = WATCH_EVERY_MS } = parts;
-  const sourceOf = (request: FastifyRequest): string | null => (notesOf(request).source ??= parts.sourceOf(request));
-  const metrics = createVisitorMetrics(registry);
+/** Starts request logging, rate limiting and blocking for the API. */
+export async function startTrafficControl(parts: TrafficControlOptions): Promise<TrafficControl> {
+  const { config, stores, registry, resources, log, watchEveryMs = ABUSE_CHECK_INTERVAL_MS } = parts;
+  const sourceOf = (request: FastifyRequest): string | null =>
+    (requestNotes(request).source ??= parts.sourceOf(request));
+  const metrics = createTrafficMetrics(registry);
   const requests = new RequestLog(stores.database, (count) => metrics.unlogged.inc(count));
   const places = new AddressPlaces(config.TELLTALE_API_GEOIP_PATH, log);
-  const blocks = new VisitorBlocks(stores.database, config.TELLTALE_API_REFUSED_COUNTRIES);
-  const limits = new VisitorLimits({
+  const blocks = new ClientBlockCache(stores.database, config.TELLTALE_API_REFUSED_COUNTRIES);
+  const limits = new ApiRateLimiter({
     strangers: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,
     people: config.TELLTALE_API_LIMIT_PEOPLE_PER_MIN,
   });
   const limitScript = new LimitScript(stores.redis);
-  const guard = new VisitorGuard({
+  const guard = new TrafficGuard({
     ...{ blocks, places, limits, sourceOf },
-    pardon: async (actor, source) => {
+    liftBlocks: async (actor, source) => {
       await liftAutomaticBlocks(stores, actor, source);
       await blocks.refresh();
     },
   });
-  registerVisitorSizes(registry, { blocks: () => blocks.size });
+  registerTrafficGauges(registry, { blocks: () => blocks.size });
   const loopMetrics = new LoopMetrics(registry);
   await places.refresh();
   const loops = (
     [
-      { name: 'store requests', pauseMs: STORE_EVERY_MS, pass: () => requests.store() },
-      { name: 'share limits', pauseMs: SHARE_LIMITS_EVERY_MS, pass: () => limits.share(limitScript) },
-      { name: 'refresh blocks', pauseMs: REFRESH_BLOCKS_EVERY_MS, pass: () => blocks.refresh() },
-      { name: 'refresh places', pauseMs: REFRESH_PLACES_EVERY_MS, pass: () => places.refresh() },
-      { name: 'watch visitors', pauseMs: watchEveryMs, pass: () => watchInTurn(parts, watchEveryMs) },
+      { name: 'store requests', pauseMs: FLUSH_INTERVAL_MS, pass: () => requests.store() },
+      { name: 'share limits', pauseMs: LIMITS_SYNC_INTERVAL_MS, pass: () => limits.share(limitScript) },
+      { name: 'refresh blocks', pauseMs: BLOCKS_REFRESH_INTERVAL_MS, pass: () => blocks.refresh() },
+      { name: 'refresh places', pauseMs: GEOIP_REFRESH_INTERVAL_MS, pass: () => places.refresh() },
+      { name: 'watch visitors', pauseMs: watchEveryMs, pass: () => runSecurityChecks(parts, watchEveryMs) },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
   ).map((options) => new RunLoop({ ...options, log, metrics: loopMetrics }));
   resources.defer('visitors', async () => {
@@ -101,24 +102,24 @@ export async function openVisitors(parts: VisitorParts): Promise<Visitors> {
   };
 }
 
-/** One process at a time does it for all: the lease runs out by itself before the next time. */
-async function watchInTurn({ config, stores, log }: VisitorParts, everyMs: number): Promise<void> {
-  const leaseMs = Math.round(everyMs * 0.9);
+/** A lease that expires before the next interval lets one process run the periodic checks for all. */
+async function runSecurityChecks({ config, stores, log }: TrafficControlOptions, intervalMs: number): Promise<void> {
+  const leaseMs = Math.round(intervalMs * 0.9);
   const lease = await stores.redis.set(redisKeys.trafficMonitorLock, process.pid, 'PX', leaseMs, 'NX');
   if (lease === null) return;
   const limits = {
     refused: config.TELLTALE_API_BLOCK_AFTER_REFUSED,
     missing: config.TELLTALE_API_BLOCK_AFTER_UNKNOWN_PAGES,
     wrongPasswords: config.TELLTALE_API_BLOCK_AFTER_WRONG_PASSWORDS,
-    ...{ probes: PROBES, accounts: ACCOUNTS },
+    ...{ probes: MAX_SCANNED_PATHS, accounts: MAX_GUESSED_ACCOUNTS },
   };
   const terms = {
     firstMs: config.TELLTALE_API_BLOCK_FIRST_S * 1000,
     longestMs: config.TELLTALE_API_BLOCK_LONGEST_S * 1000,
-    quietMs: QUIET_MS,
+    quietMs: OFFENCE_RESET_MS,
   };
   const blocked = await blockAbusiveClients(stores, { limits, terms }, Date.now());
-  if (blocked.ok && blocked.value > 0) log.warn({ blocked: blocked.value }, 'visitors are refused for a time');
+  if (blocked.ok && blocked.value > 0) log.warn({ blocked: blocked.value }, 'blocked abusive clients');
   await recordSignInCountries(stores, Date.now());
   await refreshAuditIntegrity(stores, Date.now());
 }

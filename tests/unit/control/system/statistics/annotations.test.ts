@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findSilence } from '../../../../../control/system/statistics/find-notes.ts';
-import type { IntakeStep } from '../../../../../control/system/statistics/intake-figures.ts';
+import { findOfflinePeak } from '../../../../../control/system/statistics/annotations.ts';
+import type { IntakeBucket } from '../../../../../control/system/statistics/intake-statistics.ts';
 
 const COAST = { id: 'coast', name: 'Coast' };
 const HILLS = { id: 'hills', name: 'Hills' };
 const STEPS_S = [0, 3600, 7200];
 
 /** Of 5 devices in each zone, looked at ten times. */
-const stepOf = (step: number, zone: string, heard: number): IntakeStep => {
+const stepOf = (step: number, zone: string, heard: number): IntakeBucket => {
   return { step, zones: [zone], readings: 0, packs: 0, samples: 10, devices: 50, heard: heard * 10 };
 };
 const found = (...coast: readonly number[]) =>
-  findSilence(
+  findOfflinePeak(
     { stepsS: STEPS_S },
     coast.flatMap((heard, index) => [stepOf(index + 1, 'coast', heard), stepOf(index + 1, 'hills', 4)]),
     [HILLS, COAST, null],
@@ -30,6 +30,6 @@ test('a device that is always missing does not stand out', () => {
 test('no zone is named for what is missing everywhere', () => {
   const everywhere = ['a', 'b', 'c'].map((zone) => stepOf(2, zone, 3));
   const zones = ['a', 'b', 'c'].map((id) => ({ id, name: id }));
-  const silence = findSilence({ stepsS: STEPS_S }, everywhere, zones);
+  const silence = findOfflinePeak({ stepsS: STEPS_S }, everywhere, zones);
   assert.deepEqual([silence?.devices, silence?.zone], [6, null]);
 });

@@ -1,0 +1,155 @@
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { ClientBlock } from '../../../../contracts/api/security.ts';
+import type { Actor } from '../../../../control/actor.ts';
+import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
+import { formatRateLimitPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
+import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import type { Denial } from '../../access/request-guard.ts';
+import type { Authenticate, Caller } from '../../http/operation.ts';
+import { sendOperationError } from '../../http/problem-reply.ts';
+import { isPublicPageView } from '../../notifications/public/page-view.ts';
+import { requestNotes } from './request-notes.ts';
+import type { ClientBlockCache } from './block-cache.ts';
+import type { ApiRateLimiter } from './rate-limiter.ts';
+
+export interface TrafficGuardOptions {
+  readonly blocks: ClientBlockCache;
+  readonly limits: ApiRateLimiter;
+  readonly places: Pick<AddressPlaces, 'find'>;
+  readonly sourceOf: (request: FastifyRequest) => string | null;
+  /** Lifts the automatic blocks of an address after a user has authenticated from it. */
+  readonly liftBlocks: (actor: Actor, source: string) => Promise<void>;
+}
+
+const SIGN_IN = '/v1/sessions';
+/** Routes that stay open at a blocked address, so that users can sign in by link or stay signed in. */
+const RECOVERY_ROUTES: ReadonlySet<string> = new Set([
+  `POST ${SIGN_IN}`,
+  `GET ${SIGN_IN}/ways`,
+  `POST ${SIGN_IN}/refresh`,
+  'POST /v1/recoveries',
+]);
+
+/**
+ * Rejects blocked and rate-limited clients before any database lookup. Loopback is exempt: it is either a local
+ * operator, or all users behind a proxy that is not configured as trusted.
+ */
+export class TrafficGuard {
+  readonly #options: TrafficGuardOptions;
+
+  constructor(options: TrafficGuardOptions) {
+    this.#options = options;
+  }
+
+  watch(server: FastifyInstance): void {
+    server.addHook('onRequest', async (request, reply) => {
+      const rejected = this.#check(request);
+      if (rejected !== undefined) await sendOperationError(reply, rejected.error);
+    });
+    server.addHook('preHandler', async (request, reply) => {
+      const { sourceOf, blocks } = this.#options;
+      if (routeOf(request) !== `POST ${SIGN_IN}` || !isByPassword(request.body)) return;
+      const block = blocks.findForAnonymous(sourceOf(request));
+      if (block !== undefined) await sendOperationError(reply, rejectBlocked(block).error);
+    });
+    server.addHook('onSend', (request, reply, _payload, done) => {
+      const { rateLimit } = requestNotes(request);
+      if (rateLimit !== undefined) {
+        void reply.headers({
+          'ratelimit-policy': formatRateLimitPolicy(rateLimit.policy),
+          ratelimit: formatRateLimit(rateLimit),
+        });
+      }
+      done();
+    });
+    server.addHook('onResponse', async (request, reply) => await this.#liftBlocksAfterSignIn(request, reply));
+  }
+
+  /** Checks operator blocks for a connection that bypasses the hooks, such as a WebSocket upgrade. */
+  checkConnection(source: string | null): Denial | undefined {
+    const { blocks, places } = this.#options;
+    const block = isLoopback(source) ? undefined : blocks.findForAll(source, places.find(source).country);
+    return block && { status: 403, ...rejectBlocked(block).error };
+  }
+
+  /**
+   * Adds limits to authentication: failed requests count against the address, successful ones against the account or
+   * token.
+   */
+  limited(authenticate: Authenticate): Authenticate {
+    return async (request) => {
+      const { sourceOf, blocks } = this.#options;
+      const source = sourceOf(request);
+      const caller = await authenticate(request);
+      if (!caller.ok) return this.#checkAnonymous(request, source) ?? caller;
+      const { name } = caller.value.actor;
+      requestNotes(request).who = name;
+      if (isLoopback(source)) return caller;
+      const block = blocks.findFor(source, name);
+      return block === undefined ? (this.#limit(request, 'people', name) ?? caller) : rejectBlocked(block);
+    };
+  }
+
+  #check(request: FastifyRequest): Rejected | undefined {
+    const { sourceOf, blocks, places } = this.#options;
+    const source = sourceOf(request);
+    if (isLoopback(source)) return undefined;
+    const operatorBlock = blocks.findForAll(source, places.find(source).country);
+    if (operatorBlock !== undefined) return rejectBlocked(operatorBlock);
+    if (isPublicPageView(request)) return undefined;
+    // Console pages and assets are not limited. Authenticated routes are checked later, in `limited`.
+    const { url, schema } = request.routeOptions;
+    const isOpen = request.is404 || (url?.startsWith('/v1/') === true && !needsAuthentication(schema));
+    return isOpen ? this.#checkAnonymous(request, source) : undefined;
+  }
+
+  #checkAnonymous(request: FastifyRequest, source: string | null): Rejected | undefined {
+    if (isLoopback(source)) return undefined;
+    const block = this.#options.blocks.findForAnonymous(source);
+    if (block !== undefined && !RECOVERY_ROUTES.has(routeOf(request))) return rejectBlocked(block);
+    return this.#limit(request, 'strangers', source ?? '');
+  }
+
+  #limit(request: FastifyRequest, role: 'strangers' | 'people', key: string): Rejected | undefined {
+    const { isAllowed, status } = this.#options.limits.consume(role, key, request.routeOptions.url, Date.now());
+    requestNotes(request).rateLimit = status;
+    if (isAllowed) return undefined;
+    const rejection = rejectWith('quota-exceeded', `too many requests: try again in ${status.resetS} s`);
+    return { ok: false, error: { ...rejection.error, retryAfterS: status.resetS } };
+  }
+
+  /** A successful sign-in lifts the address's automatic block. */
+  async #liftBlocksAfterSignIn(request: FastifyRequest, reply: FastifyReply): Promise<void> {
+    if (reply.statusCode !== 201 || routeOf(request) !== `POST ${SIGN_IN}`) return;
+    const { sourceOf, blocks, liftBlocks } = this.#options;
+    const source = sourceOf(request);
+    const { who } = requestNotes(request);
+    if (source === null || who === undefined || blocks.findForAnonymous(source) === undefined) return;
+    await liftBlocks({ name: who as Actor['name'], via: 'api', from: source, role: 'viewer', zones: [] }, source);
+  }
+}
+
+type Rejected = Extract<Outcome<Caller>, { ok: false }>;
+
+const routeOf = ({ method, routeOptions }: FastifyRequest): string => `${method} ${routeOptions.url ?? ''}`;
+
+/** Whether the route's schema declares authentication; see http/operation.ts. */
+const needsAuthentication = (schema: unknown): boolean =>
+  typeof schema === 'object' && schema !== null && 'security' in schema;
+
+const isByPassword = (body: unknown): boolean =>
+  typeof body === 'object' && body !== null && 'method' in body && body.method === 'password';
+
+/** IPv6 loopback appears as its /64 prefix. */
+const isLoopback = (source: string | null): boolean => source === '::/64' || source?.startsWith('127.') === true;
+
+function rejectBlocked({ expires_at: expiresAt }: Pick<ClientBlock, 'expires_at'>): Rejected {
+  if (expiresAt === null) return rejectWith('blocked', 'an administrator has blocked your address or country');
+  const retryAfterS = Math.max(1, Math.ceil((Date.parse(expiresAt) - Date.now()) / 1000));
+  const advice = 'a sign-in link still works: request one by email, or ask an admin';
+  const rejection = rejectWith(
+    'blocked',
+    `too many requests from your address were rejected, so it is blocked until ${expiresAt}; ${advice}`,
+  );
+  return { ok: false, error: { ...rejection.error, retryAfterS } };
+}
