@@ -85,7 +85,7 @@ function Clock() {
 /** Uses a native `<details>` element for keyboard and screen reader support. */
 function UserMenu() {
   return (
-    <details class="me">
+    <details class="user-menu">
       <summary>{currentUser.value?.handle}</summary>
       <div class="menu">
         <Preferences />

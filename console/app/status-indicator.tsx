@@ -19,7 +19,7 @@ export function StatusIndicator() {
   if (stream.state !== 'live' && status !== 'problem') {
     const since = stream.state === 'connecting' ? null : stream.since;
     return (
-      <span class="hearing" data-state={stream.state} role="status">
+      <span class="status-indicator" data-state={stream.state} role="status">
         <Icon name="silent" />
         <span>
           <b>
@@ -33,7 +33,7 @@ export function StatusIndicator() {
   }
   const word = <b>{healthTexts.value.status[status]}</b>;
   return (
-    <span class="hearing" data-state={stream.state} data-health={status} role="status">
+    <span class="status-indicator" data-state={stream.state} data-health={status} role="status">
       <Icon name={ICONS[status]} />
       {worst === undefined ? (
         <span>

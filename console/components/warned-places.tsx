@@ -17,7 +17,7 @@ export function WarnedPlaces({
   if (places.length === 0) return null;
   return (
     // Inside a live region, a screen reader would otherwise read every second of every countdown.
-    <ul class="reach" aria-label={t.earthquake.expectedShaking} aria-live="off">
+    <ul class="warned-places" aria-label={t.earthquake.expectedShaking} aria-live="off">
       {places.map((place) => {
         const period = shakingPeriod(alert, place);
         return (

@@ -18,7 +18,7 @@ export class DraggableMarker {
   constructor(map: MapLibre, at: Position, onMove: (to: Position) => void) {
     const button = document.createElement('button');
     button.type = 'button';
-    button.className = 'grip';
+    button.className = 'drag-marker';
     this.#marker = new Marker({ element: button, draggable: true }).setLngLat([at.lon, at.lat]).addTo(map);
     const reportPosition = (): void => {
       const { lng, lat } = this.#marker.getLngLat();

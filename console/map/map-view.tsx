@@ -233,7 +233,7 @@ function createRenderer(host: HTMLElement, isStill: boolean, latest: () => Lates
 /** Bounding boxes of the panels that float above the map, which labels must avoid. */
 function obstaclesIn(host: HTMLElement): readonly PixelBox[] {
   const own = host.getBoundingClientRect();
-  return [...document.querySelectorAll('.over, .needs')].map((node) => {
+  return [...document.querySelectorAll('.over, .attention')].map((node) => {
     const { x, y, width, height } = node.getBoundingClientRect();
     return { x: x - own.x - MARGIN, y: y - own.y - MARGIN, w: width + 2 * MARGIN, h: height + 2 * MARGIN };
   });

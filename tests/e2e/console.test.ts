@@ -78,15 +78,15 @@ test('whoever uses the keyboard alone takes an earthquake on as it happens, whic
   await says(page, 'Exercise: Earthquake near');
   await browser.go(other, '/');
   await says(other, 'Exercise: Earthquake near');
-  await other.waitForSelector('.hearing[data-state=live]');
-  alert = String(await other.evaluate(`document.querySelector('.alarm h2 a').pathname`));
+  await other.waitForSelector('.status-indicator[data-state=live]');
+  alert = String(await other.evaluate(`document.querySelector('.alert-card h2 a').pathname`));
 
   // A hidden page does not poll, so only the alert stream can update it.
   await other.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
   await pressByKeyboard(page, 'Acknowledge');
   await says(other, 'Acknowledged by you');
   await pressByKeyboard(page, 'Undo');
-  await Promise.all([page.waitForSelector('.alarm'), other.waitForSelector('.alarm')]);
+  await Promise.all([page.waitForSelector('.alert-card'), other.waitForSelector('.alert-card')]);
   await other.close();
 });
 

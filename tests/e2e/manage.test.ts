@@ -176,7 +176,7 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
   await type(viewer, 'Username', 'vera');
   await type(viewer, 'Password', 'a long walk by the sea');
   await press(viewer, 'Create account');
-  await viewer.waitForSelector('.hearing[data-state=live]');
+  await viewer.waitForSelector('.status-indicator[data-state=live]');
   await eventually(async () => {
     await measure(OTHER, 12);
     assert.match(await textOf(viewer, '#main'), new RegExp(`Too warm at ${OTHER}`));

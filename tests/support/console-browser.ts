@@ -167,7 +167,7 @@ export async function assertForEverybody(page: Page): Promise<void> {
   await eventually(async () => {
     const sideways = Number(await page.evaluate('document.documentElement.scrollWidth - innerWidth'));
     assert.ok(sideways <= 0, `${path} scrolls sideways by ${sideways} px`);
-    const cut = await page.evaluate(`[...document.querySelectorAll('.reach b')]
+    const cut = await page.evaluate(`[...document.querySelectorAll('.warned-places b')]
       .filter((time) => time.getBoundingClientRect().right > innerWidth).map((time) => time.parentElement.textContent)`);
     assert.deepEqual(cut, [], `${path} cuts off when the shaking arrives`);
   });

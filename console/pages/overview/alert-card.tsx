@@ -28,7 +28,7 @@ export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardPro
     (each) => each !== undefined,
   );
   return (
-    <article class={`alarm${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-labelledby={id}>
+    <article class={`alert-card${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-labelledby={id}>
       <AlertBanner alert={alert} />
       <div class="inside">
         <h2 id={id}>

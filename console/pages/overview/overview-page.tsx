@@ -71,7 +71,7 @@ export function OverviewPage() {
   );
   return (
     <main id="main" class="now" tabIndex={-1}>
-      <section class="needs" aria-labelledby="needs" data-open={sheet.value}>
+      <section class="attention" aria-labelledby="needs" data-open={sheet.value}>
         <button class="handle" aria-label={t.toggleList} onClick={() => (sheet.value = NEXT_SHEET[sheet.value])} />
         <h1 id="needs" class="sr">
           {t.title}

@@ -159,7 +159,7 @@ function LimitLine({ limit, scale, left, right }: LimitLineProps) {
           limit.set(scale.valueAt(y + steps));
         }}
       >
-        <rect class="reach" x={-16} y={-22} width={100} height={44} />
+        <rect class="hit-area" x={-16} y={-22} width={100} height={44} />
         <rect class="focus" x={-2} y={-15} width={86} height={30} rx={6} />
         <rect x={1} y={-12} width={80} height={24} rx={4} />
         <text x={41} y={4} text-anchor="middle">

@@ -58,7 +58,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
   const paintMs = Math.round([...paints].sort((a, b) => a - b)[Math.floor(TIMES / 2)] ?? Infinity);
   progress(`first useful paint after ${paints.map(Math.round).join(', ')} ms`);
 
-  await page.waitForSelector('.hearing[data-state=live]');
+  await page.waitForSelector('.status-indicator[data-state=live]');
   await page.evaluate(`(() => {
     window.frames_ms = [];
     let before = performance.now();
@@ -105,7 +105,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
  * point.
  */
 async function untilUseful(page: Page): Promise<number> {
-  const isUseful = `document.querySelector('.needs .foot summary') !== null
+  const isUseful = `document.querySelector('.attention .foot summary') !== null
     && document.querySelector('.map')?.getAttribute('aria-busy') === 'false' && performance.now()`;
   const found = await page.waitForFunction(isUseful, { polling: 'raf' });
   return Number(await found.jsonValue());

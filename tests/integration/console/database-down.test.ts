@@ -30,7 +30,7 @@ test('without PostgreSQL an open console keeps its stream past the expiry of its
   await using browser = await openConsoleBrowser(origin);
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/#welcome=${code}`);
-  await page.waitForSelector('.hearing[data-state=live]');
+  await page.waitForSelector('.status-indicator[data-state=live]');
   const frames: string[] = [];
   const devtools = await page.createCDPSession();
   devtools.on('Network.webSocketFrameReceived', ({ response }) => frames.push(response.payloadData));
@@ -50,7 +50,7 @@ test('without PostgreSQL an open console keeps its stream past the expiry of its
   await says(page, 'The server cannot list alerts right now.');
   await says(page, 'Status unknown');
   await platform.tell('cleared', { headline: 'Too warm' });
-  await page.waitForSelector('.alarm', { hidden: true });
-  assert.match(await textOf(page, '.needs .list'), /^The server cannot list alerts[^.]+\.[^.]+\.$/);
+  await page.waitForSelector('.alert-card', { hidden: true });
+  assert.match(await textOf(page, '.attention .list'), /^The server cannot list alerts[^.]+\.[^.]+\.$/);
   assert.doesNotMatch(frames.join(), /token-expired/);
 });

@@ -82,7 +82,7 @@ test('a device page in the browser cache shows a key that was added since', asyn
 });
 
 test('the console credits GeoNames', async () => {
-  assert.equal(await textOf(page, '.me .credit'), 'Place names: GeoNames, CC BY 4.0');
+  assert.equal(await textOf(page, '.user-menu .credit'), 'Place names: GeoNames, CC BY 4.0');
 });
 
 test('the menu fits on a phone', async () => {

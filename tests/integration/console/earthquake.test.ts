@@ -55,7 +55,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   await says(page, 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
   await says(page, 'Telltale is not an official warning service.');
   await page.waitForSelector('.map .mmi');
-  assert.deepEqual(await textsOf('.map .epicentre, .map .wave, .reach b'), []);
+  assert.deepEqual(await textsOf('.map .epicentre, .map .wave, .warned-places b'), []);
   assert.equal(await textOf(page, '.area select option:checked'), '<b>Cholula');
 
   for (let tenths = 55; tenths <= 72; tenths += 1) {
@@ -64,7 +64,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   }
   await says(page, 'M7.2 (estimated).');
   assert.match(await textOf(page, '.summary'), /(Weak|Light) shaking expected in <b>Cholula (in \d+\ss|now)\.$/);
-  assert.deepEqual((await textsOf('.reach .name')).slice(0, 2), ['<b>Cholula', 'Ometepec']);
+  assert.deepEqual((await textsOf('.warned-places .name')).slice(0, 2), ['<b>Cholula', 'Ometepec']);
   await page.waitForSelector('.map .epicentre');
 
   await browser.load(page, `/alerts/${id}`);

@@ -114,6 +114,6 @@ test('a browser tab on an iPhone explains how to get notifications', async () =>
   await page.evaluateOnNewDocument(`delete window.PushManager;
     Object.defineProperties(navigator, { standalone: { value: false }, maxTouchPoints: { value: 5 } });`);
   await browser.load(page, '/alerts');
-  await page.locator('.me summary').click();
+  await page.locator('.user-menu summary').click();
   await says(page, 'Add to Home Screen');
 });

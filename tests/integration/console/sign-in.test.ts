@@ -48,7 +48,7 @@ async function fill(page: Page, fields: Readonly<Record<string, string>>, button
 }
 
 async function signOut(page: Page): Promise<void> {
-  await page.locator('header.top details.me summary').click();
+  await page.locator('header.top details.user-menu summary').click();
   await press(page, 'Sign out');
   await says(page, 'Forgot password?');
 }

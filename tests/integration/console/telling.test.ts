@@ -206,7 +206,7 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
 
   // A page behind another one asks nothing and draws nothing.
   await page.bringToFront();
-  const grip = await page.waitForSelector('.map .grip');
+  const grip = await page.waitForSelector('.map .drag-marker');
   await grip?.focus();
   await page.keyboard.press('ArrowDown');
   await says(page, '1 alert for this area in the last 30 days.');
