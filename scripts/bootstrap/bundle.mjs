@@ -19,7 +19,7 @@ const PROGRAMS = [
 const THREADS = {
   'services/ingest/verify/verify-pool.js': 'verify-thread.js',
   'services/notifier/map/map-renderer.js': 'map-thread.js',
-  'services/worker/persist/storage-thread.js': 'storing-thread.js',
+  'services/worker/persist/storage-thread.js': 'storage-thread-main.js',
 };
 /** Packages that cannot be bundled, because they load native code, threads or assets from their own folder. */
 const EXTERNAL_PACKAGES = ['uWebSockets.js', 'piscina', '@node-rs/argon2', '@fastify/swagger-ui'];
