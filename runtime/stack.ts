@@ -27,7 +27,7 @@ import type { StackSettings } from './settings/settings.ts';
 import { showImportantLines } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
 import { startRedis } from './servers/start-redis.ts';
-import { startsBroker } from './servers/starts-broker.ts';
+import { shouldStartBroker } from './servers/starts-broker.ts';
 import { startService, type StartedService } from './servers/start-service.ts';
 import { withoutCredentials } from './settings/urls.ts';
 
@@ -133,7 +133,7 @@ export class PlatformStack {
     }
     const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
     // On a first start, the broker has no login files to fall back on.
-    if (startsBroker(this.settings) && !hasSavedLogins(folder)) {
+    if (shouldStartBroker(this.settings) && !hasSavedLogins(folder)) {
       this.#print(`${warning} Waiting for it, because the first start needs it.`);
       await this.#migrateWhenReachable(stores);
       return false;
@@ -193,7 +193,7 @@ export class PlatformStack {
       this.#mqttUrl = withoutCredentials(url);
       return { url };
     }
-    if (!startsBroker(this.settings)) return undefined;
+    if (!shouldStartBroker(this.settings)) return undefined;
     const { TELLTALE_DEV_MQTT_PORT: port, TELLTALE_DEV_DIR: devDir } = this.settings;
     const logPath = this.logPath('mosquitto');
     const host = this.settings.TELLTALE_DEV_LAN_HOST === undefined ? undefined : ALL_INTERFACES;

@@ -8,7 +8,7 @@ import { CommandFailure, runMain } from '../runtime/process/failure.ts';
 import { runAttached } from '../runtime/process/run-attached.ts';
 import { openProcessGuard } from '../runtime/process/guard.ts';
 import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
-import { openDataFolder } from './test/data-folder.ts';
+import { openTestDataFolder } from './test/data-folder.ts';
 import { readFileTimings } from './test/file-timing.ts';
 import { describeSlowest } from './test/slowest-files.ts';
 import { createTemplate } from './test/template-database.ts';
@@ -49,7 +49,7 @@ await runMain(async () => {
   if (files.length === 0) throw new CommandFailure(`No test file has ${patterns.join(' or ')} in its path.`);
   const stop = createStopRequest();
   await using guard = openProcessGuard();
-  await using data = await openDataFolder();
+  await using data = await openTestDataFolder();
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard, POSTGRES_SETTINGS, data.path);
   const template = await createTemplate(cluster);
   if (stop.aborted) return 130;

@@ -1,5 +1,5 @@
 import type { AttackKind } from './attack-kind.ts';
-import { ACCEPTED, includesOutcome, type AttackOutcome } from './required-outcome.ts';
+import { ACCEPTED_OUTCOME, includesOutcome, type AttackOutcome } from './required-outcome.ts';
 
 /** Counts the outcomes of attack requests. */
 export class AttackTally {
@@ -17,12 +17,12 @@ export class AttackTally {
 
   record(kind: AttackKind, outcome: AttackOutcome, required: readonly AttackOutcome[]): void {
     const isExpected = includesOutcome(outcome, required);
-    if (isExpected && outcome.code === ACCEPTED.code) {
+    if (isExpected && outcome.code === ACCEPTED_OUTCOME.code) {
       this.withinAllowance += 1;
       return;
     }
     this.sent += 1;
-    if (outcome.code === ACCEPTED.code) this.accepted += 1;
+    if (outcome.code === ACCEPTED_OUTCOME.code) this.accepted += 1;
     else addOne(this.byCode, outcome.code);
     if (isExpected) return;
     this.unexpected += 1;

@@ -2,7 +2,7 @@ import { pause } from '../pause.ts';
 import type { HttpConnection } from '../transport/http-connection.ts';
 import type { TelemetryReply } from '../transport/parse-reply.ts';
 import type { Attack } from './attack.ts';
-import { ACCEPTED, includesOutcome, outcomeOf, type AttackOutcome } from './required-outcome.ts';
+import { ACCEPTED_OUTCOME, includesOutcome, attackOutcomeOf, type AttackOutcome } from './required-outcome.ts';
 
 /** Retries are needed because a 503 is not a verdict and a keep-alive connection can close mid-request. */
 const MAX_SENDS = 5;
@@ -34,12 +34,12 @@ export async function sendAttack(
       mayHaveArrived = true;
       continue;
     }
-    last = { outcome: outcomeOf(exchange.reply), reply: exchange.reply };
+    last = { outcome: attackOutcomeOf(exchange.reply), reply: exchange.reply };
     if (exchange.reply.status === UNDECIDED_STATUS) continue;
     // The first response was lost: a legitimate request that now counts as a replay was accepted on that attempt.
     const wasAccepted =
-      mayHaveArrived && last.outcome.code === 'replay-detected' && includesOutcome(ACCEPTED, required);
-    return wasAccepted ? { ...last, outcome: ACCEPTED } : last;
+      mayHaveArrived && last.outcome.code === 'replay-detected' && includesOutcome(ACCEPTED_OUTCOME, required);
+    return wasAccepted ? { ...last, outcome: ACCEPTED_OUTCOME } : last;
   }
   return last;
 }

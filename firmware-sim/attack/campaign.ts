@@ -10,8 +10,8 @@ import type { AttackTally } from './attack-tally.ts';
 import { runAttacker, type AttackerOptions } from './attacker.ts';
 import { CapturedEnvelopes } from './captured-envelopes.ts';
 import { FLOOD_CONNECTIONS, runFlooder } from './flooder.ts';
-import { createAttackGenerator } from './forge.ts';
-import { createRestingSample } from './pack-now.ts';
+import { createAttackGenerator } from './attack-generators.ts';
+import { createRestingSample } from './resting-pack.ts';
 import type { PlannedAttacker } from './plan-attackers.ts';
 
 const VICTIM_PERIOD_MS = 1000;

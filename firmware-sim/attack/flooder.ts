@@ -1,7 +1,7 @@
 import { pause } from '../pause.ts';
 import { sendAttack } from './attempt.ts';
 import type { AttackerOptions } from './attacker.ts';
-import { ACCEPTED } from './required-outcome.ts';
+import { ACCEPTED_OUTCOME } from './required-outcome.ts';
 import { FloodAllowance } from './flood-allowance.ts';
 
 export const FLOOD_CONNECTIONS = 16;
@@ -48,7 +48,7 @@ async function runLane(
     const attack = forge();
     const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
     if (attack === undefined || attempted === undefined) return;
-    if (attempted.outcome.code === ACCEPTED.code) allowance.recordAccepted();
+    if (attempted.outcome.code === ACCEPTED_OUTCOME.code) allowance.recordAccepted();
     else burst.rejections += 1;
     allowance.recordPolicy(attempted.reply?.rateLimitPolicy);
     tally.record(kind, attempted.outcome, attack.required);

@@ -5,8 +5,8 @@ import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
 import type { TelemetryPost } from '../transport/http-connection.ts';
 import type { Attack, AttackGenerator } from './attack.ts';
-import { createRestingPack, nowS } from './pack-now.ts';
-import { BLOCKED, rejectionOutcome } from './required-outcome.ts';
+import { createRestingPack, nowS } from './resting-pack.ts';
+import { BLOCKED_OUTCOME, rejectionOutcome } from './required-outcome.ts';
 
 /** Invalid as both UTF-8 JSON and CBOR. */
 const INVALID_CONTENT = Uint8Array.of(0xff);
@@ -27,12 +27,15 @@ export function createMalformedRequests(
   const variants: readonly (() => Attack)[] = [
     () => ({ post: textAs('text/plain'), required: [rejectionOutcome('unsupported-media-type')] }),
     () => ({ post: twoApiKeys(textAs(JWS_MEDIA_TYPE)), required: [rejectionOutcome('malformed-request')] }),
-    () => ({ post: textAs(JWS_MEDIA_TYPE), required: [rejectionOutcome('malformed-body'), BLOCKED] }),
-    () => ({ post: textAs('application/senml+json'), required: [rejectionOutcome('signature-invalid'), BLOCKED] }),
-    () => ({ post: signed(INVALID_CONTENT), required: [rejectionOutcome('malformed-body'), BLOCKED] }),
+    () => ({ post: textAs(JWS_MEDIA_TYPE), required: [rejectionOutcome('malformed-body'), BLOCKED_OUTCOME] }),
+    () => ({
+      post: textAs('application/senml+json'),
+      required: [rejectionOutcome('signature-invalid'), BLOCKED_OUTCOME],
+    }),
+    () => ({ post: signed(INVALID_CONTENT), required: [rejectionOutcome('malformed-body'), BLOCKED_OUTCOME] }),
     () => {
       const foreign = signer.sign(createRestingPack('not-this-device'), nowS(), nonces.take());
-      return { post: foreign, required: [rejectionOutcome('schema-invalid'), BLOCKED] };
+      return { post: foreign, required: [rejectionOutcome('schema-invalid'), BLOCKED_OUTCOME] };
     },
   ];
   let cursor = 0;

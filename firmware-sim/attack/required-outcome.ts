@@ -7,19 +7,19 @@ export interface AttackOutcome {
   readonly code: string;
 }
 
-export const ACCEPTED: AttackOutcome = { status: 202, code: 'accepted' };
+export const ACCEPTED_OUTCOME: AttackOutcome = { status: 202, code: 'accepted' };
 /** Response after too many failures from an address, or from a device at that address. */
-export const BLOCKED: AttackOutcome = rejectionOutcome('blocked');
+export const BLOCKED_OUTCOME: AttackOutcome = rejectionOutcome('blocked');
 
 export function rejectionOutcome(code: ProblemCode): AttackOutcome {
   return { status: problemOf(code).status, code };
 }
 
-export function outcomeOf(reply: TelemetryReply): AttackOutcome {
+export function attackOutcomeOf(reply: TelemetryReply): AttackOutcome {
   const delivery = parseReply(reply);
   switch (delivery.kind) {
     case 'accepted':
-      return ACCEPTED;
+      return ACCEPTED_OUTCOME;
     case 'unanswered':
       return { status: reply.status, code: delivery.reason };
     case 'refused':

@@ -38,7 +38,7 @@ function baseUrlSchema(protocols: readonly string[], example: string) {
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
 const DEFAULT_MQTT_URL = 'mqtt://127.0.0.1:1883';
-export const url = baseUrlSchema(['http', 'https'], DEFAULT_URL);
+export const ingestUrlSchema = baseUrlSchema(['http', 'https'], DEFAULT_URL);
 const mqttUrl = baseUrlSchema(['mqtt', 'mqtts'], DEFAULT_MQTT_URL);
 
 /** Enum schema whose error message lists the choices. */
@@ -60,12 +60,12 @@ export type ManifestOptions = z.infer<typeof manifestOptionsSchema>;
 export const runOptionsSchema = z
   .object({
     ...fleetOptions,
-    url: url.default(new URL(DEFAULT_URL)),
+    url: ingestUrlSchema.default(new URL(DEFAULT_URL)),
     mqttUrl: mqttUrl.prefault(() => process.env.MQTT_URL || DEFAULT_MQTT_URL),
     transport: oneOf(TRANSPORTS).default('http'),
     encoding: oneOf(ENCODINGS).default('http-signature'),
     compact: z.boolean().default(false),
-    rate: number(0.001, 1000, ' packs a second').default(1),
+    rate: number(0.001, 1000, ' messages per second').default(1),
     duration: number(0, MAX_DURATION_S, ' s').optional(),
     /** Three readings per sample must fit within a pack's limit of 1,000 records. */
     samples: integer(1, 333).default(10),
@@ -94,7 +94,7 @@ export const runOptionsSchema = z
   })
   .refine(({ attack, url: target }) => attack === 'none' || canBindLocalAddress(target, process.platform), {
     path: ['attack'],
-    error: 'needs an ingest at 127.0.0.1 on Linux, where attackers can have addresses of their own',
+    error: 'needs an ingest at 127.0.0.1 on Linux, so that each attacker can have its own source address',
   });
 export type RunOptions = z.infer<typeof runOptionsSchema>;
 

@@ -1,6 +1,6 @@
 import { AttackTally } from '../attack/attack-tally.ts';
 import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
-import { explainFailure, formatSummary } from '../report/format-summary.ts';
+import { explainRunFailure, formatRunSummary } from '../report/format-summary.ts';
 import { openLedger } from '../report/ledger.ts';
 import { isRunSuccessful } from '../report/summary.ts';
 import { DeliveryTally } from '../report/tally.ts';
@@ -49,9 +49,9 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       ...{ stop: stopRequests.stop, abandon: stopRequests.abandon },
     });
     await ledger?.[Symbol.asyncDispose]();
-    const problem = explainFailure(summary, { tally, attackTally, url });
+    const problem = explainRunFailure(summary, { tally, attackTally, url });
     if (problem !== undefined) process.stderr.write(`firmware-sim: ${problem}\n`);
-    process.stdout.write(options.json ? `${JSON.stringify(summary)}\n` : formatSummary(summary));
+    process.stdout.write(options.json ? `${JSON.stringify(summary)}\n` : formatRunSummary(summary));
     return isRunSuccessful(summary) ? 0 : 1;
   } finally {
     fleet[Symbol.dispose]();

@@ -7,7 +7,7 @@ export function lockFleet(path: string): Disposable {
   const holder = readHolder(lockPath);
   if (holder !== undefined && holder !== process.pid && isAlive(holder)) {
     throw new UsageError(
-      `process ${holder} uses the fleet ${path}: wait for its end, or give another folder with --fleet`,
+      `process ${holder} uses the fleet ${path}: wait for it to exit, or choose another folder with --fleet`,
     );
   }
   rmSync(lockPath, { force: true });

@@ -2,7 +2,7 @@ import type { AttackTally } from '../attack/attack-tally.ts';
 import type { RunSummary } from './summary.ts';
 import type { DeliveryTally } from './tally.ts';
 
-export function formatSummary(summary: RunSummary): string {
+export function formatRunSummary(summary: RunSummary): string {
   const { p50, p90, p99, max } = summary.latency_ms;
   const rows: (readonly [label: string, text: string])[] = [
     [summary.scenario, `${summary.devices} devices, ${summary.duration_s.toFixed(1)} s`],
@@ -44,7 +44,10 @@ interface FailureContext {
 }
 
 /** Explains why a run failed and how to fix it; undefined if there is nothing to explain. */
-export function explainFailure(summary: RunSummary, { tally, attackTally, url }: FailureContext): string | undefined {
+export function explainRunFailure(
+  summary: RunSummary,
+  { tally, attackTally, url }: FailureContext,
+): string | undefined {
   if (tally.responses === 0 && tally.lastNetworkError !== undefined) {
     return `nothing answered at ${url.origin} in ${Math.round(summary.duration_s)} s (${tally.lastNetworkError}): start the platform with npm start, or give its address with --url`;
   }

@@ -7,7 +7,7 @@ import type { Pack } from '../pack.ts';
 import { UsageError } from '../usage-error.ts';
 
 /** Writes one JSON line per acknowledged pack, to check later that all of them were stored. */
-export class Ledger {
+export class AcknowledgementLedger {
   readonly #file: WriteStream;
 
   constructor(file: WriteStream) {
@@ -24,15 +24,15 @@ export class Ledger {
   }
 }
 
-export async function openLedger(path: string): Promise<Ledger> {
+export async function openLedger(path: string): Promise<AcknowledgementLedger> {
   try {
     // An inherited descriptor may be a socket, which cannot be opened by its path.
     const [, descriptor] = /^\/dev\/fd\/(\d+)$/.exec(path) ?? [];
-    if (descriptor !== undefined) return new Ledger(createWriteStream(path, { fd: Number(descriptor) }));
+    if (descriptor !== undefined) return new AcknowledgementLedger(createWriteStream(path, { fd: Number(descriptor) }));
     mkdirSync(dirname(path), { recursive: true });
     const file = createWriteStream(path);
     await once(file, 'open');
-    return new Ledger(file);
+    return new AcknowledgementLedger(file);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new UsageError(`--ledger ${path} cannot be written: ${reason}`, { cause });

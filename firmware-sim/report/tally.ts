@@ -2,7 +2,7 @@ import { build, type Histogram } from 'hdr-histogram-js';
 import type { AcknowledgementKind, OutboxObserver } from '../device/outbox-observer.ts';
 import type { Pack } from '../pack.ts';
 import type { DeliveryResult } from '../transport/transport.ts';
-import type { Ledger } from './ledger.ts';
+import type { AcknowledgementLedger } from './ledger.ts';
 
 export interface LatencyPercentiles {
   readonly p50: number;
@@ -27,10 +27,10 @@ export class DeliveryTally implements OutboxObserver {
   packsRejected = 0;
   /** Envelopes that had to be sent or signed again. */
   readonly retriesByReason = new Map<string, number>();
-  readonly #ledger: Ledger | undefined;
+  readonly #ledger: AcknowledgementLedger | undefined;
   readonly #latencyUs = createHistogram();
 
-  constructor(ledger: Ledger | undefined) {
+  constructor(ledger: AcknowledgementLedger | undefined) {
     this.#ledger = ledger;
   }
 

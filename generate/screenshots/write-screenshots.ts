@@ -6,7 +6,7 @@ import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { openConsoleBrowser } from '../../tests/support/console-browser.ts';
 import { replayOnPlatform } from './replayed-platform.ts';
-import { takeScreenshots } from './take-pictures.ts';
+import { takeScreenshots } from './take-screenshots.ts';
 
 const USAGE =
   'npm run docs:screenshots -- --replay <recording> [--skip <seconds>] [--out <folder>] [--readme <file>] [--pages <name,...>]';

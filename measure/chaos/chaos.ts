@@ -13,11 +13,11 @@ import {
   type FaultReport,
 } from './chaos-report.ts';
 import { formatFailover, isFailoverSafe, measureFailover } from './failover/measure-failover.ts';
-import { cutPower, formatPowerCut } from './power-cut/cut-power.ts';
+import { simulatePowerCut, formatPowerCut } from './power-cut/cut-power.ts';
 import type { Fault } from './faults/fault.ts';
 import { FAULTS, KILL_FAULTS } from './faults/faults.ts';
 import { runNotifierFaults, NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
-import { FAULT_DURATIONS, ChaosRunner, QUICK_DURATIONS } from './run-matrix.ts';
+import { FAULT_DURATIONS, ChaosRunner, QUICK_DURATIONS } from './chaos-runner.ts';
 
 const PAIRS = 8;
 const INTERRUPTED = 130;
@@ -34,7 +34,7 @@ await runMain(async () => {
   const durations = options.quick ? QUICK_DURATIONS : FAULT_DURATIONS;
   const context = { guard, folder: folder.path, stop, progress: console.error };
   if (options.powerCut !== undefined) {
-    const cut = await cutPower({ fsync: options.powerCut, isQuick: options.quick }, random, context);
+    const cut = await simulatePowerCut({ fsync: options.powerCut, isQuick: options.quick }, random, context);
     console.log(options.json ? JSON.stringify(cut) : formatPowerCut(cut));
     return cut.acknowledged > 0 && (cut.fsync !== 'always' || cut.lost === 0) ? 0 : 1;
   }

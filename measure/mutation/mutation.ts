@@ -48,12 +48,12 @@ await runMain(async () => {
     sample,
   };
   const results = await new Stryker(options).runMutationTest().catch((error: unknown) => {
-    throw new CommandFailure('No change was tried: the tests have to pass without one. What failed is above.', {
+    throw new CommandFailure('No mutant was tested: the tests must pass without mutations. See the failures above.', {
       cause: error,
     });
   });
   const report = reportMutation(results.filter((result) => isInSample(sample, result)));
-  if (report.changes === 0) throw new CommandFailure('No change was tried: take a larger sample.');
+  if (report.changes === 0) throw new CommandFailure('No mutant was tested: use a larger sample.');
   for (const [folder, { noticed, changes, score }] of Object.entries(report.folders)) {
     const summary = `${folder}/: ${noticed} of ${changes} changes noticed: ${score} %, at least ${least} % wanted`;
     if (json) console.error(summary);

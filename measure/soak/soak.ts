@@ -8,7 +8,7 @@ import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { countBacklog } from '../chaos/audit/backlog.ts';
 import type { ComponentName } from '../chaos/stack/chaos-stack.ts';
-import { ChaosRunner } from '../chaos/run-matrix.ts';
+import { ChaosRunner } from '../chaos/chaos-runner.ts';
 import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
 import { findLeaks, reportProcess, type SoakReport } from './soak-report.ts';
 

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import { fleetOptions, parseOptions, url } from '../../firmware-sim/commands/option-values.ts';
+import { fleetOptions, parseOptions, ingestUrlSchema } from '../../firmware-sim/commands/option-values.ts';
 import { UsageError } from '../../firmware-sim/usage-error.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 
@@ -17,7 +17,7 @@ const ingestSchema = z.object({
     .transform(Number)
     .prefault('20'),
   /** URL of a running platform with the fleet registered; a private platform is started if undefined. */
-  url: url.optional(),
+  url: ingestUrlSchema.optional(),
   /** Folder of the registered fleet, used with `url`. */
   fleet: fleetOptions.fleet,
   json: z.boolean().default(false),

@@ -5,7 +5,7 @@ import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import { isBroadcastPassed as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
-import { isBounded, stressDisk } from './disk/stress-disk.ts';
+import { isDiskPassed, stressDisk } from './disk/stress-disk.ts';
 import { isIngestPassed, reportIngestStress } from './ingest/stress-report.ts';
 import { stressIngest } from './ingest/stress-ingest.ts';
 import { isNotifyPassed as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
@@ -69,7 +69,7 @@ async function runDisk({ minutes, cap, json }: DiskStressOptions, context: Bench
     `the folder peaked at ${Math.max(...report.folder_mb)} MB; the last third's peak was ${report.peak_ratio} times the middle third's; ` +
     `a start took ${report.start_after_kill_s} s after kill -9 and ${report.clean_start_s} s after a clean stop`;
   console.log(json ? JSON.stringify(report) : text);
-  return isBounded(report);
+  return isDiskPassed(report);
 }
 
 async function runIngest(options: IngestStressOptions, context: BenchContext): Promise<boolean> {

@@ -2,7 +2,7 @@ import { SERVICES, type Service } from '../../contracts/services.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { isPortFree } from '../process/free-port.ts';
 import type { StackSettings } from '../settings/settings.ts';
-import { startsBroker } from './starts-broker.ts';
+import { shouldStartBroker } from './starts-broker.ts';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -27,7 +27,7 @@ function listPorts(settings: StackSettings): readonly RequiredPort[] {
     ...ofServices,
     ...(settings.REDIS_URL === undefined ? [own('TELLTALE_DEV_REDIS_PORT')] : []),
     ...(settings.DATABASE_URL === undefined ? [own('TELLTALE_DEV_POSTGRES_PORT')] : []),
-    ...(startsBroker(settings) ? [own('TELLTALE_DEV_MQTT_PORT')] : []),
+    ...(shouldStartBroker(settings) ? [own('TELLTALE_DEV_MQTT_PORT')] : []),
   ];
 }
 

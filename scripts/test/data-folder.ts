@@ -10,7 +10,7 @@ const ENOUGH_BYTES = 8 * 2 ** 30;
  * Creates the test servers' data folder, on tmpfs if there is enough memory: the data is disposable, and Redis would
  * otherwise fsync to disk on every write.
  */
-export async function openDataFolder(): Promise<AsyncDisposable & { readonly path: string }> {
+export async function openTestDataFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const free = await statfs(MEMORY).then(
     ({ bavail, bsize }) => Math.min(bavail * bsize, freemem()),
     () => 0,

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledProgram } from '../../runtime/settings/compiled.ts';
-import { scheduleTestFiles, type TestGroup } from './share-processes.ts';
+import { scheduleTestFiles, type TestGroup } from './schedule-test-files.ts';
 
 /** Number of concurrent test processes. */
 export interface TestConcurrency {

@@ -1,5 +1,5 @@
 import { VariableRefresh, type Dashboard, type Panel, type RowPanel, type VariableModel } from '@grafana/schema';
-import { POSTGIS, PROMETHEUS } from './panels.ts';
+import { POSTGIS_DATASOURCE, PROMETHEUS_DATASOURCE } from './panels.ts';
 
 const COLUMNS = 24;
 const PANEL_HEIGHT = 8;
@@ -102,12 +102,12 @@ function heightOf({ type }: Panel): number {
 /** Multi-value variable from a Prometheus label; defaults to All. */
 export function labelVariable(name: string, label: string, metric: string): VariableModel {
   const query = `label_values(${metric}, ${name})`;
-  return { ...multiValueVariable(name, label), datasource: PROMETHEUS, query: { query, refId: 'A' } };
+  return { ...multiValueVariable(name, label), datasource: PROMETHEUS_DATASOURCE, query: { query, refId: 'A' } };
 }
 
 /** Multi-value variable from the first column of an SQL query; defaults to All. */
 export function sqlVariable(name: string, label: string, sql: string): VariableModel {
-  return { ...multiValueVariable(name, label), datasource: POSTGIS, query: sql };
+  return { ...multiValueVariable(name, label), datasource: POSTGIS_DATASOURCE, query: sql };
 }
 
 function multiValueVariable(name: string, label: string): VariableModel {

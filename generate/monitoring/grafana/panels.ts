@@ -7,8 +7,8 @@ import {
   type ThresholdsConfig,
 } from '@grafana/schema';
 
-export const PROMETHEUS = { type: 'prometheus', uid: 'telltale-prometheus' } as const;
-export const POSTGIS = { type: 'grafana-postgresql-datasource', uid: 'telltale-postgis' } as const;
+export const PROMETHEUS_DATASOURCE = { type: 'prometheus', uid: 'telltale-prometheus' } as const;
+export const POSTGIS_DATASOURCE = { type: 'grafana-postgresql-datasource', uid: 'telltale-postgis' } as const;
 
 /**
  * Grafana unit ids: https://github.com/grafana/grafana/blob/main/packages/grafana-data/src/valueFormats/categories.ts
@@ -56,7 +56,11 @@ interface SqlPanel extends PanelText {
 export type ThresholdSteps = readonly (readonly [from: number | null, color: string])[];
 
 /** Quantile queries for a histogram (p50 and p99 by default), optionally split by a label. */
-export function quantiles(metric: string, by?: string, levels: readonly number[] = [0.5, 0.99]): readonly PromQuery[] {
+export function quantileQueries(
+  metric: string,
+  by?: string,
+  levels: readonly number[] = [0.5, 0.99],
+): readonly PromQuery[] {
   const labels = by === undefined ? 'le' : `le, ${by}`;
   return levels.map((quantile) => ({
     expr: `histogram_quantile(${quantile}, sum by (${labels}) (rate(${metric}_bucket[$__rate_interval])))`,
@@ -68,7 +72,7 @@ const GOOD: ThresholdSteps = [[null, 'green']];
 
 function promTargets(queries: readonly PromQuery[], isInstant: boolean): NonNullable<Panel['targets']> {
   return queries.map(({ expr, legend }, index) => ({
-    datasource: PROMETHEUS,
+    datasource: PROMETHEUS_DATASOURCE,
     refId: String.fromCodePoint(65 + index),
     expr,
     legendFormat: legend,
@@ -79,7 +83,7 @@ function promTargets(queries: readonly PromQuery[], isInstant: boolean): NonNull
 }
 
 function sqlTargets(sql: string, format: 'table' | 'time_series'): NonNullable<Panel['targets']> {
-  return [{ datasource: POSTGIS, refId: 'A', rawSql: sql, rawQuery: true, editorMode: 'code', format }];
+  return [{ datasource: POSTGIS_DATASOURCE, refId: 'A', rawSql: sql, rawQuery: true, editorMode: 'code', format }];
 }
 
 function byThreshold(unit: GrafanaUnit, steps: ThresholdSteps): FieldConfig {
@@ -91,7 +95,7 @@ function byThreshold(unit: GrafanaUnit, steps: ThresholdSteps): FieldConfig {
 }
 
 /** Time series panel from Prometheus. */
-export function timeSeries({
+export function timeSeriesPanel({
   unit,
   queries,
   isStacked = false,
@@ -100,7 +104,7 @@ export function timeSeries({
   return {
     ...text,
     type: 'timeseries',
-    datasource: PROMETHEUS,
+    datasource: PROMETHEUS_DATASOURCE,
     targets: promTargets(queries, false),
     fieldConfig: { defaults: { unit, min: 0, custom: lineStyle(isStacked) }, overrides: [] },
     options: {
@@ -111,11 +115,11 @@ export function timeSeries({
 }
 
 /** Time series panel from SQL with the columns `time`, `metric` and `value`. */
-export function sqlTimeSeries({ sql, unit = 'short', ...text }: SqlPanel): Panel {
+export function sqlTimeSeriesPanel({ sql, unit = 'short', ...text }: SqlPanel): Panel {
   return {
     ...text,
     type: 'timeseries',
-    datasource: POSTGIS,
+    datasource: POSTGIS_DATASOURCE,
     targets: sqlTargets(sql, 'time_series'),
     fieldConfig: { defaults: { unit, min: 0, custom: lineStyle(true) }, overrides: [] },
     options: {
@@ -136,7 +140,7 @@ function lineStyle(isStacked: boolean): Record<string, unknown> {
 }
 
 /** Stat panel that shows a current value from Prometheus. */
-export function stat({
+export function statPanel({
   unit,
   queries,
   steps = GOOD,
@@ -145,14 +149,14 @@ export function stat({
   return {
     ...text,
     type: 'stat',
-    datasource: PROMETHEUS,
+    datasource: PROMETHEUS_DATASOURCE,
     targets: promTargets(queries, true),
     fieldConfig: { defaults: byThreshold(unit, steps), overrides: [] },
     options: statOptions(),
   };
 }
 
-export function sqlStat({
+export function sqlStatPanel({
   sql,
   unit = 'short',
   steps = GOOD,
@@ -161,7 +165,7 @@ export function sqlStat({
   return {
     ...text,
     type: 'stat',
-    datasource: POSTGIS,
+    datasource: POSTGIS_DATASOURCE,
     targets: sqlTargets(sql, 'table'),
     fieldConfig: { defaults: byThreshold(unit, steps), overrides: [] },
     options: statOptions(),
@@ -179,11 +183,11 @@ function statOptions(): Record<string, unknown> {
   };
 }
 
-export function table({ sql, ...text }: SqlPanel): Panel {
+export function tablePanel({ sql, ...text }: SqlPanel): Panel {
   return {
     ...text,
     type: 'table',
-    datasource: POSTGIS,
+    datasource: POSTGIS_DATASOURCE,
     targets: sqlTargets(sql, 'table'),
     fieldConfig: { defaults: { custom: { align: 'auto' } }, overrides: [] },
     options: { showHeader: true, cellHeight: 'sm' },
@@ -191,12 +195,16 @@ export function table({ sql, ...text }: SqlPanel): Panel {
 }
 
 /** Geomap panel from SQL with the columns `lat`, `lon` and `state`, which selects the colour. */
-export function map({ sql, colors, ...text }: SqlPanel & { readonly colors: Readonly<Record<string, string>> }): Panel {
+export function geomapPanel({
+  sql,
+  colors,
+  ...text
+}: SqlPanel & { readonly colors: Readonly<Record<string, string>> }): Panel {
   const options = Object.fromEntries(Object.entries(colors).map(([state, color], index) => [state, { color, index }]));
   return {
     ...text,
     type: 'geomap',
-    datasource: POSTGIS,
+    datasource: POSTGIS_DATASOURCE,
     targets: sqlTargets(sql, 'table'),
     fieldConfig: {
       defaults: {

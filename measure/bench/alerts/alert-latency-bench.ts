@@ -34,7 +34,7 @@ interface LatencyRun {
   readonly latencyUs: Histogram;
   readonly acknowledgedUs: Histogram;
   readonly missing: number;
-  readonly refused: ReadonlyMap<number, number>;
+  readonly rejected: ReadonlyMap<number, number>;
 }
 
 async function runAlertLatency({ guard, folder, stop, progress, durable }: BenchContext): Promise<BenchReport> {
@@ -132,7 +132,7 @@ async function measure(
       latencyUs,
       acknowledgedUs: load.acknowledgedUs,
       missing: count() - latencyUs.totalCount,
-      refused: load.refused,
+      rejected: load.rejected,
     };
   } finally {
     subscriber.off('message', onMessage);
@@ -143,16 +143,16 @@ const msAt = (timesUs: Histogram, part: number): number => timesUs.getValueAtPer
 const percentile = ({ latencyUs }: LatencyRun, part: number): number => msAt(latencyUs, part);
 
 function report(withPostgres: LatencyRun, withoutPostgres: LatencyRun, longestFsyncMs: number): BenchReport {
-  const line = (name: string, stretch: LatencyRun): string =>
-    `${name}  p50 ${percentile(stretch, 50).toFixed(1)} ms, p99 ${percentile(stretch, 99).toFixed(1)} ms (target ${TARGET_MS}) of ` +
-    `${stretch.latencyUs.totalCount} transitions at ${Math.round(stretch.readingsPerS)} readings/s`;
-  const problemsOf = (name: string, stretch: LatencyRun): string[] => [
-    ...(percentile(stretch, 99) <= TARGET_MS
+  const line = (name: string, run: LatencyRun): string =>
+    `${name}  p50 ${percentile(run, 50).toFixed(1)} ms, p99 ${percentile(run, 99).toFixed(1)} ms (target ${TARGET_MS}) of ` +
+    `${run.latencyUs.totalCount} transitions at ${Math.round(run.readingsPerS)} readings/s`;
+  const problemsOf = (name: string, run: LatencyRun): string[] => [
+    ...(percentile(run, 99) <= TARGET_MS
       ? []
-      : [`${name}: p99 of ${percentile(stretch, 99).toFixed(1)} ms is above ${TARGET_MS}`]),
-    ...(stretch.missing === 0 ? [] : [`${name}: ${stretch.missing} alerts did not come`]),
-    ...(stretch.latencyUs.totalCount > 0 ? [] : [`${name}: nothing was measured`]),
-    ...[...stretch.refused].map(([status, times]) => `${name}: ${times} packs were answered ${status}`),
+      : [`${name}: p99 of ${percentile(run, 99).toFixed(1)} ms is above ${TARGET_MS}`]),
+    ...(run.missing === 0 ? [] : [`${name}: ${run.missing} alerts were not received`]),
+    ...(run.latencyUs.totalCount > 0 ? [] : [`${name}: nothing was measured`]),
+    ...[...run.rejected].map(([status, times]) => `${name}: ${times} packs got status ${status}`),
   ];
   return {
     fields: {
@@ -169,7 +169,7 @@ function report(withPostgres: LatencyRun, withoutPostgres: LatencyRun, longestFs
       line('with PostgreSQL   ', withPostgres),
       line('without PostgreSQL', withoutPostgres),
       `acknowledgement     p50 ${msAt(withPostgres.acknowledgedUs, 50).toFixed(1)} ms, p99 ${msAt(withPostgres.acknowledgedUs, 99).toFixed(1)} ms, with PostgreSQL`,
-      `disk                the longest sync of the log: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
+      `disk                longest AOF fsync: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
     ],
     problems: [...problemsOf('with PostgreSQL', withPostgres), ...problemsOf('without PostgreSQL', withoutPostgres)],
   };

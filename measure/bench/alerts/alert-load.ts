@@ -50,7 +50,7 @@ export class AlertLoad {
   readonly #options: AlertLoadOptions;
   readonly #senders: readonly Sender[];
   #accepted = 0;
-  readonly #refused = new Map<number, number>();
+  readonly #rejected = new Map<number, number>();
 
   constructor(options: AlertLoadOptions) {
     this.#options = options;
@@ -63,8 +63,8 @@ export class AlertLoad {
   }
 
   /** Counts of statuses other than 202; status 0 is a broken connection. */
-  get refused(): ReadonlyMap<number, number> {
-    return this.#refused;
+  get rejected(): ReadonlyMap<number, number> {
+    return this.#rejected;
   }
 
   async run(): Promise<void> {
@@ -90,9 +90,9 @@ export class AlertLoad {
       replied: ({ status }, sentAtMs, nowMs) => {
         this.acknowledgedUs.recordValue(Math.max(1, Math.round((nowMs - sentAtMs) * 1000)));
         if (status === 202) this.#accepted += READINGS_PER_PACK;
-        else this.#refused.set(status, (this.#refused.get(status) ?? 0) + 1);
+        else this.#rejected.set(status, (this.#rejected.get(status) ?? 0) + 1);
       },
-      broken: () => this.#refused.set(0, (this.#refused.get(0) ?? 0) + 1),
+      broken: () => this.#rejected.set(0, (this.#rejected.get(0) ?? 0) + 1),
       ended: () => undefined,
     });
     const sender: Sender = {

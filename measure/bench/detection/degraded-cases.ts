@@ -34,7 +34,7 @@ export interface DegradedCase {
 }
 
 /** Conditions under which a large earthquake must still be detected. */
-export function hardConditions(main: LoadedQuake, others: readonly LoadedQuake[]): DegradedCase[] {
+export function listDegradedConditions(main: LoadedQuake, others: readonly LoadedQuake[]): DegradedCase[] {
   const { quake, recording } = main;
   const preceded = (label: string, earlier: LoadedQuake, earlierS: number, gain = 1): DegradedCase => {
     const shiftUs = quake.originUs - earlierS * 1e6 - earlier.quake.originUs;
@@ -69,7 +69,7 @@ export function hardConditions(main: LoadedQuake, others: readonly LoadedQuake[]
 }
 
 /** Faults injected into the devices nearest the epicentre, which have most weight, before and during the shaking. */
-export function sensorFaults({ quake, recording }: LoadedQuake, devices: readonly RunDevice[]): DegradedCase[] {
+export function listSensorFaults({ quake, recording }: LoadedQuake, devices: readonly RunDevice[]): DegradedCase[] {
   const sending = new Set(devicesOf(recording));
   const byDistance = devices
     .flatMap(({ device, position }) =>

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { readRules } from '../../../cli/rules-file.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { hardConditions, sensorFaults, type DegradedCase, type LoadedQuake } from './degraded-cases.ts';
+import { listDegradedConditions, listSensorFaults, type DegradedCase, type LoadedQuake } from './degraded-cases.ts';
 import { roundOrNull, withoutNulls, formatValue, sum, type ReportValue } from './report-values.ts';
 import { readNetworkFolder } from './network-folder.ts';
 import { placesFor } from './places.ts';
@@ -36,12 +36,12 @@ async function runDetectionDegraded(context: BenchContext): Promise<BenchReport>
     .filter(({ quake }) => !quake.expectsSilence)
     .sort((a, b) => b.quake.magnitude - a.quake.magnitude);
   const conditions: CaseResult[] = [];
-  for (const one of largest === undefined ? [] : hardConditions(largest, smaller).filter(isSelected)) {
+  for (const one of largest === undefined ? [] : listDegradedConditions(largest, smaller).filter(isSelected)) {
     conditions.push(await run(one));
   }
   const faults: FaultResult[] = [];
   for (const source of loaded) {
-    const cases = sensorFaults(source, devices).filter(isSelected);
+    const cases = listSensorFaults(source, devices).filter(isSelected);
     if (cases.length === 0) continue;
     const unchanged = await run({ name: 'unchanged', quake: source.quake, build: () => source.recording });
     for (const one of cases) faults.push(comparedWith(unchanged, await run(one)));

@@ -18,7 +18,7 @@ export interface MatchedAlert {
   readonly versions: AlertHistory;
 }
 
-export interface Matching {
+export interface AlertMatching {
   readonly matched: ReadonlyMap<CataloguedQuake, MatchedAlert>;
   /** Alerts for no catalogued earthquake, and second alerts for one. */
   readonly phantoms: readonly AlertHistory[];
@@ -41,7 +41,7 @@ export function matchAlerts(
   quakes: readonly CataloguedQuake[],
   transitions: readonly RunTransition[],
   devices: readonly RunDevice[],
-): Matching {
+): AlertMatching {
   const positions = new Map(devices.map(({ device, position }) => [device, position]));
   const histories = alertHistories(transitions);
   const pairs = histories.flatMap((history) =>

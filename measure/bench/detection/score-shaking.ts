@@ -15,7 +15,7 @@ const NEEDS_WARNING = 4;
 /** Intensities below this are rarely felt. */
 const FELT = 2.5;
 
-export interface VersionFields {
+export interface AlertVersionSummary {
   readonly s_after_origin: number;
   readonly magnitude: ReportValue;
   /** Predicted intensity by device id. */
@@ -26,7 +26,7 @@ export function describeVersions(
   quake: CataloguedQuake,
   history: AlertHistory,
   devices: readonly RunDevice[],
-): readonly VersionFields[] {
+): readonly AlertVersionSummary[] {
   return history.map((version) => ({
     s_after_origin: secondsAfter(quake.originUs, version.publishedUs) ?? 0,
     magnitude: version.evidence.shaking?.magnitude ?? null,
@@ -47,7 +47,7 @@ function predictedAt({ evidence: { shaking } }: AlertVersion, position: Position
   return intensityAt(expectedFootprints({ source: shaking.source, sites }), position);
 }
 
-export function scoreSites(observed: readonly ObservedSite[], versions: readonly VersionFields[]) {
+export function scoreSites(observed: readonly ObservedSite[], versions: readonly AlertVersionSummary[]) {
   const sites = observed.map(({ device, mmi_both: intensity, first_both_s: reachedS }) => ({
     device,
     intensity,
@@ -69,7 +69,7 @@ export function scoreSites(observed: readonly ObservedSite[], versions: readonly
 /** Expected minus observed intensity in the last version, only where shaking was felt: quiet sites flatter the result. */
 export function finalIntensityErrors(
   observed: readonly ObservedSite[],
-  versions: readonly VersionFields[],
+  versions: readonly AlertVersionSummary[],
 ): ReportValue[] {
   const expected = versions.at(-1)?.intensity;
   return observed

@@ -4,8 +4,8 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { SHIPPED_RULES } from '../detection/replay-recording.ts';
 import { listFalseAlertCases } from './cases.ts';
 import { MAGNITUDE, measureMagnitudeShifts, type MagnitudeShift } from './magnitude-shifts.ts';
-import { grid, sitesAt } from './networks.ts';
-import { countAlerts, runDisturbed } from './run-disturbed.ts';
+import { jitteredGrid, sitesAt } from './networks.ts';
+import { countAlerts, runWithDisturbances } from './run-disturbed.ts';
 import { DISTURBANCE_RATES, simulateDay, type DayResult } from './simulated-day.ts';
 
 const MAX_MAGNITUDE_SHIFT = 0.5;
@@ -13,8 +13,8 @@ const MAX_MAGNITUDE_SHIFT = 0.5;
  * A coast with sensors 30 km apart, and a region with sensors 10 km apart. `budget` caps the coincidences simulated.
  */
 const DAYS = [
-  { offsets: grid(15, 2, 30, 0.5), budget: 200 },
-  { offsets: grid(40, 25, 10, 0.5), budget: 100 },
+  { offsets: jitteredGrid(15, 2, 30, 0.5), budget: 200 },
+  { offsets: jitteredGrid(40, 25, 10, 0.5), budget: 100 },
 ];
 
 interface CaseResult {
@@ -37,7 +37,7 @@ async function runFalseAlerts({
   const cases: CaseResult[] = [];
   for (const run of listFalseAlertCases().filter(({ name }) => name.includes(only))) {
     await checkStop();
-    const alerts = countAlerts(runDisturbed(run, rules));
+    const alerts = countAlerts(runWithDisturbances(run, rules));
     cases.push({ name: run.name, alerts });
     progress(`${run.name.padEnd(70)} ${alerts === 0 ? 'no alert' : `${alerts} FALSE ALERTS`}`);
   }

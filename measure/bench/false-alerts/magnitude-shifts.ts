@@ -3,7 +3,14 @@ import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
 import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
 import { createNetwork, positionAt } from './networks.ts';
-import { countAlerts, disturbanceOf, runDisturbed, START_US, WARM_UP_S, type DisturbedRun } from './run-disturbed.ts';
+import {
+  countAlerts,
+  disturbanceOf,
+  runWithDisturbances,
+  START_US,
+  WARM_UP_S,
+  type DisturbedRun,
+} from './run-disturbed.ts';
 
 export interface MagnitudeShift {
   readonly name: string;
@@ -24,7 +31,7 @@ export function measureMagnitudeShifts(network: 'dense' | 'sparse', rules: reado
   const ground: Disturbance = { accelerationAt: (site, timeUs) => shakingAt(site, quake, timeUs) };
   const estimate = ({ disturbances, ...fault }: Pick<DisturbedRun, 'disturbances' | 'gal'>) => {
     const run = { sites, durationS: DURATION_S, disturbances: [ground, ...disturbances], ...fault };
-    const versions = runDisturbed(run, rules);
+    const versions = runWithDisturbances(run, rules);
     const magnitudes = versions.flatMap(({ evidence }) => evidence.shaking?.magnitude ?? []);
     return { alerts: countAlerts(versions), magnitude: magnitudes.at(-1) ?? null };
   };

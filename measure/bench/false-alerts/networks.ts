@@ -16,7 +16,7 @@ export function sitesAt(offsets: readonly OffsetKm[]): readonly SensorSite[] {
 }
 
 /** A grid whose points are displaced by up to `jitter` steps. */
-export function grid(columns: number, rows: number, stepKm: number, jitter: number): readonly OffsetKm[] {
+export function jitteredGrid(columns: number, rows: number, stepKm: number, jitter: number): readonly OffsetKm[] {
   return Array.from({ length: columns * rows }, (_, index) => [
     ((index % columns) + uniformBetweenAt(-jitter, jitter, index, 1)) * stepKm,
     (Math.floor(index / columns) + uniformBetweenAt(-jitter, jitter, index, 2)) * stepKm,
@@ -25,8 +25,8 @@ export function grid(columns: number, rows: number, stepKm: number, jitter: numb
 
 /** The undisturbed sensors of each network: 7 km apart over an area, 40 km apart along a coast, or none. */
 const BACKGROUNDS = {
-  dense: grid(11, 4, 7, 0.3),
-  sparse: grid(8, 1, 40, 0.2).map(([east, north]): OffsetKm => [east - 100, north]),
+  dense: jitteredGrid(11, 4, 7, 0.3),
+  sparse: jitteredGrid(8, 1, 40, 0.2).map(([east, north]): OffsetKm => [east - 100, north]),
   'two-sensor': [],
 } satisfies Record<string, readonly OffsetKm[]>;
 

@@ -56,7 +56,7 @@ export function disturbanceOf({ kind, index, atS, lengthS, seed }: LocalEvent): 
 let noiseTable: readonly Vector[] | undefined;
 
 /** The alert versions that the rules publish. Every sensor is fixed, has its own site and owner, and measures gravity on z. */
-export function runDisturbed(
+export function runWithDisturbances(
   { sites, durationS, disturbances, gal }: DisturbedRun,
   rules: readonly Rule[],
 ): readonly QuorumTransition[] {

@@ -3,7 +3,7 @@ import { distanceM } from '../../../core/geo/position.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';
 import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
-import { countAlerts, disturbanceOf, runDisturbed, WARM_UP_S, type LocalEvent } from './run-disturbed.ts';
+import { countAlerts, disturbanceOf, runWithDisturbances, WARM_UP_S, type LocalEvent } from './run-disturbed.ts';
 
 interface Rate {
   readonly kind: LocalMotionKind;
@@ -130,7 +130,7 @@ function simulate(
     durationS: toS - fromS,
     disturbances: felt.map((event) => disturbanceOf({ ...event, atS: event.atS - fromS })),
   };
-  return countAlerts(runDisturbed(run, rules));
+  return countAlerts(runWithDisturbances(run, rules));
 }
 
 function apartM(a: SensorSite | undefined, b: SensorSite | undefined): number {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { readCpuMs, readKernelMs } from '../process-cost.ts';
-import type { AlertSource } from './alert-source.ts';
+import type { AlertGenerator } from './alert-source.ts';
 import type { SubscriberThread } from './subscriber-thread.ts';
 
 export interface FanOutPlan {
@@ -31,7 +31,7 @@ const DELIVERED_WITHIN_MS = 20_000;
 export async function measureFanOut(
   subscribers: SubscriberThread,
   pid: number,
-  source: AlertSource,
+  source: AlertGenerator,
   { sockets, groups, size, everyMs }: FanOutPlan,
   stop: AbortSignal,
 ): Promise<FanOutResult> {

@@ -5,10 +5,10 @@ import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-
 const FENCE = { lease: 'operator', token: 0 } as const;
 
 /** Matches the generated alerts, whose Exercise status hides them from subscribers that do not opt in. */
-export const SOURCE_FILTERS = alertFiltersSchema.parse([{ status: ['Exercise'] }]);
+export const LOAD_TEST_FILTERS = alertFiltersSchema.parse([{ status: ['Exercise'] }]);
 
 /** Appends unique alerts to the alert log, as the worker would. */
-export class AlertSource {
+export class AlertGenerator {
   readonly #log: AlertLog;
   readonly #rule: string;
   readonly #run = Date.now();

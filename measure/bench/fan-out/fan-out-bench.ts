@@ -12,7 +12,7 @@ import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
-import { AlertSource, SOURCE_FILTERS } from './alert-source.ts';
+import { AlertGenerator, LOAD_TEST_FILTERS } from './alert-source.ts';
 import { SubscriberThread } from './subscriber-thread.ts';
 
 const SOCKETS = 10_000;
@@ -38,7 +38,7 @@ interface Measurement {
   readonly single: FanOutResult;
 }
 
-async function measure(server: Server, source: AlertSource, stop: AbortSignal): Promise<Measurement> {
+async function measure(server: Server, source: AlertGenerator, stop: AbortSignal): Promise<Measurement> {
   const { port, pid, message } = server;
   await delay(SETTLE_MS, undefined, { signal: stop });
   const before = readResidentBytes(pid);
@@ -63,7 +63,7 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
   try {
     const port = await findFreePort();
     progress(`${SOCKETS} sockets on the broadcaster`);
-    let ours: Measurement;
+    let actual: Measurement;
     {
       await using broadcaster = await startPrivateService({
         name: 'broadcaster',
@@ -77,8 +77,8 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
         },
       });
       await broadcaster.untilReady();
-      const message = JSON.stringify({ type: 'subscribe', filters: SOURCE_FILTERS });
-      ours = await measure({ port, pid: broadcaster.pid, message }, new AlertSource(client, 'fan-out'), stop);
+      const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
+      actual = await measure({ port, pid: broadcaster.pid, message }, new AlertGenerator(client, 'fan-out'), stop);
     }
     progress(`${SOCKETS} sockets on a loop over ws`);
     const wsPort = await findFreePort();
@@ -94,8 +94,8 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
     );
     try {
       const server = { port: wsPort, pid: running.pid, message: undefined };
-      const theirs = await measure(server, new AlertSource(client, 'loop'), stop);
-      return report(ours, theirs);
+      const baseline = await measure(server, new AlertGenerator(client, 'loop'), stop);
+      return report(actual, baseline);
     } finally {
       await running.stop(10_000);
     }
@@ -104,15 +104,15 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
   }
 }
 
-function report(ours: Measurement, theirs: Measurement): BenchReport {
-  const burstRatio = ours.burst.cpuUs / theirs.burst.cpuUs;
-  const singleRatio = ours.single.cpuUs / theirs.single.cpuUs;
+function report(actual: Measurement, baseline: Measurement): BenchReport {
+  const burstRatio = actual.burst.cpuUs / baseline.burst.cpuUs;
+  const singleRatio = actual.single.cpuUs / baseline.single.cpuUs;
   const p99Of = ({ withinMs }: FanOutResult): number => withinMs[Math.ceil(withinMs.length * 0.99) - 1] ?? Infinity;
-  const p99Ms = p99Of(ours.single);
-  const delivered = ours.burst.delivered + ours.single.delivered;
-  const expected = ours.burst.expected + ours.single.expected;
-  const theirMissing =
-    theirs.burst.expected + theirs.single.expected - theirs.burst.delivered - theirs.single.delivered;
+  const p99Ms = p99Of(actual.single);
+  const delivered = actual.burst.delivered + actual.single.delivered;
+  const expected = actual.burst.expected + actual.single.expected;
+  const baselineMissing =
+    baseline.burst.expected + baseline.single.expected - baseline.burst.delivered - baseline.single.delivered;
   const cost = ({ cpuUs, kernelShare }: FanOutResult): string =>
     `${cpuUs.toFixed(2)} us (${(100 * kernelShare).toFixed(0)} % in the kernel)`;
   return {
@@ -122,23 +122,23 @@ function report(ours: Measurement, theirs: Measurement): BenchReport {
       expected,
       burst_cpu_ratio: Number(burstRatio.toFixed(3)),
       single_cpu_ratio: Number(singleRatio.toFixed(3)),
-      burst_kernel_share: Number(ours.burst.kernelShare.toFixed(2)),
-      single_kernel_share: Number(ours.single.kernelShare.toFixed(2)),
+      burst_kernel_share: Number(actual.burst.kernelShare.toFixed(2)),
+      single_kernel_share: Number(actual.single.kernelShare.toFixed(2)),
       all_within_ms_p99: Number(p99Ms.toFixed(1)),
-      bytes_per_idle_socket: Math.round(ours.bytesPerSocket),
-      ws_bytes_per_idle_socket: Math.round(theirs.bytesPerSocket),
-      ws_all_within_ms_p99: Number(p99Of(theirs.single).toFixed(1)),
+      bytes_per_idle_socket: Math.round(actual.bytesPerSocket),
+      ws_bytes_per_idle_socket: Math.round(baseline.bytesPerSocket),
+      ws_all_within_ms_p99: Number(p99Of(baseline.single).toFixed(1)),
     },
     lines: [
       `delivered        ${delivered} of ${expected}`,
-      `bursts of ${BURST}      ${cost(ours.burst)} a delivery, ws ${cost(theirs.burst)}: ${burstRatio.toFixed(3)} (target ${TARGETS.burst})`,
-      `single alerts    ${cost(ours.single)} a delivery, ws ${cost(theirs.single)}: ${singleRatio.toFixed(3)} (target ${TARGETS.single})`,
-      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99, target ${TARGETS.withinMs}), of ws ${p99Of(theirs.single).toFixed(0)} ms`,
-      `an idle socket   ${Math.round(ours.bytesPerSocket)} bytes of the server's memory, of ws ${Math.round(theirs.bytesPerSocket)}`,
+      `bursts of ${BURST}      ${cost(actual.burst)} a delivery, ws ${cost(baseline.burst)}: ${burstRatio.toFixed(3)} (target ${TARGETS.burst})`,
+      `single alerts    ${cost(actual.single)} a delivery, ws ${cost(baseline.single)}: ${singleRatio.toFixed(3)} (target ${TARGETS.single})`,
+      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99, target ${TARGETS.withinMs}), of ws ${p99Of(baseline.single).toFixed(0)} ms`,
+      `an idle socket   ${Math.round(actual.bytesPerSocket)} bytes of the server's memory, of ws ${Math.round(baseline.bytesPerSocket)}`,
     ],
     problems: [
       ...(delivered === expected ? [] : [`${delivered} alerts were delivered of ${expected}`]),
-      ...(theirMissing === 0 ? [] : [`the reference delivered ${theirMissing} too few: the ratios mean nothing`]),
+      ...(baselineMissing === 0 ? [] : [`the reference delivered ${baselineMissing} too few: the ratios are invalid`]),
       ...(burstRatio <= TARGETS.burst
         ? []
         : [`the ratio of bursts ${burstRatio.toFixed(3)} is above ${TARGETS.burst}`]),

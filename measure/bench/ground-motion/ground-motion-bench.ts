@@ -7,7 +7,7 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { readNetworkFolder, type RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording } from '../detection/replay-recording.ts';
 import { quantileOf } from '../detection/score-alerts.ts';
-import { measurePeaks, type Peaks } from './peaks.ts';
+import { measurePeaks, type PeakMotion } from './peaks.ts';
 
 /** Farther stations of low-cost networks record little but noise. */
 const reachKm = (magnitude: number): number => (magnitude > 6 ? 320 : 110);
@@ -22,7 +22,7 @@ async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchRepor
     stop.throwIfAborted();
     const ratios = await compare(quake, devices);
     if (ratios.length === 0) continue;
-    const median = (key: keyof Peaks): number =>
+    const median = (key: keyof PeakMotion): number =>
       Number(
         quantileOf(
           ratios.map((ratio) => ratio[key]),
@@ -45,7 +45,7 @@ async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchRepor
 }
 
 /** Simulated over recorded peaks, for each station. */
-async function compare(recorded: RecordedQuake, devices: readonly RunDevice[]): Promise<readonly Peaks[]> {
+async function compare(recorded: RecordedQuake, devices: readonly RunDevice[]): Promise<readonly PeakMotion[]> {
   const recording = await loadRecording(recorded);
   const clock = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
   const { originUs, depthM, lat, lon, magnitude } = recorded;

@@ -1,6 +1,6 @@
 import type { Sample } from '../../../firmware-sim/pack.ts';
 
-export interface Peaks {
+export interface PeakMotion {
   /** Peak acceleration on any axis, in m/s2. */
   readonly acceleration: number;
   /** Peak magnitude of the displacement vector, in m. */
@@ -10,7 +10,7 @@ export interface Peaks {
 const CORNER_HZ = 1 / 3;
 
 /** Peaks within a time window, after a high-pass filter before and after each integration. */
-export function measurePeaks(samples: readonly Sample[], sampleS: number, fromUs: number, toUs: number): Peaks {
+export function measurePeaks(samples: readonly Sample[], sampleS: number, fromUs: number, toUs: number): PeakMotion {
   const filter = (values: readonly number[]): number[] => highPass(values, sampleS);
   const integrate = (values: readonly number[]): number[] => {
     let sum = 0;

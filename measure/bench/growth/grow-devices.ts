@@ -6,7 +6,7 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import type { BenchContext } from '../bench.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
@@ -65,7 +65,7 @@ export async function measureDeviceScaling({
       worker: worker.pid,
       postgres: await findPostmasterPid(database),
     };
-    const { shardCount: shards } = loadBenchedConfig();
+    const { shardCount: shards } = loadBenchIngestConfig();
     const rounds = new FleetRounds({ ingest, worker, pids, shards, stop });
     const points: CurvePoint[] = [];
     let known = 0;

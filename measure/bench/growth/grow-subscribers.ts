@@ -6,7 +6,7 @@ import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../bench.ts';
 import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
-import { AlertSource, SOURCE_FILTERS } from '../fan-out/alert-source.ts';
+import { AlertGenerator, LOAD_TEST_FILTERS } from '../fan-out/alert-source.ts';
 import { SubscriberThread } from '../fan-out/subscriber-thread.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
@@ -47,8 +47,8 @@ export async function measureSubscriberScaling({
       },
     });
     await broadcaster.untilReady();
-    const source = new AlertSource(client, 'growth');
-    const message = JSON.stringify({ type: 'subscribe', filters: SOURCE_FILTERS });
+    const source = new AlertGenerator(client, 'growth');
+    const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
     const points: CurvePoint[] = [];
     const problems: string[] = [];
     for (const plan of PLANS) {

@@ -1,13 +1,13 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { growthOf, type ScalingCurve } from './curve.ts';
+import { costRatioOf, type ScalingCurve } from './curve.ts';
 import { formatCost, formatCount } from './draw-chart.ts';
 import { measureDeviceScaling } from './grow-devices.ts';
 import { measureHistoryScaling } from './grow-history.ts';
 import { measureRuleScaling } from './grow-rules.ts';
 import { measureSubscriberScaling } from './grow-subscribers.ts';
-import { writeGrowthDocs } from './write-figures.ts';
+import { writeGrowthDocs } from './write-growth-docs.ts';
 
 const MAX_ROWS = 10_000_000;
 /** Allowed cost ratio at the largest scale, with margin for cache misses and machine noise. */
@@ -36,7 +36,7 @@ async function runGrowthBench(context: BenchContext): Promise<BenchReport> {
       return `${costOf}: ${costs.join(', ')} ${by}`;
     }),
     problems: curves.flatMap((curve) => {
-      const growth = growthOf(curve);
+      const growth = costRatioOf(curve);
       const isLevel = growth <= MAX_COST_RATIO;
       return [...curve.problems, ...(isLevel ? [] : [`${curve.costOf} costs ${growth.toFixed(2)} times as much`])];
     }),

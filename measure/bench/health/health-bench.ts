@@ -11,7 +11,7 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { readCpuMs } from '../process-cost.ts';
-import { createInstallation, DEVICES, refreshLiveState, RULES } from './large-installation.ts';
+import { createInstallation, DEVICE_COUNT, refreshLiveState, RULE_COUNT } from './large-installation.ts';
 
 const CHECKS = 15;
 const MAX_PERCENT = 2;
@@ -66,21 +66,21 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
     const percent = (100 * steadyMs) / HEALTH_CHECK_INTERVAL_MS;
     return {
       fields: {
-        devices: DEVICES,
-        rules: RULES,
+        devices: DEVICE_COUNT,
+        rules: RULE_COUNT,
         first_ms: firstMs,
         check_ms: steadyMs,
         after_change_ms: changedMs,
         percent,
       },
       lines: [
-        `${DEVICES} devices, ${RULES} rules: a check costs ${steadyMs} ms of CPU time, ${percent.toFixed(2)} % of a core`,
+        `${DEVICE_COUNT} devices, ${RULE_COUNT} rules: a check costs ${steadyMs} ms of CPU time, ${percent.toFixed(2)} % of a core`,
         `after a change of the registry ${changedMs} ms; the first check ${firstMs} ms`,
       ],
       problems: [
         ...(percent < MAX_PERCENT ? [] : [`health costs ${MAX_PERCENT} % of a core or more`]),
         // One rule only emits triggers.
-        ...(working === RULES - 1 ? [] : [`only ${working} rules were found to work`]),
+        ...(working === RULE_COUNT - 1 ? [] : [`only ${working} rules were found to work`]),
       ],
     };
   } finally {

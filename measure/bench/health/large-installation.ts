@@ -10,8 +10,8 @@ import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts'
 import { PIPELINE_LINKS, WORKER_STREAMS } from '../../../core/health/finding.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-export const DEVICES = 10_000;
-export const RULES = 1000;
+export const DEVICE_COUNT = 10_000;
+export const RULE_COUNT = 1000;
 const ZONES = 100;
 const TAGS = 300;
 const OFFLINE_EVERY = 97;
@@ -37,7 +37,7 @@ function deviceOf(index: number): DeviceRecordJson {
 /** The earthquake template, plus threshold rules scoped to all devices, a zone, a tag or one device. */
 function createRules(): readonly Readonly<Record<string, unknown>>[] {
   const earthquake = RULE_TEMPLATES.find(({ id }) => id === 'earthquake-dense')?.rules ?? [];
-  const thresholds = range(RULES - earthquake.length).map((index) => ({
+  const thresholds = range(RULE_COUNT - earthquake.length).map((index) => ({
     ...{ kind: 'threshold', id: `r${index}`, headline: 'Too warm', severity: 'Severe', unit: 'Cel' },
     ...{ when: 'above', limit: 8 + index, clear_limit: 7 },
     scope: {
@@ -68,12 +68,12 @@ export async function createInstallation({ database, redis }: Stores): Promise<v
     ];
     return { id: `z${zone}`, name: `Zone ${zone}`, area: { type: 'MultiPolygon', coordinates: [[ring]] } };
   });
-  await write(redisKeys.devices, range(DEVICES).map(deviceOf));
+  await write(redisKeys.devices, range(DEVICE_COUNT).map(deviceOf));
   await write(redisKeys.rules, createRules());
   await write(redisKeys.zones, zones);
   await redis.mset(redisKeys.registryVersion, 1, redisKeys.shardCount, DEFAULT_SHARD_COUNT);
   await database.query(
-    `INSERT INTO devices (id, class, registry_version) SELECT 'd' || n, 'fixed', 1 FROM generate_series(0, ${DEVICES - 1}) n;
+    `INSERT INTO devices (id, class, registry_version) SELECT 'd' || n, 'fixed', 1 FROM generate_series(0, ${DEVICE_COUNT - 1}) n;
      INSERT INTO device_clocks (device_id, offset_ms, lowest_ms, highest_ms, samples_ms, envelopes, updated_at)
        SELECT id, 200 * random(), 0, 200, array_fill(100, ARRAY[15]), 100, now() FROM devices;
      INSERT INTO channels (id, kind, name, settings, sealed) VALUES ('mail', 'email', 'Mail', '{}', '');
@@ -90,7 +90,7 @@ export async function createInstallation({ database, redis }: Stores): Promise<v
 export async function refreshLiveState(redis: Redis): Promise<void> {
   const nowMs = Date.now();
   const shards = range(DEFAULT_SHARD_COUNT).map(() => new Map<string, string>());
-  for (const index of range(DEVICES)) {
+  for (const index of range(DEVICE_COUNT)) {
     const atUs = (index % OFFLINE_EVERY === 0 ? nowMs - 3_600_000 : nowMs) * 1000;
     const contact = formatContact({ atUs, newestUs: atUs, periodUs: 10e6, packs: 1000, readings: 100_000 });
     shards[shardOf(`d${index}`, shards.length)]?.set(`d${index}`, contact);

@@ -4,12 +4,12 @@ import type { Histogram } from 'hdr-histogram-js';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import type { BenchContext } from '../bench.ts';
 import { openPrivateRedis, type Fsync, type PrivateRedis } from '../private-redis.ts';
-import { ClosedLoop } from '../load/closed-loop.ts';
+import { ClosedLoopLoad } from '../load/closed-loop.ts';
 import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
 import { startPrivateIngest, type PrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import { costSince, medianCost, readIngestCpuMs, type CostedPids, type MessageCost } from './message-cost.ts';
+import { costSince, medianCost, readIngestCpuMs, type IngestPids, type MessageCost } from './message-cost.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export interface LoadPlan {
@@ -43,7 +43,7 @@ export interface IngestMeasurement {
 }
 
 /** A private ingest service and Redis, measured in windows of load. */
-export class BenchedIngest implements AsyncDisposable {
+export class IngestUnderTest implements AsyncDisposable {
   readonly #plan: LoadPlan;
   readonly #stop: AbortSignal;
   readonly #redis: PrivateRedis;
@@ -51,7 +51,7 @@ export class BenchedIngest implements AsyncDisposable {
   readonly #latencyUs: Histogram = createHistogram();
   readonly #failures = new Map<string, number>();
   readonly #windowsPerS: number[] = [];
-  readonly #pids: CostedPids;
+  readonly #pids: IngestPids;
   readonly #costs: MessageCost[] = [];
   #accepted = 0;
   #measuredMs = 0;
@@ -64,7 +64,7 @@ export class BenchedIngest implements AsyncDisposable {
     this.#pids = { ingest: ingest.pid, redis: redisPid };
   }
 
-  static async open(fsync: Fsync, plan: LoadPlan, { folder, guard, stop }: BenchContext): Promise<BenchedIngest> {
+  static async open(fsync: Fsync, plan: LoadPlan, { folder, guard, stop }: BenchContext): Promise<IngestUnderTest> {
     const own = join(folder, fsync);
     await mkdir(own);
     const redis = await openPrivateRedis(join(own, 'redis'), fsync, guard);
@@ -72,7 +72,7 @@ export class BenchedIngest implements AsyncDisposable {
       await initShardStreams(redis.client, plan.shardCount);
       await projectFleet(redis.client, plan.devices);
       const redisPid = await readRedisInfo(redis.client, 'process_id');
-      return new BenchedIngest(plan, stop, redis, redisPid, await startPrivateIngest(redis.url, own, guard));
+      return new IngestUnderTest(plan, stop, redis, redisPid, await startPrivateIngest(redis.url, own, guard));
     } catch (error) {
       await redis[Symbol.asyncDispose]();
       throw error;
@@ -93,7 +93,7 @@ export class BenchedIngest implements AsyncDisposable {
   async load(requests: readonly (readonly Buffer[])[], { warmUpMs, windowMs }: LoadWindow): Promise<void> {
     const stop = this.#stop;
     const before = readIngestCpuMs(this.#pids);
-    const result = await new ClosedLoop({ port: this.#ingest.port, requests, warmUpMs, windowMs, stop }).run();
+    const result = await new ClosedLoopLoad({ port: this.#ingest.port, requests, warmUpMs, windowMs, stop }).run();
     this.#costs.push(costSince(before, readIngestCpuMs(this.#pids), result.accepted));
     this.#latencyUs.add(result.latencyUs);
     this.#accepted += result.accepted;

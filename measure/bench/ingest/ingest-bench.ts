@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
-import { loadBenchedConfig } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig } from '../load/private-ingest.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
-import { BenchedIngest, type LoadPlan } from './benched-ingest.ts';
+import { IngestUnderTest, type LoadPlan } from './benched-ingest.ts';
 import { reportIngest } from './ingest-report.ts';
 import { VerifyRate } from './verify-rate.ts';
 
@@ -26,15 +26,15 @@ const MAX_PER_EVENT_LOOP = 45_000;
 
 async function runIngestBench(context: BenchContext): Promise<BenchReport> {
   const { stop, progress } = context;
-  const config = loadBenchedConfig();
+  const config = loadBenchIngestConfig();
   const devices = createBenchFleet(DEVICES);
   const [first] = devices;
   if (first === undefined) throw new Error('a fleet without a device');
   const verifyRate = new VerifyRate(first, Date.now());
   verifyRate.sample(VERIFY_SAMPLE_MS);
   const plan: LoadPlan = { devices, shardCount: config.shardCount, connections: CONNECTIONS };
-  await using everysec = await BenchedIngest.open('everysec', plan, context);
-  await using always = await BenchedIngest.open('always', plan, context);
+  await using everysec = await IngestUnderTest.open('everysec', plan, context);
+  await using always = await IngestUnderTest.open('always', plan, context);
   for (let round = 1; round <= ROUNDS; round += 1) {
     progress(
       `round ${round} of ${ROUNDS}: verifying on one core, then appendfsync everysec and always, ${WINDOW_MS / 1000} s each`,

@@ -6,7 +6,7 @@ const PARTS = ['event_loop', 'verification', 'redis', 'load'] as const;
 /** CPU time per message in microseconds, by component; `load` is the load generator. */
 export type MessageCost = Readonly<Record<(typeof PARTS)[number], number>>;
 
-export interface CostedPids {
+export interface IngestPids {
   readonly ingest: number;
   readonly redis: number;
 }
@@ -15,7 +15,7 @@ export interface CostedPids {
  * Cumulative CPU time in milliseconds. `verification` is all of ingest's time off the event loop, including garbage
  * collection.
  */
-export function readIngestCpuMs({ ingest, redis }: CostedPids): MessageCost {
+export function readIngestCpuMs({ ingest, redis }: IngestPids): MessageCost {
   const loopMs = readEventLoopMs(ingest);
   const { user, system } = process.cpuUsage();
   return {

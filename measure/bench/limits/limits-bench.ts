@@ -8,10 +8,10 @@ import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { VerifyRate } from '../ingest/verify-rate.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
-import { ClosedLoop } from '../load/closed-loop.ts';
+import { ClosedLoopLoad } from '../load/closed-loop.ts';
 import { PacedLoad } from '../load/paced-load.ts';
 import { initShardStreams, projectFleet } from '../load/prepare-log.ts';
-import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { openPrivateRedis } from '../private-redis.ts';
@@ -64,7 +64,7 @@ async function startFlood(options: FloodOptions): Promise<AsyncDisposable & { st
 }
 
 async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
-  const config = loadBenchedConfig();
+  const config = loadBenchIngestConfig();
   const [compromised, ...devices] = createBenchFleet(DEVICES + 1);
   if (compromised === undefined) throw new Error('a fleet without a device');
   const own = join(folder, 'limits');
@@ -82,7 +82,7 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   const verifyRate = new VerifyRate(compromised, Date.now());
   verifyRate.sample(VERIFY_SAMPLE_MS);
   const maxPerS = Math.min(MAX_PER_S, (config.verify.threads * 1e6) / verifyRate.usEach);
-  const { acceptedPerS: capacityPerS } = await new ClosedLoop({
+  const { acceptedPerS: capacityPerS } = await new ClosedLoopLoad({
     ...{ port, warmUpMs: WARM_UP_MS, windowMs: CAPACITY_WINDOW_MS, stop },
     requests: await sign((maxPerS * (WARM_UP_MS + CAPACITY_WINDOW_MS)) / 1000),
   }).run();
@@ -129,7 +129,7 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
       ...(share >= TARGETS.share ? [] : [`the accepted share of ${share.toFixed(3)} is below ${TARGETS.share}`]),
       ...(load.p99Ms < TARGETS.p99Ms ? [] : [`the p99 of ${load.p99Ms.toFixed(1)} ms is not below ${TARGETS.p99Ms}`]),
       ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
-      ...[...load.refused].map(([status, count]) =>
+      ...[...load.rejected].map(([status, count]) =>
         status === 0 ? `${count} legitimate requests got no response` : `${count} legitimate requests got ${status}`,
       ),
     ],

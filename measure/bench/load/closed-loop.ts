@@ -29,7 +29,7 @@ export interface LoadResult {
 const LAST_REPLY_DEADLINE_MS = 10_000;
 
 /** Keeps one request in flight per connection throughout the warm-up and the window. */
-export class ClosedLoop {
+export class ClosedLoopLoad {
   readonly #options: ClosedLoopOptions;
   readonly #connections: readonly LoadConnection[];
   readonly #latencyUs: Histogram = createHistogram();

@@ -20,7 +20,7 @@ export interface PacedResult {
   readonly accepted: number;
   /** Measured from the scheduled send time, to avoid coordinated omission. */
   readonly p99Ms: number;
-  readonly refused: ReadonlyMap<number, number>;
+  readonly rejected: ReadonlyMap<number, number>;
 }
 
 interface Pacing {
@@ -37,7 +37,7 @@ const LAST_REPLY_MS = 2000;
 export class PacedLoad {
   readonly #options: PacedLoadOptions;
   readonly #latencyUs = createHistogram();
-  readonly #refused = new Map<number, number>();
+  readonly #rejected = new Map<number, number>();
   #accepted = 0;
 
   constructor(options: PacedLoadOptions) {
@@ -60,7 +60,7 @@ export class PacedLoad {
       due: requests.reduce((sum, own) => sum + own.length, 0),
       accepted: this.#accepted,
       p99Ms: this.#latencyUs.getValueAtPercentile(99) / 1000,
-      refused: this.#refused,
+      rejected: this.#rejected,
     };
   }
 
@@ -83,12 +83,12 @@ export class PacedLoad {
       },
       replied: ({ status }, _, nowMs) => {
         if (status === 202) this.#accepted += 1;
-        else this.#refused.set(status, (this.#refused.get(status) ?? 0) + 1);
+        else this.#rejected.set(status, (this.#rejected.get(status) ?? 0) + 1);
         const dueMs = dueAt(pacing.sent - 1);
         if (dueMs < startMs + this.#options.warmUpMs) return;
         this.#latencyUs.recordValue(Math.round((nowMs - dueMs) * 1000));
       },
-      broken: () => this.#refused.set(0, (this.#refused.get(0) ?? 0) + 1),
+      broken: () => this.#rejected.set(0, (this.#rejected.get(0) ?? 0) + 1),
       ended: () => undefined,
     });
     const pacing: Pacing = { connection, dueAt, sent: 0 };

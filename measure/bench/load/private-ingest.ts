@@ -10,7 +10,7 @@ export interface PrivateIngest extends AsyncDisposable {
 }
 
 /** The configuration that `startPrivateIngest` runs with. */
-export function loadBenchedConfig(): IngestConfig {
+export function loadBenchIngestConfig(): IngestConfig {
   return loadIngestConfig(
     serviceEnvironment('ingest', process.env, { redisUrl: 'redis://127.0.0.1', databaseUrl: '' }),
   );

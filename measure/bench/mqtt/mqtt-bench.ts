@@ -11,9 +11,9 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { startCpuMeter, formatCpuCost, type CpuCostByComponent } from '../cost-by-part.ts';
 import { readIngestCpuMs } from '../ingest/message-cost.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
-import { ClosedLoop, type LoadResult } from '../load/closed-loop.ts';
+import { ClosedLoopLoad, type LoadResult } from '../load/closed-loop.ts';
 import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
-import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { openPrivateRedis } from '../private-redis.ts';
@@ -73,12 +73,12 @@ async function loadHttp(
   });
   progress(`HTTP: ${WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
   const costOf = startCpuMeter(readMs);
-  const result = await new ClosedLoop({ port, requests, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop }).run();
+  const result = await new ClosedLoopLoad({ port, requests, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop }).run();
   return { ...result, cost: costOf(result.accepted) };
 }
 
 async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
-  const config = loadBenchedConfig();
+  const config = loadBenchIngestConfig();
   const devices = createBenchFleet(DEVICES);
   const own = join(folder, 'mqtt');
   await mkdir(own);
@@ -129,7 +129,7 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
         : [`${Math.round(mqtt.acceptedPerS)} a second are below ${TARGETS.perS}`]),
       ...(ratio >= TARGETS.ratio ? [] : [`ratio ${ratio.toFixed(3)} is below ${TARGETS.ratio}`]),
       ...(mqtt.ranOut ? ['the signed packs ran out'] : []),
-      ...[...mqtt.refused, ...http.failures].map(([code, count]) => `${count} were not accepted: ${code}`),
+      ...[...mqtt.rejected, ...http.failures].map(([code, count]) => `${count} were not accepted: ${code}`),
       ...(entries === mqtt.accepted ? [] : [`${mqtt.accepted} receipts of acceptance, ${entries} entries in the log`]),
     ],
   };

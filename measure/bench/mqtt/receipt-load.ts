@@ -23,7 +23,7 @@ export interface ReceiptLoadResult {
   readonly accepted: number;
   readonly acceptedPerS: number;
   /** Rejection receipts by error code. */
-  readonly refused: ReadonlyMap<string, number>;
+  readonly rejected: ReadonlyMap<string, number>;
   readonly ranOut: boolean;
 }
 
@@ -38,7 +38,7 @@ interface LoadClient {
 /** Closed-loop MQTT load: clients publish signed packs and count the receipts. */
 export class ReceiptLoad {
   readonly #options: ReceiptLoadOptions;
-  readonly #refused = new Map<string, number>();
+  readonly #rejected = new Map<string, number>();
   #accepted = 0;
   #inWindow = 0;
   #windowFromMs = 0;
@@ -69,7 +69,7 @@ export class ReceiptLoad {
     return {
       accepted: this.#accepted,
       acceptedPerS: (this.#inWindow * 1000) / windowMs,
-      refused: this.#refused,
+      rejected: this.#rejected,
       ranOut: this.#ranOut,
     };
   }
@@ -103,7 +103,7 @@ export class ReceiptLoad {
     this.#inFlight -= 1;
     if (receipt.status !== 202) {
       const code = String(receipt.code);
-      this.#refused.set(code, (this.#refused.get(code) ?? 0) + 1);
+      this.#rejected.set(code, (this.#rejected.get(code) ?? 0) + 1);
       return;
     }
     this.#accepted += 1;

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Lag, LagMonitor } from './lag-watch.ts';
+import type { LagSample, LagMonitor } from './lag-monitor.ts';
 import { mapProcesses, PROCESSES, type MachineTimes, type ProcessTimes } from './process-times.ts';
 import type { SensorLoad } from './sensor-load.ts';
 
@@ -65,8 +65,8 @@ export async function holdLoad(
   };
 }
 
-function findBehind(end: readonly Lag[], load: SensorLoad): Bottleneck | undefined {
-  const minOf = (lagOf: (lag: Lag) => number): number => Math.min(...end.map(lagOf));
+function findBehind(end: readonly LagSample[], load: SensorLoad): Bottleneck | undefined {
+  const minOf = (lagOf: (lag: LagSample) => number): number => Math.min(...end.map(lagOf));
   if (load.takeLateness() > LOAD_BEHIND_MS) return 'load';
   if (minOf(({ detectS }) => detectS) > DETECTION_BEHIND_S) return 'detection';
   if (minOf(({ storeS }) => storeS) > STORING_BEHIND_S) return 'storing';

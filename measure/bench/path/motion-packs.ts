@@ -8,7 +8,7 @@ import { offsetKmOf, offsetPosition, SITES_PER_NETWORK } from './sensor-networks
 export const SAMPLES_PER_PACK = 31;
 export const READINGS_PER_PACK = 3 * SAMPLES_PER_PACK;
 /** Duration of an earthquake's shaking; only noise follows. */
-export const SHAKES_S = 20;
+export const SHAKING_DURATION_S = 20;
 const CALM_PACKS = 64;
 const STEPS_PER_MS2 = 100_000;
 const SEED = 1;
@@ -39,7 +39,7 @@ export class MotionPacks {
     this.#calm = Array.from({ length: CALM_PACKS }, (_, index) => encodeRest(index, 0, () => [0, 0, 0]));
     this.#shaking = Array.from({ length: SITES_PER_NETWORK }, (_, index) => {
       const site: SensorSite = { index, position: offsetPosition(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
-      return Array.from({ length: SHAKES_S }, (__, second) =>
+      return Array.from({ length: SHAKING_DURATION_S }, (__, second) =>
         encodeRest(index, second, (sinceS) =>
           shakingAt(site, QUAKE, ORIGIN_MS * 1000 + 1e6 * (sinceS + index / SITES_PER_NETWORK)),
         ),

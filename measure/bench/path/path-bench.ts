@@ -2,9 +2,9 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { AlertLatencyMonitor } from './alert-watch.ts';
+import { AlertLatencyMonitor } from './alert-latency-monitor.ts';
 import { findMaxThroughput, type RampPlan } from './find-limit.ts';
-import { LagMonitor } from './lag-watch.ts';
+import { LagMonitor } from './lag-monitor.ts';
 import { measureNaiveBaseline } from './measure-baseline.ts';
 import { reportPath, type OverloadResult } from './path-report.ts';
 import { withPathPlatform, type PathPlatform } from './path-platform.ts';
@@ -70,7 +70,7 @@ async function overloadFor(
     await delay(POLL_INTERVAL_MS, undefined, { signal: parts.stop });
     stored = await platform.countStored();
   }
-  return { stretch, latenciesMs, lost: load.accepted - stored, refused: load.refused };
+  return { stretch, latenciesMs, lost: load.accepted - stored, rejected: load.rejected };
 }
 
 export const pathBench: Bench = {

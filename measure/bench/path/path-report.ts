@@ -10,7 +10,7 @@ export interface OverloadResult {
   /** Readings that were acknowledged but not stored. */
   readonly lost: number;
   /** Rejected packs by HTTP status. */
-  readonly refused: ReadonlyMap<number, number>;
+  readonly rejected: ReadonlyMap<number, number>;
 }
 
 const TARGETS = { readingsPerS: 60_000, detectLagS: 1 };
@@ -24,7 +24,7 @@ export interface MeasuredPath extends MaxThroughput {
 }
 
 export function reportPath({ held, firstLimit, overload, obviousPerS }: MeasuredPath): BenchReport {
-  const { stretch, latenciesMs, lost, refused } = overload;
+  const { stretch, latenciesMs, lost, rejected } = overload;
   const p99Ms = percentile(latenciesMs, 0.99);
   const us = mapProcesses((name) => round(held.usPerReading[name], 1));
   return {
@@ -45,9 +45,9 @@ export function reportPath({ held, firstLimit, overload, obviousPerS }: Measured
       ratio_to_obvious: round(held.readingsPerS / obviousPerS, 1),
     },
     lines: [
-      `${Math.round(held.readingsPerS)} readings/s through everything (target ${TARGETS.readingsPerS}); with more, ${firstLimit ?? 'the load'} falls behind first`,
-      `microseconds of processor a reading: ${PROCESSES.map((name) => `${name} ${us[name]}`).join(', ')}`,
-      `other programs had ${held.coresElsewhere.toFixed(2)} processors meanwhile, and ${stretch.coresElsewhere.toFixed(2)} later: only a quiet machine tells what it can do`,
+      `${Math.round(held.readingsPerS)} readings/s end to end (target ${TARGETS.readingsPerS}); with more, ${firstLimit ?? 'the load'} falls behind first`,
+      `CPU microseconds per reading: ${PROCESSES.map((name) => `${name} ${us[name]}`).join(', ')}`,
+      `other programs had ${held.coresElsewhere.toFixed(2)} processors meanwhile, and ${stretch.coresElsewhere.toFixed(2)} later: results are reliable only on an idle machine`,
       `detection ${held.detectLagS.toFixed(2)} s behind at most, storing ${held.storeLagS.toFixed(2)} s`,
       `twice as many: ${Math.round(stretch.readingsPerS)} accepted, detection ${stretch.detectLagS.toFixed(2)} s behind at most (target ${TARGETS.detectLagS}), storing ${stretch.storeLagS.toFixed(1)} s`,
       `${latenciesMs.length} alerts meanwhile, p99 ${p99Ms?.toFixed(0) ?? '-'} ms after the acknowledgement of what caused them; ${lost} readings lost`,
@@ -59,7 +59,7 @@ export function reportPath({ held, firstLimit, overload, obviousPerS }: Measured
       ...(stretch.detectLagS < TARGETS.detectLagS ? [] : [`detection was ${stretch.detectLagS.toFixed(2)} s behind`]),
       ...(lost === 0 ? [] : [`${lost} acknowledged readings are not stored, or others are`]),
       ...(latenciesMs.length > 0 ? [] : ['no earthquake alert was raised']),
-      ...[...refused].flatMap(([status, packs]) =>
+      ...[...rejected].flatMap(([status, packs]) =>
         status === OVERLOADED_STATUS
           ? []
           : [`${packs} packs were answered ${status === 0 ? 'by a broken connection' : status}`],

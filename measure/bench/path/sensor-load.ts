@@ -28,7 +28,7 @@ export class SensorLoad {
   readonly #quakes = new Map<number, number[]>();
   /** Acknowledgements by device id. */
   readonly #acknowledged = new Map<string, Acknowledgement[]>();
-  readonly #refused = new Map<number, number>();
+  readonly #rejected = new Map<number, number>();
   #accepted = 0;
   #networks = 0;
   #quakesBegun = 0;
@@ -43,7 +43,7 @@ export class SensorLoad {
           {
             contentOf: (sensor, second) => this.#measure(sensor, second),
             acknowledged: ({ device }, sentAtMs) => this.#onAcknowledged(device.id, sentAtMs),
-            refused: (status) => this.#refused.set(status, (this.#refused.get(status) ?? 0) + 1),
+            rejected: (status) => this.#rejected.set(status, (this.#rejected.get(status) ?? 0) + 1),
           },
         ),
     );
@@ -73,8 +73,8 @@ export class SensorLoad {
   }
 
   /** Retried packs by status; status 0 is a broken connection. */
-  get refused(): ReadonlyMap<number, number> {
-    return this.#refused;
+  get rejected(): ReadonlyMap<number, number> {
+    return this.#rejected;
   }
 
   get quakes(): number {

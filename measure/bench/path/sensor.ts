@@ -10,7 +10,7 @@ export interface SensorEvents {
   readonly contentOf: (sensor: PlacedSensor, second: number) => Buffer;
   readonly acknowledged: (sensor: PlacedSensor, sentAtMs: number) => void;
   /** The pack will be retried; status 0 is a broken connection. */
-  readonly refused: (status: number) => void;
+  readonly rejected: (status: number) => void;
 }
 
 const ACCEPTED = 202;
@@ -75,7 +75,7 @@ export class LoadSensor {
     const connection = new LoadConnection(this.#target, {
       next: () => this.#next(),
       replied: (reply, sentAtMs) => this.#onReply(reply, sentAtMs),
-      broken: () => this.#events.refused(0),
+      broken: () => this.#events.rejected(0),
       ended: () => this.#reconnect(),
     });
     this.#connection = connection;
@@ -114,7 +114,7 @@ export class LoadSensor {
       this.#events.acknowledged(this.placed, sentAtMs);
       return;
     }
-    this.#events.refused(status);
+    this.#events.rejected(status);
     this.#notBeforeMs = performance.now() + retryAfterS * 1000;
     setTimeout(() => this.#flush(), retryAfterS * 1000 + 1);
   }

@@ -7,7 +7,7 @@ import type { TemporaryPostgres } from '../../../scripts/postgres/private-cluste
 import type { BenchContext } from '../bench.ts';
 import { startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { fillLogs, type LogPlan } from '../load/fill-logs.ts';
+import { fillStreams, type StreamFillPlan } from '../load/fill-streams.ts';
 import { initShardStreams } from '../load/prepare-log.ts';
 import { median } from '../median.ts';
 import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
@@ -39,7 +39,7 @@ const COPIES = 5;
 
 /** Fills the streams, times one worker draining them into a scratch database, then measures the COPY baseline. */
 export async function measureDrain(
-  plan: LogPlan,
+  plan: StreamFillPlan,
   cluster: TemporaryPostgres,
   { folder, guard, stop, progress, durable }: BenchContext,
 ): Promise<DrainMeasurement> {
@@ -50,7 +50,7 @@ export async function measureDrain(
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   await initShardStreams(redis.client, plan.shardCount);
   progress(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
-  await fillLogs(redis.client, plan);
+  await fillStreams(redis.client, plan);
   stop.throwIfAborted();
   const pool = new pg.Pool({ connectionString: databaseUrl });
   const postgresPid = await findPostmasterPid(pool).finally(() => pool.end());

@@ -67,7 +67,7 @@ async function measure(query: () => Promise<Outcome<unknown>>, stop: AbortSignal
     stop.throwIfAborted();
     const beganMs = performance.now();
     const { ok } = await query();
-    if (!ok) throw new Error('a search was refused');
+    if (!ok) throw new Error('a search was rejected');
     slowestMs = Math.max(slowestMs, performance.now() - beganMs);
   }
   return slowestMs;
@@ -121,7 +121,7 @@ function report(written: number, slowest: ReadonlyMap<string, number>, waitsUs: 
     ],
     problems: [
       ...slow.map(([name, ms]) => `${name} takes ${ms.toFixed(0)} ms`),
-      ...(longestMs <= TARGET_MS ? [] : [`somebody waited ${longestMs.toFixed(0)} ms while a day was dropped`]),
+      ...(longestMs <= TARGET_MS ? [] : [`a query waited ${longestMs.toFixed(0)} ms while a day was dropped`]),
       ...(written === REQUESTS ? [] : [`${written} of ${REQUESTS} requests were written`]),
     ],
   };

@@ -2,7 +2,7 @@ import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-
 import { RuleStates } from '../../../core/detection/engine/rule-states.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 
-export const DEVICES = 10_000;
+export const DEVICE_COUNT = 10_000;
 /** Readings per device, one per second. */
 const READINGS = 30;
 const START_US = 1_700_000_000_000_000;
@@ -28,7 +28,7 @@ function rulesOf(count: number): readonly Rule[] {
 
 /** Spreads the devices over all zones, so that exactly two rules apply to each for any rule count. */
 function targetsOf(rules: number): readonly RuleTarget[] {
-  return Array.from({ length: DEVICES }, (_, index) => {
+  return Array.from({ length: DEVICE_COUNT }, (_, index) => {
     const place = index % (rules / 2);
     return { device: `dev-${index}`, zones: [`zone-${place}`], tags: [`tag-${place}`] };
   });
@@ -49,5 +49,5 @@ export function measureRules(rules: number): { readonly perReadingUs: number; re
       transitions += states.evaluate(target, index, [reading], timeUs).length;
     }
   }
-  return { perReadingUs: ((performance.now() - startedAtMs) * 1000) / (DEVICES * READINGS), transitions };
+  return { perReadingUs: ((performance.now() - startedAtMs) * 1000) / (DEVICE_COUNT * READINGS), transitions };
 }

@@ -1,6 +1,6 @@
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { median } from '../median.ts';
-import { DEVICES, measureRules } from './measure-rules.ts';
+import { DEVICE_COUNT, measureRules } from './measure-rules.ts';
 
 const FEW = 10;
 const MANY = 1000;
@@ -27,13 +27,13 @@ function runRulesBench({ stop, progress }: BenchContext): Promise<BenchReport> {
   const ratio = median(many.map((us, round) => us / (few[round] ?? NaN)));
   return Promise.resolve({
     fields: {
-      devices: DEVICES,
+      devices: DEVICE_COUNT,
       per_reading_us_10: Number(median(few).toFixed(3)),
       per_reading_us_1000: Number(median(many).toFixed(3)),
       ratio: Number(ratio.toFixed(3)),
     },
     lines: [
-      `${DEVICES} devices, two rules apply to each reading`,
+      `${DEVICE_COUNT} devices, two rules apply to each reading`,
       `${FEW} rules     ${median(few).toFixed(2)} us a reading`,
       `${MANY} rules   ${median(many).toFixed(2)} us a reading, ${ratio.toFixed(2)} times as much (target ${MAX_COST_RATIO})`,
     ],

@@ -131,10 +131,9 @@ export class FleetRounds {
 
   async #send(requests: Buffer[][], { perS, readings }: RoundPlan): Promise<number> {
     const { ingest, stop } = this.#parts;
-    const { accepted, refused } = await new PacedLoad({ port: ingest.port, requests, perS, warmUpMs: 0, stop }).run();
+    const { accepted, rejected } = await new PacedLoad({ port: ingest.port, requests, perS, warmUpMs: 0, stop }).run();
     // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
-    for (const [status, count] of refused)
-      if (status !== 0) this.problems.push(`${count} packs were answered ${status}`);
+    for (const [status, count] of rejected) if (status !== 0) this.problems.push(`${count} packs got status ${status}`);
     this.#acknowledged += accepted * readings;
     return accepted;
   }

@@ -11,7 +11,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
-import { loadBenchedConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
@@ -23,7 +23,14 @@ import { readResidentBytes } from '../process-cost.ts';
 import { FleetRounds, type RoundCost } from './fleet-rounds.ts';
 import type { ComponentPids } from './part-times.ts';
 import { countMinuteRows, readDatabaseBytes, readRedisBytes, readRedisInfo } from './stored-bytes.ts';
-import { BUSY_PER_S, DEVICES, QUIET_PER_S, READINGS_PER_PACK, reportUnitCost, type Costs } from './unit-cost-report.ts';
+import {
+  BUSY_PACKS_PER_S,
+  DEVICE_COUNT,
+  QUIET_PACKS_PER_S,
+  READINGS_PER_PACK,
+  reportUnitCost,
+  type UnitCosts,
+} from './unit-cost-report.ts';
 
 /** Unmeasured packs that warm up the JIT compiler. */
 const WARM_UP = { packs: 20, perS: 500 } as const;
@@ -47,8 +54,8 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
   const log = createLogger('bench', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
-    progress(`${DEVICES} devices: making their keys and registering them`);
-    const all = createBenchFleet(DEVICES + WARM_UP_DEVICES);
+    progress(`${DEVICE_COUNT} devices: making their keys and registering them`);
+    const all = createBenchFleet(DEVICE_COUNT + WARM_UP_DEVICES);
     const empty = await readSizes(redis.client, database);
     const version = await registerFleet(database, all, rulesOfBench(), stop);
     const stores = { redisUrl: redis.url, databaseUrl };
@@ -63,7 +70,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
       worker: worker.pid,
       postgres: await findPostmasterPid(database),
     };
-    const shards = loadBenchedConfig().shardCount;
+    const shards = loadBenchIngestConfig().shardCount;
     const rounds = new FleetRounds({ ingest, worker, pids, shards, stop });
     const socketBytes = await rounds.measureSocket();
     const [first] = all;
@@ -114,24 +121,24 @@ async function measure(
   rounds: FleetRounds,
   all: readonly FleetDevice[],
   { redis, database, progress }: Stores,
-): Promise<{ readonly costs: Costs; readonly bytes: Readonly<Record<string, number>> }> {
-  const devices = all.slice(0, DEVICES);
-  const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: BUSY_PER_S };
+): Promise<{ readonly costs: UnitCosts; readonly bytes: Readonly<Record<string, number>> }> {
+  const devices = all.slice(0, DEVICE_COUNT);
+  const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: BUSY_PACKS_PER_S };
   const someOften = { ...allOnce, devices: devices.slice(0, KNOWN.devices), packs: KNOWN.packs };
   progress('warming up');
-  await rounds.measureEndToEnd({ devices: all.slice(DEVICES), ...WARM_UP, readings: READINGS_PER_PACK });
+  await rounds.measureEndToEnd({ devices: all.slice(DEVICE_COUNT), ...WARM_UP, readings: READINGS_PER_PACK });
   const idle = await rounds.measureIdle();
   const before = await readSizes(redis, database);
-  progress(`${QUIET_PER_S} packs a second`);
-  const some = devices.slice(0, DEVICES / 2);
+  progress(`${QUIET_PACKS_PER_S} packs a second`);
+  const some = devices.slice(0, DEVICE_COUNT / 2);
   const quiet = await rounds.measureEndToEnd({
     devices: some,
     packs: 1,
     readings: READINGS_PER_PACK,
-    perS: QUIET_PER_S,
+    perS: QUIET_PACKS_PER_S,
   });
 
-  progress(`${BUSY_PER_S} packs a second, with the worker paused`);
+  progress(`${BUSY_PACKS_PER_S} packs a second, with the worker paused`);
   rounds.pauseWorker();
   let busy: readonly [RoundCost, RoundCost];
   let logged: Sizes;

@@ -1,15 +1,15 @@
 import type { BenchReport } from '../bench.ts';
 import { mapComponents, COMPONENTS, type ComponentTimes } from './part-times.ts';
 
-export const DEVICES = 20_000;
+export const DEVICE_COUNT = 20_000;
 /** A rate low enough that packs are not batched. */
-export const QUIET_PER_S = 400;
+export const QUIET_PACKS_PER_S = 400;
 /** Close to the capacity of ingest and Redis on two cores shared with the load generator. */
-export const BUSY_PER_S = 1000;
+export const BUSY_PACKS_PER_S = 1000;
 /** Readings per pack. */
 export const READINGS_PER_PACK = 10;
 
-export interface Costs {
+export interface UnitCosts {
   /** Idle CPU milliseconds per second, before any device has reported and after all have. */
   readonly idle: ComponentTimes;
   readonly idleHeard: ComponentTimes;
@@ -23,7 +23,7 @@ export interface Costs {
 }
 
 interface Measured {
-  readonly costs: Costs;
+  readonly costs: UnitCosts;
   /** Microseconds per OpenSSL signature verification on one core, measured during this run. */
   readonly verifyUs: number;
   /** CPU milliseconds per second spent polling device presence while it is unchanged. */
@@ -39,7 +39,7 @@ export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: 
   const rounded = (times: ComponentTimes): ComponentTimes => mapComponents((part) => Number(times[part].toFixed(1)));
   return {
     fields: {
-      devices: DEVICES,
+      devices: DEVICE_COUNT,
       verify_us: Number(verifyUs.toFixed(1)),
       cpu_us_per_pack: {
         quiet: rounded(costs.quiet),
@@ -56,16 +56,16 @@ export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: 
       bytes: Object.fromEntries(Object.entries(bytes).map(([name, value]) => [name, Math.round(value)])),
     },
     lines: [
-      `one signature on one core                       ${verifyUs.toFixed(0)} us: what follows is as fast as this machine is now`,
+      `one signature on one core                       ${verifyUs.toFixed(0)} us (reference for the current speed of this machine)`,
       `${'CPU time'.padEnd(48)}${columns(COMPONENTS)}`,
-      line(`us a pack of ${READINGS_PER_PACK}, ${QUIET_PER_S} a second`, costs.quiet),
-      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PER_S} a second, key unknown`, costs.busyUnknown),
-      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PER_S} a second, key known`, costs.busyKnown),
+      line(`us a pack of ${READINGS_PER_PACK}, ${QUIET_PACKS_PER_S} a second`, costs.quiet),
+      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PACKS_PER_S} a second, key unknown`, costs.busyUnknown),
+      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PACKS_PER_S} a second, key known`, costs.busyKnown),
       line(`us catching up, a pack of ${READINGS_PER_PACK}`, costs.storing),
       line('us catching up, a pack of 1', costs.storingSingle),
-      line('ms a second without packs, no device heard', costs.idle),
-      line(`ms a second without packs, ${DEVICES} heard`, costs.idleHeard),
-      `ms a second to know who is there, of ${DEVICES}    ${listening.toFixed(0)}`,
+      line('ms a second without packs, no device online', costs.idle),
+      line(`ms a second without packs, ${DEVICE_COUNT} online`, costs.idleHeard),
+      `ms a second polling presence, of ${DEVICE_COUNT}    ${listening.toFixed(0)}`,
       ...Object.entries(bytes).map(([name, value]) => `${name.padEnd(48)}${Math.round(value)} bytes`),
     ],
     problems,

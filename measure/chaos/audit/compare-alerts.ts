@@ -5,7 +5,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { LedgerReading } from '../load/phase-ledger.ts';
 import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 
-export interface AlertsVerdict {
+export interface AlertAuditResult {
   /** Acknowledged probe readings, each of which must cause a transition. */
   readonly expected: number;
   /** Probe readings with no stored transition. */
@@ -29,12 +29,12 @@ const COMPARE = `
          AND t.at = timestamptz 'epoch' + e.time_us * interval '1 microsecond') AS found`;
 
 /** Checks in the database that each acknowledged probe reading raised or cleared its alert. */
-export async function compareAlerts(databaseUrl: string, readings: readonly LedgerReading[]): Promise<AlertsVerdict> {
+export async function auditAlerts(databaseUrl: string, readings: readonly LedgerReading[]): Promise<AlertAuditResult> {
   const probes = readings.filter(({ metric }) => metric === PROBE_METRIC);
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC' });
   await client.connect();
   try {
-    const { rows } = await client.query<AlertsVerdict>(COMPARE, [
+    const { rows } = await client.query<AlertAuditResult>(COMPARE, [
       probes.map(({ device }) => device),
       probes.map(({ value }) => (value > PROBE_LIMIT ? 'raised' : 'cleared')),
       probes.map(({ timeUs }) => timeUs),
@@ -48,7 +48,7 @@ export async function compareAlerts(databaseUrl: string, readings: readonly Ledg
   }
 }
 
-export interface StreamVerdict {
+export interface StreamAuditResult {
   /** Duplicate transitions for the same reading, all of which reached subscribers. */
   readonly doubled: number;
   /** Transitions for readings that were never acknowledged. */
@@ -60,11 +60,11 @@ export interface StreamVerdict {
  * stored once.
  * @param after cursor of the last transition before these readings
  */
-export async function compareStream(
+export async function auditAlertStream(
   redis: Redis,
   after: string,
   readings: readonly LedgerReading[],
-): Promise<StreamVerdict> {
+): Promise<StreamAuditResult> {
   const expected = new Set(
     readings
       .filter(({ metric }) => metric === PROBE_METRIC)

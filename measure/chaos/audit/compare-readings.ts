@@ -1,7 +1,7 @@
 import pg from 'pg';
 import type { LedgerReading } from '../load/phase-ledger.ts';
 
-export interface ReadingsVerdict {
+export interface ReadingAuditResult {
   /** Distinct acknowledged readings. */
   readonly acknowledged: number;
   /** Acknowledged readings found in the database, with any value. */
@@ -40,10 +40,10 @@ const MISCOUNTED = ['minute', 'hour']
   .join(' UNION ALL ');
 
 /** Checks that the database holds every acknowledged reading unaltered and that the rollups match. */
-export async function compareReadings(
+export async function auditReadings(
   databaseUrl: string,
   readings: readonly LedgerReading[],
-): Promise<ReadingsVerdict> {
+): Promise<ReadingAuditResult> {
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC' });
   await client.connect();
   try {
@@ -56,7 +56,7 @@ export async function compareReadings(
       await insert(client, readings.slice(start, start + BATCH_SIZE));
     }
     await client.query('ANALYZE acknowledged');
-    const { rows } = await client.query<Omit<ReadingsVerdict, 'duplicated'>>(COMPARE);
+    const { rows } = await client.query<Omit<ReadingAuditResult, 'duplicated'>>(COMPARE);
     const [verdict] = rows;
     if (verdict === undefined) throw new Error('an aggregate without a row');
     const miscounted = await client.query<{ miscounted: number }>(MISCOUNTED);

@@ -2,9 +2,9 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
-import { compareAlerts } from '../audit/compare-alerts.ts';
-import { compareReadings } from '../audit/compare-readings.ts';
-import { ChaosRunner } from '../run-matrix.ts';
+import { auditAlerts } from '../audit/compare-alerts.ts';
+import { auditReadings } from '../audit/compare-readings.ts';
+import { ChaosRunner } from '../chaos-runner.ts';
 import { BreakableCluster } from '../stack/cluster-redis.ts';
 
 /** Output of `npm run chaos -- --failover <replicas> --json`. Counts are readings. */
@@ -59,8 +59,8 @@ export async function measureFailover(
     await load.stop();
     problems.push(...(await matrix.drain()), ...stack.takeProblems());
     const { readings, rejected } = load.ledger;
-    const verdict = await compareReadings(stack.databaseUrl, readings);
-    const { missed } = await compareAlerts(stack.databaseUrl, readings);
+    const verdict = await auditReadings(stack.databaseUrl, readings);
+    const { missed } = await auditAlerts(stack.databaseUrl, readings);
     alertsMissed += missed;
     for (const [code, packs] of rejected) problems.push(`${packs} packs were permanently rejected: ${code}`);
     if (verdict.altered + verdict.duplicated > 0) {

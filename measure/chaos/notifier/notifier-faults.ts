@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
-import { AlertSource } from '../../bench/fan-out/alert-source.ts';
+import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import type { FaultReport } from '../chaos-report.ts';
 import type { FaultDurations } from '../faults/fault.ts';
 import { openNotifierStack, NOTIFIER_RULE_ID, type NotifierStack } from './notifier-stack.ts';
@@ -56,7 +56,7 @@ export async function runNotifierFaults(
   if (faults.length === 0) return [];
   context.progress('starting a notifier with a mail server and a Redis of its own');
   await using stack = await openNotifierStack(context);
-  const source = new AlertSource(stack.redis.client, NOTIFIER_RULE_ID);
+  const source = new AlertGenerator(stack.redis.client, NOTIFIER_RULE_ID);
   const reports: FaultReport[] = [];
   for (const { name, inject } of faults) {
     if (context.stop.aborted) break;

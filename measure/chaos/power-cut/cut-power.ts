@@ -2,8 +2,8 @@ import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
-import { compareReadings } from '../audit/compare-readings.ts';
-import { ChaosRunner } from '../run-matrix.ts';
+import { auditReadings } from '../audit/compare-readings.ts';
+import { ChaosRunner } from '../chaos-runner.ts';
 import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
 import { SyncedFiles } from './synced-files.ts';
 
@@ -24,7 +24,7 @@ const BEFORE_MS = 8000;
 const QUICK_BEFORE_MS = 2000;
 
 /** Measures the acknowledged readings that Redis loses in a power cut. Workers are frozen, which is the worst case. */
-export async function cutPower(
+export async function simulatePowerCut(
   { fsync, isQuick }: { readonly fsync: FsyncPolicy; readonly isQuick: boolean },
   random: () => number,
   context: BenchContext,
@@ -48,7 +48,7 @@ export async function cutPower(
   for (const name of ['worker', 'worker-2'] as const) stack.member(name).resume();
   const problems = await matrix.drain();
   if (problems.length > 0) throw new Error(problems.join('; '));
-  const verdict = await compareReadings(stack.databaseUrl, load.ledger.readings);
+  const verdict = await auditReadings(stack.databaseUrl, load.ledger.readings);
   const { acknowledged, stored, lost, oldestLostUs } = verdict;
   return {
     ...{ fsync, acknowledged, stored, lost, unsynced_bytes: unsynced },

@@ -28,7 +28,7 @@ const PROFILES = [
 /** Larger inputs can nest deeply enough to overflow the stack, at different depths in the two decoders. */
 const MAX_COMPARED_BYTES = 500;
 
-export const cbor = createFuzzTarget('cbor', messages, (bytes) => {
+export const cborTarget = createFuzzTarget('cbor', messages, (bytes) => {
   for (const profile of PROFILES) {
     const parsed = parseCbor(bytes, { ...profile, tags: Tagged.preserve(18) });
     if (bytes.length > MAX_COMPARED_BYTES) continue;

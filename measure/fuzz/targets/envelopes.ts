@@ -106,7 +106,7 @@ const jwsMessages = withRareCases<Uint8Array>(
   fc.integer({ min: 1, max: 262_144 }).map((length) => Buffer.from(`${'A'.repeat(length)}.AA.AA`)),
 );
 
-export const jws = createFuzzTarget('jws', jwsMessages, (message) => {
+export const jwsTarget = createFuzzTarget('jws', jwsMessages, (message) => {
   const parsed = parseJwsEnvelope(message);
   assertValidResult(parsed);
   if (!parsed.ok) return;
@@ -170,7 +170,7 @@ const coseMessages = withRareCases<Uint8Array>(
   deepCbor,
 );
 
-export const cose = createFuzzTarget('cose', coseMessages, (message) => {
+export const coseTarget = createFuzzTarget('cose', coseMessages, (message) => {
   const parsed = parseCoseEnvelope(message);
   assertValidResult(parsed);
   if (!parsed.ok) return;

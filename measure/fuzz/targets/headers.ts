@@ -46,7 +46,7 @@ function valuesOf(given: Fields, name: string): readonly string[] {
 }
 
 /** Headers as uWebSockets.js passes them: lowercase names, with repeats preserved. */
-export const headers = createFuzzTarget('headers', fields, (given) => {
+export const headersTarget = createFuzzTarget('headers', fields, (given) => {
   const result = readHeaders({ forEach: (each) => given.forEach(([name, value]) => each(name, value)) });
   const repeated = [...Object.keys(ONCE_ONLY), 'content-length'].some((name) => valuesOf(given, name).length > 1);
   const bytes = given.reduce((sum, [name, value]) => sum + name.length + value.length + 4, 0);
@@ -73,7 +73,7 @@ const contentTypes = mutatedText(
   [';', ' ', '"', 'application/', '; charset=utf-8', ',', '\t'],
 );
 
-export const mediaTypes = createFuzzTarget('content-type', contentTypes, (text) => {
+export const mediaTypeTarget = createFuzzTarget('content-type', contentTypes, (text) => {
   const form = envelopeFormOf(text);
   const expected = Object.keys(KINDS).find((kind) => KINDS[kind]?.test(text.toLowerCase()));
   assert.equal(form?.kind, expected);

@@ -43,7 +43,7 @@ const requests = fc.record({
   contentDigest: often(http.contentDigest, mutatedText([http.contentDigest], DICTIONARY_PIECES)),
 });
 
-export const httpSignature = createFuzzTarget('http-signature', requests, (fields) => {
+export const httpSignatureTarget = createFuzzTarget('http-signature', requests, (fields) => {
   const claim = parseSignatureClaim(fields);
   assert.deepEqual(claim, parseGeneralClaim(fields), 'the fast path parses it differently');
   const request = parseSignedRequest({ ...fields, contentType: http.contentType }, TELEMETRY_PATH);

@@ -36,7 +36,7 @@ const PIECES = [
 const garbage = anyText({ maxLength: 140 });
 const near = (...corpus: readonly string[]) => fc.oneof({ weight: 4, arbitrary: mutatedText(corpus, PIECES) }, garbage);
 
-export const mqttTopic = createFuzzTarget(
+export const mqttTopicTarget = createFuzzTarget(
   'mqtt-topics',
   near(mqttTopics.telemetry(ID), mqttTopics.telemetry('dev-1')),
   (topic) => {
@@ -48,7 +48,7 @@ export const mqttTopic = createFuzzTarget(
   },
 );
 
-export const identifiers = createFuzzTarget(
+export const identifierTarget = createFuzzTarget(
   'identifiers',
   near(`${ID}/1`, '1818826260873217', API_KEY, possessionVector.enrolment.token),
   (text) => {
@@ -65,7 +65,7 @@ export const identifiers = createFuzzTarget(
 
 const PUBLIC_KEY = 'BGBoB8_MDZBoe_V6shw0SgwCtYC8l8FelA678cWU8YYXQkVcufYZyavSMx4oqdhlRjOAI42THdBerX8uhrjtY38';
 
-export const publicKeys = createFuzzTarget(
+export const publicKeyTarget = createFuzzTarget(
   'public-keys',
   near(PUBLIC_KEY, 'B'.padEnd(87, 'A'), 'B'.padEnd(87, '_')),
   (text) => {
@@ -94,7 +94,7 @@ const chains = fc.tuple(
   fc.array(near(...ADDRESSES), { maxLength: 3 }).map((hops) => hops.join(',')),
 );
 
-export const addresses = createFuzzTarget('addresses', chains, ([peer, forwardedFor]) => {
+export const addressTarget = createFuzzTarget('addresses', chains, ([peer, forwardedFor]) => {
   const network = parseNetwork(peer);
   const ours = parseNetwork('10.0.0.0/8');
   assert.ok(ours);

@@ -41,7 +41,7 @@ const bodies = fc.oneof(
   { weight: 1, arbitrary: jsonBytes },
 );
 
-export const registryRequests = createFuzzTarget('registry-requests', bodies, (content) => {
+export const registryRequestTarget = createFuzzTarget('registry-requests', bodies, (content) => {
   for (const schema of [enrolmentRequestSchema, keyRequestSchema]) {
     const parsed = parseRequestBody<unknown>(content, schema);
     if (!parsed.ok) {
@@ -60,7 +60,7 @@ const ENTRIES = [
 const entries = mutatedText(ENTRIES, ['null', '[]', '{}', '-1', '1e400', '"', ',', '}', '"__proto__":', '1.5', '99']);
 
 /** Redis entries, which an older or newer release may have written. */
-export const logEntries = createFuzzTarget('log-entries', entries, (json) => {
+export const streamEntryTarget = createFuzzTarget('log-entries', entries, (json) => {
   const pack = parseAdmittedPack(json);
   if (pack !== undefined) {
     assert.ok(pack.metric.every((index) => pack.metrics[index] !== undefined));

@@ -26,7 +26,7 @@ const WAVEFORM_PIECES = ['"vi_":', '"e_":22', '"dt_":1e-6', '[', ']', ',', '-', 
   Buffer.from(text),
 );
 
-export const senmlJson = createFuzzTarget(
+export const senmlJsonTarget = createFuzzTarget(
   'senml-json',
   fc.oneof(jsonBytes, mutated([Buffer.from(JSON.stringify(WAVEFORM))], WAVEFORM_PIECES)),
   (content) => {
@@ -92,7 +92,7 @@ const packBytes = withRareCases<Uint8Array>(
   deepCbor,
 );
 
-export const senmlCbor = createFuzzTarget('senml-cbor', packBytes, (content) => {
+export const senmlCborTarget = createFuzzTarget('senml-cbor', packBytes, (content) => {
   assertScannerAgrees(content, SENML_CBOR, PACK_CONTEXT);
   const parsed = parseSenmlCbor(content);
   if (parsed === undefined) return;
@@ -158,7 +158,7 @@ const odd = fc.dictionary(
 );
 const records = fc.array(fc.oneof({ weight: 3, arbitrary: good }, { weight: 1, arbitrary: odd }), { maxLength: 4 });
 
-export const senmlBoth = createFuzzTarget('senml-both', records, (pack) => {
+export const senmlEquivalenceTarget = createFuzzTarget('senml-both', records, (pack) => {
   const json = parseJson(Buffer.from(JSON.stringify(pack)));
   const cbor = parseSenmlCbor(encodeSenmlCbor(pack));
   assert.ok(json && cbor);

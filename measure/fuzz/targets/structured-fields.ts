@@ -90,15 +90,15 @@ function hasLooseBase64(text: string): boolean {
   return [...text.matchAll(/:(?=([A-Za-z0-9+/=]*):)/g)].some(([, base64 = '']) => !BASE64.test(base64));
 }
 
-export const structuredFields = createFuzzTarget('structured-fields', withRareCases(texts, long), (text) => {
+export const structuredFieldsTarget = createFuzzTarget('structured-fields', withRareCases(texts, long), (text) => {
   const members = parseDictionary(text);
-  const theirs = oracleAnswer(text);
+  const expected = oracleAnswer(text);
   if (members === undefined) {
-    if (theirs !== undefined)
-      assert.ok(NEWER_TYPE.test(text) || hasLooseBase64(text), 'refused, and accepted by the oracle');
+    if (expected !== undefined)
+      assert.ok(NEWER_TYPE.test(text) || hasLooseBase64(text), 'rejected, but accepted by the oracle');
     return;
   }
-  assert.deepEqual(plainOurs(members), theirs, 'the oracle reads it differently');
+  assert.deepEqual(plainOurs(members), expected, 'the oracle reads it differently');
   const again = members.map((member) => `${member.key}${separatorOf(member.text)}${member.text}`).join(', ');
   assert.deepEqual(parseDictionary(again), members, 'the text of the members is not what was read');
 });

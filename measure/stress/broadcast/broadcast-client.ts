@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { WebSocket } from 'ws';
 import { alertMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
-import { SOURCE_FILTERS } from '../../bench/fan-out/alert-source.ts';
+import { LOAD_TEST_FILTERS } from '../../bench/fan-out/alert-source.ts';
 
 const LIVE_WITHIN_MS = 20_000;
 
@@ -27,7 +27,7 @@ export class BroadcastClient implements Disposable {
     await once(this.#socket, 'open', { signal: deadline });
     // Wait until the token is accepted before subscribing.
     if (isWithToken) await this.#until('authenticated', deadline);
-    this.#socket.send(JSON.stringify({ type: 'subscribe', filters: SOURCE_FILTERS }));
+    this.#socket.send(JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS }));
     await this.#until('live', deadline);
     this.#isLive = true;
   }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { AlertSource } from '../../bench/fan-out/alert-source.ts';
+import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { loadRunFile } from '../../../platform/config/run-file.ts';
@@ -81,7 +81,7 @@ async function broadcast(
   { clients: count, alerts, token }: BroadcastOptions,
   { stop, progress }: BenchContext,
 ): Promise<BroadcastReport> {
-  const source = new AlertSource(redis, RULE);
+  const source = new AlertGenerator(redis, RULE);
   const clients: BroadcastClient[] = [];
   try {
     progress(`${count} clients over ${urls.length} broadcasters`);

@@ -28,7 +28,7 @@ export interface DiskReport {
   readonly clean_start_s: number;
 }
 
-export function isBounded(report: DiskReport): boolean {
+export function isDiskPassed(report: DiskReport): boolean {
   return (
     report.readings_stored > 0 &&
     report.peak_ratio <= MAX_PEAK_RATIO &&

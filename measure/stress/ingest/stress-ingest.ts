@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
 import { prepareScenarioFleet, type PreparedFleet } from '../../../firmware-sim/prepare-fleet.ts';
-import { explainFailure, formatSummary } from '../../../firmware-sim/report/format-summary.ts';
+import { explainRunFailure, formatRunSummary } from '../../../firmware-sim/report/format-summary.ts';
 import type { RunSummary } from '../../../firmware-sim/report/summary.ts';
 import { DeliveryTally } from '../../../firmware-sim/report/tally.ts';
 import { runFleet } from '../../../firmware-sim/run-fleet.ts';
@@ -86,6 +86,6 @@ async function sendTo(
     stop,
     abandon,
   });
-  const problem = explainFailure(summary, { tally, attackTally, url });
-  return { summary, text: formatSummary(summary).trimEnd(), problem };
+  const problem = explainRunFailure(summary, { tally, attackTally, url });
+  return { summary, text: formatRunSummary(summary).trimEnd(), problem };
 }

@@ -14,12 +14,12 @@ import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { AlertSource } from '../../bench/fan-out/alert-source.ts';
+import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
-import { WebhookCounter } from './hook-counter.ts';
+import { WebhookCounter } from './webhook-counter.ts';
 
 export interface NotifyOptions {
   readonly alerts: number;
@@ -141,7 +141,7 @@ async function raise(
   { count, everyMs, rule }: Storm,
   { stop }: BenchContext,
 ): Promise<ReadonlyMap<string, number>> {
-  const source = new AlertSource(redis, rule);
+  const source = new AlertGenerator(redis, rule);
   const raisedAt = new Map<string, number>();
   const startedMs = performance.now();
   for (let alert = 0; alert < count && !stop.aborted; alert += 1) {

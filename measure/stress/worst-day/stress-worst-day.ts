@@ -16,8 +16,8 @@ import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
-import { Receivers } from './receivers.ts';
-import { addSubscribers, addTown, STAFF } from './town.ts';
+import { NotificationReceivers } from './receivers.ts';
+import { addSubscribers, addTown, STAFF_EMAIL } from './town.ts';
 import { connectBenchDatabase } from '../../bench/private-database.ts';
 
 /** Output of `npm run stress -- worst-day --json`. Times are measured from the call that appends the alert. */
@@ -58,7 +58,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
   const { folder, guard, progress, stop: signal } = context;
   await using server = await PostgresServer.prepare(guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  await using receivers = await new Receivers().start();
+  await using receivers = await new NotificationReceivers().start();
   const postgres = new BreakableProcess('postgres', server.start, progress);
   const database = connectBenchDatabase(server.url);
   try {
@@ -114,7 +114,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
       delay(STORM_MS - KILL_BEFORE_MS).then(() => process.kill(doomed.pid, 'SIGKILL')),
     ]);
     const toSubscribers = (): number =>
-      new Set(receivers.mails.flatMap(({ id, to }) => (to === STAFF ? [] : [id]))).size;
+      new Set(receivers.mails.flatMap(({ id, to }) => (to === STAFF_EMAIL ? [] : [id]))).size;
     const waiting = subscribers - toSubscribers();
     // Just before the measured earthquake, so that every subscriber is being planned again.
     await alerts.append('updated', alerts.estimate('first'));
@@ -160,12 +160,12 @@ class Alerts {
   /** The last version of each alert, by id. */
   readonly last = new Map<string, number>();
   readonly #log: AlertLog;
-  readonly #receivers: Receivers;
+  readonly #receivers: NotificationReceivers;
   readonly #signal: AbortSignal;
   readonly #earthquakes = new Map<string, Partial<TransitionRequest['transition']>>();
   #causes = 0;
 
-  constructor(log: AlertLog, receivers: Receivers, signal: AbortSignal) {
+  constructor(log: AlertLog, receivers: NotificationReceivers, signal: AbortSignal) {
     this.#log = log;
     this.#receivers = receivers;
     this.#signal = signal;
@@ -221,7 +221,7 @@ class Alerts {
     const id = await this.append('raised', this.estimate(subject));
     const { posts, mails } = this.#receivers;
     const post = () => posts.find(({ path, alert }) => path === '/siren' && alert === id);
-    const mail = () => mails.find(({ to, alert }) => to === STAFF && alert === id);
+    const mail = () => mails.find(({ to, alert }) => to === STAFF_EMAIL && alert === id);
     await until(() => post() !== undefined && mail() !== undefined, this.#signal);
     const since = (atMs = performance.now()): number => Math.round(atMs - askedMs);
     return { sirenMs: since(post()?.atMs), staffMs: since(mail()?.atMs) };
@@ -229,7 +229,11 @@ class Alerts {
 }
 
 /** A summary does not list every alert, so staff coverage is derived from the recorded deliveries that arrived. */
-async function checkHistory(database: Pool, { posts, mails }: Receivers, alerts: ReadonlyMap<string, number>) {
+async function checkHistory(
+  database: Pool,
+  { posts, mails }: NotificationReceivers,
+  alerts: ReadonlyMap<string, number>,
+) {
   const { rows } = await database.query<{ id: string; alert: string; route: string | null }>(
     `SELECT coalesce(told_as, id) AS id, alert_id AS alert, route_id AS route FROM deliveries WHERE state = 'delivered'`,
   );

@@ -10,14 +10,14 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { ADMIN, valueOf } from '../../../tests/support/control.ts';
 import { EPICENTRE, storeQuorums } from '../../../tests/support/earthquakes.ts';
-import type { Receivers } from './receivers.ts';
+import type { NotificationReceivers } from './receivers.ts';
 
-export const STAFF = 'duty@example.org';
+export const STAFF_EMAIL = 'duty@example.org';
 
 /** An earthquake rule with its stations, and a route with default settings to each of: staff, a siren, a hanging webhook. */
-export async function addTown(stores: ChannelStores, receivers: Receivers): Promise<void> {
+export async function addTown(stores: ChannelStores, receivers: NotificationReceivers): Promise<void> {
   await storeQuorums(stores.database);
-  valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse({ handle: 'duty', email: STAFF, zones: null })));
+  valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse({ handle: 'duty', email: STAFF_EMAIL, zones: null })));
   const server = { host: '127.0.0.1', port: receivers.mailPort, security: 'none', from: 'alerts@example.org' };
   for (const channel of [
     { kind: 'email', name: 'mail', ...server },

@@ -10,8 +10,8 @@ import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { startRedis } from '../../support/redis.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
-import { compareAlerts, compareStream, readNewestAlertCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
-import { compareReadings } from '../../../measure/chaos/audit/compare-readings.ts';
+import { auditAlerts, auditAlertStream, readNewestAlertCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
+import { auditReadings } from '../../../measure/chaos/audit/compare-readings.ts';
 import type { LedgerReading } from '../../../measure/chaos/load/phase-ledger.ts';
 import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../../../measure/chaos/load/probe-rule.ts';
 
@@ -39,19 +39,19 @@ after(async () => {
 });
 
 test('a store that has what was acknowledged is found sound', async () => {
-  assert.deepEqual(await compareReadings(made.url, READINGS), SOUND);
+  assert.deepEqual(await auditReadings(made.url, READINGS), SOUND);
 });
 
 test('an acknowledged reading that is not there is lost', async () => {
   const other = { device: 'dev-1', metric: 'x', timeUs: START_US + 9, value: 1 };
   const unknown = { device: 'dev-2', metric: 'x', timeUs: START_US, value: 1 };
-  const verdict = await compareReadings(made.url, [...READINGS, other, unknown]);
+  const verdict = await auditReadings(made.url, [...READINGS, other, unknown]);
   assert.deepEqual(verdict, { ...SOUND, acknowledged: 6, lost: 2, oldestLostUs: START_US });
 });
 
 test('a reading that is there with another value is altered', async () => {
   const changed = READINGS.map((reading, index) => (index === 2 ? { ...reading, value: 7 } : reading));
-  assert.deepEqual(await compareReadings(made.url, changed), { ...SOUND, altered: 1 });
+  assert.deepEqual(await auditReadings(made.url, changed), { ...SOUND, altered: 1 });
 });
 
 for (const { what, change, undo, duplicated } of [
@@ -70,7 +70,7 @@ for (const { what, change, undo, duplicated } of [
 ]) {
   test(what, async () => {
     await database.query(change);
-    assert.deepEqual(await compareReadings(made.url, READINGS), { ...SOUND, duplicated });
+    assert.deepEqual(await auditReadings(made.url, READINGS), { ...SOUND, duplicated });
     await database.query(undo);
   });
 }
@@ -83,7 +83,7 @@ test('alerts that were not raised or cleared are found', async () => {
     value,
   }));
   const expect = (missed: number) => ({ expected: 3, missed, slowestS: 0, slowestAfterAcknowledgementS: 0 });
-  assert.deepEqual(await compareAlerts(made.url, [...READINGS, ...probes]), expect(3));
+  assert.deepEqual(await auditAlerts(made.url, [...READINGS, ...probes]), expect(3));
 
   const store = new AlertStore(database);
   const transition = (kind: 'raised' | 'cleared', alert: number, version: number, atUs: number) =>
@@ -92,9 +92,9 @@ test('alerts that were not raised or cleared are found', async () => {
     { cursor: '1-0', transition: transition('raised', 1, 1, START_US) },
     { cursor: '2-0', transition: transition('cleared', 1, 2, START_US + 1) },
   ]);
-  assert.deepEqual(await compareAlerts(made.url, probes), expect(1));
+  assert.deepEqual(await auditAlerts(made.url, probes), expect(1));
   await store.store([{ cursor: '3-0', transition: transition('raised', 2, 1, START_US + 2) }]);
-  assert.deepEqual(await compareAlerts(made.url, probes), expect(0));
+  assert.deepEqual(await auditAlerts(made.url, probes), expect(0));
 });
 
 test('a transition that went out twice is found on the stream, and one that no reading explains', async () => {
@@ -115,9 +115,9 @@ test('a transition that went out twice is found on the stream, and one that no r
   }));
   await add('raised', START_US);
   await add('cleared', START_US + 1);
-  assert.deepEqual(await compareStream(redis, cursor, probes), { doubled: 0, unexplained: 0 });
+  assert.deepEqual(await auditAlertStream(redis, cursor, probes), { doubled: 0, unexplained: 0 });
   await add('raised', START_US);
   await add('raised', START_US + 5);
-  assert.deepEqual(await compareStream(redis, cursor, probes), { doubled: 1, unexplained: 1 });
+  assert.deepEqual(await auditAlertStream(redis, cursor, probes), { doubled: 1, unexplained: 1 });
   redis.disconnect();
 });

@@ -4,9 +4,9 @@ import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { ATTACK_KINDS } from '../../../firmware-sim/attack/attack-kind.ts';
 import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
 import { FloodAllowance } from '../../../firmware-sim/attack/flood-allowance.ts';
-import { createAttackGenerator } from '../../../firmware-sim/attack/forge.ts';
+import { createAttackGenerator } from '../../../firmware-sim/attack/attack-generators.ts';
 import { planAttackers } from '../../../firmware-sim/attack/plan-attackers.ts';
-import { ACCEPTED, BLOCKED, rejectionOutcome } from '../../../firmware-sim/attack/required-outcome.ts';
+import { ACCEPTED_OUTCOME, BLOCKED_OUTCOME, rejectionOutcome } from '../../../firmware-sim/attack/required-outcome.ts';
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { device } from './device-fixture.ts';
 
@@ -41,9 +41,9 @@ for (const kind of ATTACK_KINDS) {
     for (let turn = 0; turn < 12; turn += 1) {
       const codes = forge()?.required.map(({ code }) => code) ?? [];
       assert.ok(codes.length > 0);
-      const known: readonly string[] = [...PROBLEM_CODES, BLOCKED.code, ACCEPTED.code];
+      const known: readonly string[] = [...PROBLEM_CODES, BLOCKED_OUTCOME.code, ACCEPTED_OUTCOME.code];
       assert.ok(codes.every((code) => known.includes(code)));
-      assert.equal(codes.includes(ACCEPTED.code), kind === 'flood');
+      assert.equal(codes.includes(ACCEPTED_OUTCOME.code), kind === 'flood');
     }
   });
 }
@@ -58,7 +58,7 @@ test('an attack that is accepted, or refused for another reason than the require
   const tally = new AttackTally();
   tally.record('stale', rejectionOutcome('timestamp-skew'), [rejectionOutcome('timestamp-skew')]);
   tally.record('stale', rejectionOutcome('signature-invalid'), [rejectionOutcome('timestamp-skew')]);
-  tally.record('stale', ACCEPTED, [rejectionOutcome('timestamp-skew')]);
+  tally.record('stale', ACCEPTED_OUTCOME, [rejectionOutcome('timestamp-skew')]);
   tally.record('stale', { status: 400, code: 'timestamp-skew' }, [rejectionOutcome('timestamp-skew')]);
   assert.deepEqual([tally.sent, tally.accepted, tally.unexpected, tally.withinAllowance], [4, 1, 3, 0]);
   assert.equal(tally.byCode.get('timestamp-skew'), 2);
@@ -66,8 +66,8 @@ test('an attack that is accepted, or refused for another reason than the require
 
 test('what a flood may send is honest, what the limit refuses is an attack, and what passes beyond the limit was accepted', () => {
   const tally = new AttackTally();
-  const required = [ACCEPTED, rejectionOutcome('quota-exceeded')];
-  for (let sent = 0; sent < 10; sent += 1) tally.record('flood', ACCEPTED, required);
+  const required = [ACCEPTED_OUTCOME, rejectionOutcome('quota-exceeded')];
+  for (let sent = 0; sent < 10; sent += 1) tally.record('flood', ACCEPTED_OUTCOME, required);
   tally.record('flood', rejectionOutcome('quota-exceeded'), required);
   assert.deepEqual([tally.sent, tally.accepted, tally.unexpected, tally.withinAllowance], [1, 0, 0, 10]);
   tally.recordOverLimit('flood', 3);

@@ -1,5 +1,13 @@
 import { createDashboard, sqlVariable } from '../dashboard.ts';
-import { map, quantiles, sqlStat, sqlTimeSeries, stat, table, timeSeries } from '../panels.ts';
+import {
+  geomapPanel,
+  quantileQueries,
+  sqlStatPanel,
+  sqlTimeSeriesPanel,
+  statPanel,
+  tablePanel,
+  timeSeriesPanel,
+} from '../panels.ts';
 
 const SEVERITIES = { Extreme: 'dark-red', Severe: 'red', Moderate: 'orange', Minor: 'yellow', Unknown: 'gray' };
 
@@ -15,7 +23,7 @@ export const alertsDashboard = createDashboard({
       title: 'Overview',
       lines: [
         [
-          sqlStat({
+          sqlStatPanel({
             title: 'Active',
             description: 'Active alerts, excluding exercises and tests.',
             sql: `SELECT count(*) AS active FROM alerts WHERE state = 'active' AND status = 'Actual' AND rule_id IN ($rule)`,
@@ -24,7 +32,7 @@ export const alertsDashboard = createDashboard({
               [1, 'red'],
             ],
           }),
-          sqlStat({
+          sqlStatPanel({
             title: 'Unacknowledged',
             description: 'Active alerts that are not acknowledged, exercises included.',
             sql: `SELECT count(*) AS open FROM alerts WHERE state = 'active' AND acknowledged_at IS NULL AND rule_id IN ($rule)`,
@@ -33,7 +41,7 @@ export const alertsDashboard = createDashboard({
               [1, 'orange'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Detection latency (p99)',
             description: 'From the reading to the alert, 99th percentile.',
             unit: 's',
@@ -49,7 +57,7 @@ export const alertsDashboard = createDashboard({
               [1, 'red'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Delivery latency (p99)',
             description: 'From the alert to its delivery, 99th percentile.',
             unit: 's',
@@ -65,13 +73,13 @@ export const alertsDashboard = createDashboard({
               [1, 'red'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Subscribers',
             description: 'Connected now, over WebSocket and server-sent events.',
             unit: 'short',
             queries: [{ expr: 'sum(ws_connections) + sum(sse_connections)', legend: '' }],
           }),
-          stat({
+          statPanel({
             title: 'Connected broadcasters',
             description:
               'Share of broadcasters connected to the alert stream. Disconnected ones warn their subscribers.',
@@ -84,7 +92,7 @@ export const alertsDashboard = createDashboard({
           }),
         ],
         [
-          map({
+          geomapPanel({
             title: 'Alerts',
             description: 'Alerts with a position that were active in the time range, by severity.',
             colors: SEVERITIES,
@@ -95,7 +103,7 @@ export const alertsDashboard = createDashboard({
           }),
         ],
         [
-          table({
+          tablePanel({
             title: 'Alerts',
             description: 'Newest first.',
             sql: `SELECT raised_at, severity, headline, subject, rule_id AS rule, status, state, version, acknowledged_by, ended_at, id
@@ -108,13 +116,13 @@ export const alertsDashboard = createDashboard({
       title: 'Detection',
       lines: [
         [
-          sqlTimeSeries({
+          sqlTimeSeriesPanel({
             title: 'Raised, by severity',
             description: 'New alerts.',
             sql: `SELECT date_bin('1 minute', raised_at, 'epoch') AS time, severity AS metric, count(*) AS value
   FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) GROUP BY 1, 2 ORDER BY 1`,
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Transitions',
             description: 'By rule kind and transition kind.',
             unit: 'cps',
@@ -129,22 +137,22 @@ export const alertsDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Detection latency',
             description: 'From the acceptance of the reading to the alert.',
             unit: 's',
-            queries: quantiles('alert_decision_seconds'),
+            queries: quantileQueries('alert_decision_seconds'),
           }),
         ],
         [
-          table({
+          tablePanel({
             title: 'Rules',
             description: 'Alerts raised per rule in the time range, and how many are still active.',
             sql: `SELECT rule_id AS rule, count(*) AS raised, count(*) FILTER (WHERE state = 'active') AS active,
        count(*) FILTER (WHERE state = 'cancelled') AS cancelled, max(raised_at) AS last_at
   FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) GROUP BY 1 ORDER BY 2 DESC`,
           }),
-          table({
+          tablePanel({
             title: 'Recent transitions',
             description: 'The last 100 transitions and who caused them.',
             sql: `SELECT t.decided_at, t.kind, a.severity, a.subject, a.rule_id AS rule, t.version, t.actor, t.note
@@ -158,7 +166,7 @@ export const alertsDashboard = createDashboard({
       title: 'Subscribers',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Connections',
             description: 'Open connections, distinct filter sets, and connections waiting for admission.',
             unit: 'short',
@@ -169,13 +177,13 @@ export const alertsDashboard = createDashboard({
               { expr: 'sum(ws_waiting_connections)', legend: 'waiting' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Delivery latency',
             description: 'From the alert to its delivery. Rises when a broadcaster loses Redis.',
             unit: 's',
-            queries: quantiles('alert_delivery_seconds'),
+            queries: quantileQueries('alert_delivery_seconds'),
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Resumes and gaps',
             description: '`complete` is normal; each gap is a subscriber that may have missed alerts.',
             unit: 'reqps',
@@ -186,7 +194,7 @@ export const alertsDashboard = createDashboard({
           }),
         ],
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Closed connections',
             description: 'By close code; 1006 is a network failure or a slow consumer.',
             unit: 'reqps',
@@ -195,7 +203,7 @@ export const alertsDashboard = createDashboard({
               { expr: 'sum(rate(ws_slow_consumer_closed_total[$__rate_interval]))', legend: 'slow consumer' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Late transitions',
             description: 'Transitions missed on Pub/Sub and recovered from the stream, and stream resets.',
             unit: 'cps',
@@ -212,7 +220,7 @@ export const alertsDashboard = createDashboard({
       title: 'Notifications and jobs',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Notification attempts',
             description: 'Delivery attempts by outcome.',
             unit: 'cps',
@@ -220,13 +228,13 @@ export const alertsDashboard = createDashboard({
               { expr: 'sum by (outcome) (rate(notify_attempts_total[$__rate_interval]))', legend: '{{outcome}}' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Notification latency',
             description: 'From due time to successful delivery.',
             unit: 's',
-            queries: quantiles('notify_delivery_seconds'),
+            queries: quantileQueries('notify_delivery_seconds'),
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Queued notifications',
             description: 'Notifications that are due, by channel. The console shows why a channel is failing.',
             unit: 'short',
@@ -234,7 +242,7 @@ export const alertsDashboard = createDashboard({
           }),
         ],
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Jobs',
             description: 'Running and queued backtests and imports.',
             unit: 'short',
@@ -243,7 +251,7 @@ export const alertsDashboard = createDashboard({
               { expr: 'max(jobs_waiting)', legend: 'waiting' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Job outcomes',
             description: 'By kind and outcome. The console shows why a job was rejected or failed.',
             unit: 'short',
@@ -254,11 +262,11 @@ export const alertsDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Job duration',
             description: 'From start to end, limited by TELLTALE_JOBS_TIME_LIMIT_S.',
             unit: 's',
-            queries: quantiles('jobs_run_seconds'),
+            queries: quantileQueries('jobs_run_seconds'),
           }),
         ],
       ],

@@ -1,5 +1,12 @@
 import { createDashboard, sqlVariable } from '../dashboard.ts';
-import { map, quantiles, sqlStat, sqlTimeSeries, table, timeSeries } from '../panels.ts';
+import {
+  geomapPanel,
+  quantileQueries,
+  sqlStatPanel,
+  sqlTimeSeriesPanel,
+  tablePanel,
+  timeSeriesPanel,
+} from '../panels.ts';
 
 /**
  * Devices in the selected zones; `none` selects those outside all zones. The join is driven from zones through the
@@ -31,17 +38,17 @@ export const fleetDashboard = createDashboard({
       title: 'Overview',
       lines: [
         [
-          sqlStat({
+          sqlStatPanel({
             title: 'Devices',
             description: 'Registered devices.',
             sql: `SELECT count(*) AS devices FROM ${SELECTED_DEVICES}`,
           }),
-          sqlStat({
+          sqlStatPanel({
             title: 'Online',
             description: 'Seen in the last five minutes.',
             sql: `SELECT count(*) AS online FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at > now() - interval '5 minutes'`,
           }),
-          sqlStat({
+          sqlStatPanel({
             title: 'Offline',
             description: 'Seen before, but not in the last five minutes.',
             sql: `SELECT count(*) AS offline FROM ${SELECTED_DEVICES} ${LAST_SEEN} WHERE newest.at <= now() - interval '5 minutes'`,
@@ -50,14 +57,14 @@ export const fleetDashboard = createDashboard({
               [1, 'orange'],
             ],
           }),
-          sqlStat({
+          sqlStatPanel({
             title: 'Disabled',
             description: 'Disabled by an operator; their messages are rejected.',
             sql: `SELECT count(*) AS disabled FROM ${SELECTED_DEVICES} WHERE disabled`,
           }),
         ],
         [
-          map({
+          geomapPanel({
             title: 'Devices',
             description: 'Latest position of each device, coloured by status.',
             colors: { online: 'green', offline: 'orange', 'never seen': 'gray', disabled: 'red' },
@@ -82,7 +89,7 @@ export const fleetDashboard = createDashboard({
       title: 'Readings',
       lines: [
         [
-          sqlTimeSeries({
+          sqlTimeSeriesPanel({
             title: 'Readings per minute, by metric',
             description: 'Stored readings, by device timestamp.',
             sql: `SELECT m.time AS time, metrics.name AS metric, sum(m.readings) AS value
@@ -90,7 +97,7 @@ export const fleetDashboard = createDashboard({
  WHERE $__timeFilter(m.time)
  GROUP BY 1, 2 ORDER BY 1`,
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Messages by zone',
             description: 'Messages evaluated by rules. A zone without messages fires TelltaleSilentZone.',
             unit: 'cps',
@@ -103,21 +110,21 @@ export const fleetDashboard = createDashboard({
       title: 'Clock skew and offline devices',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Device clock skew',
             description:
               'Arrival time minus device time, including network delay. If all devices are equally skewed, check the server clock.',
             unit: 's',
-            queries: quantiles('clock_skew_seconds', undefined, [0.05, 0.5, 0.95]),
+            queries: quantileQueries('clock_skew_seconds', undefined, [0.05, 0.5, 0.95]),
           }),
-          table({
+          tablePanel({
             title: 'Largest clock skew',
             description: 'Milliseconds behind the platform, smoothed.',
             sql: `SELECT c.device_id AS device, c.offset_ms, c.lowest_ms, c.highest_ms, c.envelopes, c.updated_at
   FROM device_clocks c JOIN ${SELECTED_DEVICES} ON d.id = c.device_id
  ORDER BY abs(c.offset_ms) DESC LIMIT 50`,
           }),
-          table({
+          tablePanel({
             title: 'Last seen',
             description: 'Longest offline first.',
             sql: `SELECT d.id AS device, d.site, d.owner, d.class, newest.at AS last_seen

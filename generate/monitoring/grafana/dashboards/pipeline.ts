@@ -1,5 +1,5 @@
 import { createDashboard, labelVariable } from '../dashboard.ts';
-import { quantiles, stat, timeSeries } from '../panels.ts';
+import { quantileQueries, statPanel, timeSeriesPanel } from '../panels.ts';
 
 export const pipelineDashboard = createDashboard({
   uid: 'telltale-pipeline',
@@ -13,13 +13,13 @@ export const pipelineDashboard = createDashboard({
       title: 'Overview',
       lines: [
         [
-          stat({
+          statPanel({
             title: 'Accepted',
             description: 'Readings acknowledged per second.',
             unit: 'cps',
             queries: [{ expr: 'sum(rate(ingest_readings_total[$__rate_interval]))', legend: '' }],
           }),
-          stat({
+          statPanel({
             title: 'Stored',
             description: 'Readings stored per second; should match the accepted rate.',
             unit: 'cps',
@@ -30,7 +30,7 @@ export const pipelineDashboard = createDashboard({
               },
             ],
           }),
-          stat({
+          statPanel({
             title: 'Rejected',
             description: 'Share of messages rejected. The security dashboard shows the error codes.',
             unit: 'percentunit',
@@ -46,7 +46,7 @@ export const pipelineDashboard = createDashboard({
               [0.1, 'red'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Storage backlog',
             description: 'Unstored entries across all shards.',
             unit: 'short',
@@ -57,7 +57,7 @@ export const pipelineDashboard = createDashboard({
               [100_000, 'red'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Detection lag',
             description: 'How far rule evaluation is behind ingest; alerts are delayed by this much.',
             unit: 's',
@@ -68,7 +68,7 @@ export const pipelineDashboard = createDashboard({
               [5, 'red'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Dead letters',
             description: 'Entries that could not be stored and must be replayed or discarded.',
             unit: 'short',
@@ -85,20 +85,20 @@ export const pipelineDashboard = createDashboard({
       title: 'Ingest',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Messages by outcome',
             description: 'By response code.',
             unit: 'reqps',
             isStacked: true,
             queries: [{ expr: 'sum by (code) (rate(ingest_requests_total[$__rate_interval]))', legend: '{{code}}' }],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Response time',
             description: 'From the request headers to the response, which is sent once the message is on disk.',
             unit: 's',
-            queries: quantiles('ingest_request_duration_seconds', 'transport'),
+            queries: quantileQueries('ingest_request_duration_seconds', 'transport'),
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Load shedding',
             description: '503 responses by cause. Normally zero.',
             unit: 'reqps',
@@ -108,7 +108,7 @@ export const pipelineDashboard = createDashboard({
           }),
         ],
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Connections and in-flight messages',
             description: 'HTTP connections from devices, and connections from ingest to the MQTT broker.',
             unit: 'short',
@@ -119,21 +119,21 @@ export const pipelineDashboard = createDashboard({
               { expr: 'sum(rate(ingest_mqtt_retries_total[$__rate_interval]))', legend: 'MQTT retries per second' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Verification',
             description: 'Time to verify a batch of up to 16 envelopes, and the queue depth.',
             unit: 's',
             queries: [
-              ...quantiles('signature_verify_duration_seconds'),
+              ...quantileQueries('signature_verify_duration_seconds'),
               { expr: 'sum(verify_queue_depth)', legend: 'queued envelopes (count)' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Admission',
             description: 'Time to write a batch of up to 64 envelopes to Redis, including fsync, and the queue depth.',
             unit: 's',
             queries: [
-              ...quantiles('admit_duration_seconds'),
+              ...quantileQueries('admit_duration_seconds'),
               { expr: 'sum(admit_queue_depth)', legend: 'queued envelopes (count)' },
             ],
           }),
@@ -144,7 +144,7 @@ export const pipelineDashboard = createDashboard({
       title: 'Worker',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Storage backlog by shard',
             description: 'Entries that still have to be stored.',
             unit: 'short',
@@ -155,14 +155,14 @@ export const pipelineDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Stream lag',
             description:
               'Age of the oldest pending entry, by stream: readings, alerts, device requests and security events.',
             unit: 's',
             queries: [{ expr: 'max by (stream) (stream_lag_seconds)', legend: '{{stream}}' }],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Detection lag by shard',
             description: 'Rule evaluation lag by shard, and trigger association lag. Below 2 s is normal.',
             unit: 's',
@@ -173,19 +173,19 @@ export const pipelineDashboard = createDashboard({
           }),
         ],
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Batch write time',
             description: 'Time to store one batch of readings in PostgreSQL.',
             unit: 's',
-            queries: quantiles('persist_batch_duration_seconds'),
+            queries: quantileQueries('persist_batch_duration_seconds'),
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Batch size',
             description: 'Readings per batch. Small batches are normal under light load.',
             unit: 'short',
-            queries: quantiles('persist_batch_rows'),
+            queries: quantileQueries('persist_batch_rows'),
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Database connections',
             description: 'By pool: `store` is for readings, `write` for other writes, `read` for the registry.',
             unit: 'short',
@@ -196,20 +196,20 @@ export const pipelineDashboard = createDashboard({
           }),
         ],
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Leases',
             description: 'Leases held by each worker.',
             unit: 'short',
             isStacked: true,
             queries: [{ expr: 'sum by (instance, lease) (leases_held)', legend: '{{instance}} {{lease}}' }],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Failing loops',
             description: 'Failed iterations of background loops, which are retried. Normally zero.',
             unit: 'ops',
             queries: [{ expr: 'sum by (loop) (rate(loop_failures_total[$__rate_interval]))', legend: '{{loop}}' }],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Registry',
             description: 'Staleness of the registry projection in Redis, and how many versions ingest is behind.',
             unit: 's',
@@ -228,7 +228,7 @@ export const pipelineDashboard = createDashboard({
       title: 'Processes',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'CPU usage',
             description: 'In cores. The main thread can use at most one; verify threads add to that.',
             unit: 'short',
@@ -239,7 +239,7 @@ export const pipelineDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Event loop lag',
             description: 'Event loop delay, 99th percentile.',
             unit: 's',
@@ -250,7 +250,7 @@ export const pipelineDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Memory',
             description: 'Resident set size.',
             unit: 'bytes',
@@ -261,7 +261,7 @@ export const pipelineDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Redis connections',
             description: '1 if connected, 0 if down.',
             unit: 'short',

@@ -1,5 +1,5 @@
 import { createDashboard, labelVariable } from '../dashboard.ts';
-import { sqlTimeSeries, stat, table, timeSeries } from '../panels.ts';
+import { sqlTimeSeriesPanel, statPanel, tablePanel, timeSeriesPanel } from '../panels.ts';
 
 export const securityDashboard = createDashboard({
   uid: 'telltale-security',
@@ -13,7 +13,7 @@ export const securityDashboard = createDashboard({
       title: 'Overview',
       lines: [
         [
-          stat({
+          statPanel({
             title: 'Authentication failures',
             description: 'Messages per second with an invalid signature or an unknown API key.',
             unit: 'reqps',
@@ -29,7 +29,7 @@ export const securityDashboard = createDashboard({
               [1, 'red'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Blocked sources',
             description: 'Addresses, and device and address pairs, that are blocked after repeated failures.',
             unit: 'short',
@@ -39,19 +39,19 @@ export const securityDashboard = createDashboard({
               [1, 'orange'],
             ],
           }),
-          stat({
+          statPanel({
             title: 'Suspicious sources',
             description: 'Sources with recent failures.',
             unit: 'short',
             queries: [{ expr: 'max(ingest_suspects)', legend: '' }],
           }),
-          stat({
+          statPanel({
             title: 'Blocked networks',
             description: 'Networks blocked by operators.',
             unit: 'short',
             queries: [{ expr: 'max(ingest_blocked_networks)', legend: '' }],
           }),
-          stat({
+          statPanel({
             title: 'Dropped events',
             description: 'Security events dropped since process start because Redis was unavailable.',
             unit: 'short',
@@ -68,7 +68,7 @@ export const securityDashboard = createDashboard({
       title: 'Rejections',
       lines: [
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Rejected messages by code',
             description: 'The codes are explained in docs/protocol.md.',
             unit: 'reqps',
@@ -80,14 +80,14 @@ export const securityDashboard = createDashboard({
               },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Rate-limited messages',
             description: 'By rate limit policy.',
             unit: 'reqps',
             isStacked: true,
             queries: [{ expr: 'sum by (policy) (rate(rate_limited_total[$__rate_interval]))', legend: '{{policy}}' }],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'New blocks',
             description: 'By scope: an address, or a device at an address.',
             unit: 'short',
@@ -97,7 +97,7 @@ export const securityDashboard = createDashboard({
           }),
         ],
         [
-          timeSeries({
+          timeSeriesPanel({
             title: 'Rejected subscribers',
             description: 'Rejected connections by reason, and protocol errors by code.',
             unit: 'reqps',
@@ -106,7 +106,7 @@ export const securityDashboard = createDashboard({
               { expr: 'sum by (code) (rate(ws_errors_total[$__rate_interval]))', legend: 'error {{code}}' },
             ],
           }),
-          timeSeries({
+          timeSeriesPanel({
             title: 'Registry requests',
             description: 'Enrolments and new keys, by outcome.',
             unit: 'reqps',
@@ -124,14 +124,14 @@ export const securityDashboard = createDashboard({
       title: 'Security events',
       lines: [
         [
-          sqlTimeSeries({
+          sqlTimeSeriesPanel({
             title: 'Events by kind',
             description: 'Similar failures are grouped into one event every 10 s.',
             sql: `SELECT date_bin('1 minute', at, 'epoch') AS time, kind AS metric, sum(coalesce((detail->>'count')::bigint, 1)) AS value
   FROM security_events WHERE $__timeFilter(at) GROUP BY 1, 2 ORDER BY 1`,
             width: 10,
           }),
-          table({
+          tablePanel({
             title: 'Latest events',
             description: 'The address is null if it is unknown (MQTT).',
             sql: `SELECT at, kind, device_id AS device, host(address) AS address, code, actor, detail::text AS detail
@@ -140,14 +140,14 @@ export const securityDashboard = createDashboard({
           }),
         ],
         [
-          table({
+          tablePanel({
             title: 'Sources',
             description: 'Addresses by number of failures.',
             sql: `SELECT host(address) AS address, sum(coalesce((detail->>'count')::bigint, 1)) AS failures,
        count(DISTINCT device_id) AS devices, array_to_string(array_agg(DISTINCT kind), ', ') AS kinds, max(at) AS last_at
   FROM security_events WHERE $__timeFilter(at) AND address IS NOT NULL GROUP BY 1 ORDER BY 2 DESC LIMIT 50`,
           }),
-          table({
+          tablePanel({
             title: 'Devices',
             description: 'Devices with the most failures. The sender may have been impersonating the device.',
             sql: `SELECT device_id AS device, sum(coalesce((detail->>'count')::bigint, 1)) AS failures,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { test, type TestContext } from 'node:test';
-import { ClosedLoop, type ClosedLoopOptions, type LoadResult } from '../../../../measure/bench/load/closed-loop.ts';
+import { ClosedLoopLoad, type ClosedLoopOptions, type LoadResult } from '../../../../measure/bench/load/closed-loop.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 type Answer = (response: ServerResponse, count: number) => void;
@@ -37,7 +37,7 @@ const requestsOf = (connection: number, count: number): Buffer[] =>
 function load(port: number, options: Partial<ClosedLoopOptions>): Promise<LoadResult> {
   const requests = [requestsOf(0, 300), requestsOf(1, 300)];
   const stop = new AbortController().signal;
-  return new ClosedLoop({ port, requests, warmUpMs: 50, windowMs: 200, stop, ...options }).run();
+  return new ClosedLoopLoad({ port, requests, warmUpMs: 50, windowMs: 200, stop, ...options }).run();
 }
 
 test('each request is sent once and in order, and only those of the window make the rate', async (t) => {

@@ -4,7 +4,7 @@ import { readRules } from '../../../../cli/rules-file.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { listFalseAlertCases } from '../../../../measure/bench/false-alerts/cases.ts';
 import { sitesAt } from '../../../../measure/bench/false-alerts/networks.ts';
-import { countAlerts, runDisturbed } from '../../../../measure/bench/false-alerts/run-disturbed.ts';
+import { countAlerts, runWithDisturbances } from '../../../../measure/bench/false-alerts/run-disturbed.ts';
 import { simulateDay } from '../../../../measure/bench/false-alerts/simulated-day.ts';
 
 const SHIPPED = readRules('deploy/rules/earthquake.json');
@@ -19,8 +19,8 @@ const NAIVE: readonly Rule[] = [
 
 for (const run of listFalseAlertCases().filter(({ name }) => name.endsWith(' 0.3 km apart, two-sensor network'))) {
   test(`${run.name}: fools a naive rule, but not the shipped ones`, () => {
-    assert.ok(countAlerts(runDisturbed(run, NAIVE)) > 0);
-    assert.equal(countAlerts(runDisturbed(run, SHIPPED)), 0);
+    assert.ok(countAlerts(runWithDisturbances(run, NAIVE)) > 0);
+    assert.equal(countAlerts(runWithDisturbances(run, SHIPPED)), 0);
   });
 }
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseBenchOptions } from '../../../../measure/bench/bench-options.ts';
-import { growthOf, type ScalingCurve } from '../../../../measure/bench/growth/curve.ts';
+import { costRatioOf, type ScalingCurve } from '../../../../measure/bench/growth/curve.ts';
 import { drawChart } from '../../../../measure/bench/growth/draw-chart.ts';
-import { withGrowthTable } from '../../../../measure/bench/growth/write-figures.ts';
+import { withGrowthTable } from '../../../../measure/bench/growth/write-growth-docs.ts';
 
 const curve = (points: ScalingCurve['points'], changes: Partial<ScalingCurve> = {}): ScalingCurve => ({
   ...{ name: 'devices', costOf: 'a message', by: 'devices', unit: 'µs', points, problems: [] },
@@ -22,10 +22,10 @@ const STEEP = curve([
 ]);
 
 test('growth is what a unit costs where there is most, by what it costs at the least', () => {
-  assert.equal(growthOf(LEVEL), 1);
-  assert.equal(growthOf(STEEP), 100);
+  assert.equal(costRatioOf(LEVEL), 1);
+  assert.equal(costRatioOf(STEEP), 100);
   const falling = [3000, 700, 1400].map((cost, index) => ({ count: 10 ** index, cost }));
-  assert.equal(growthOf(curve(falling)), 2);
+  assert.equal(costRatioOf(curve(falling)), 2);
 });
 
 test('in a chart a cost that stays makes a level line, and one that grows with the number one that rises', () => {

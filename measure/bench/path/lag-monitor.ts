@@ -4,7 +4,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { DetectionLags } from '../../../services/ingest/overload/detection-lags.ts';
 import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
 
-export interface Lag {
+export interface LagSample {
   readonly atMs: number;
   /** Age of the oldest entry not yet evaluated by rules, in seconds. */
   readonly detectS: number;
@@ -18,7 +18,7 @@ const INTERVAL_MS = 250;
 export class LagMonitor {
   readonly #detection: DetectionLags;
   readonly #backlogs: BacklogMonitor;
-  readonly #lags: Lag[] = [];
+  readonly #lags: LagSample[] = [];
 
   constructor(redis: Redis) {
     const shards = Array.from({ length: DEFAULT_SHARD_COUNT }, (_, shard) => shard);
@@ -28,7 +28,7 @@ export class LagMonitor {
   }
 
   /** @param sinceMs time on the `performance.now()` clock */
-  since(sinceMs: number): readonly Lag[] {
+  since(sinceMs: number): readonly LagSample[] {
     return this.#lags.filter(({ atMs }) => atMs >= sinceMs);
   }
 

@@ -9,8 +9,8 @@ import type { DeviceRegistration } from '../../control/fleet/devices/register-de
 import { apiKeyRegistration, keyRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
 import { countDeadLetters, describePendingWork } from './audit/backlog.ts';
-import { compareAlerts, compareStream, readNewestAlertCursor } from './audit/compare-alerts.ts';
-import { compareReadings } from './audit/compare-readings.ts';
+import { auditAlerts, auditAlertStream, readNewestAlertCursor } from './audit/compare-alerts.ts';
+import { auditReadings } from './audit/compare-readings.ts';
 import type { FaultReport } from './chaos-report.ts';
 import type { FaultDurations, Fault, FaultContext } from './faults/fault.ts';
 import { ChaosLoad } from './load/chaos-load.ts';
@@ -109,14 +109,14 @@ export class ChaosRunner implements AsyncDisposable {
 
     const { readings, contradictions } = load.ledger;
     const [{ acknowledged, stored, lost, duplicated, altered }, alerts] = [
-      await compareReadings(stack.databaseUrl, readings),
-      await compareAlerts(stack.databaseUrl, readings),
+      await auditReadings(stack.databaseUrl, readings),
+      await auditAlerts(stack.databaseUrl, readings),
     ];
     const deadLetters = (await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT))) - deadLettersBefore;
     const expectedDeadLetters = outcomes.reduce((sum, outcome) => sum + (outcome?.deadLetters ?? 0), 0);
     if (deadLetters !== expectedDeadLetters)
       problems.push(`${deadLetters} dead letters, ${expectedDeadLetters} expected`);
-    const stream = await stack.withRedis((redis) => compareStream(redis, cursor, readings));
+    const stream = await stack.withRedis((redis) => auditAlertStream(redis, cursor, readings));
     if (stream.unexplained > 0) problems.push(`${stream.unexplained} transitions for no reading that was acknowledged`);
     const withinS = Math.min(...outcomes.map((outcome) => outcome?.alertsWithinS ?? Infinity));
     const afterS = alerts.slowestAfterAcknowledgementS;
@@ -142,8 +142,8 @@ export class ChaosRunner implements AsyncDisposable {
   /** Audits everything acknowledged during the entire run; returns the problems found. */
   async finish(): Promise<readonly string[]> {
     const { stack, load } = this;
-    const { lost, altered, duplicated } = await compareReadings(stack.databaseUrl, load.ledger.all);
-    const { missed } = await compareAlerts(stack.databaseUrl, load.ledger.all);
+    const { lost, altered, duplicated } = await auditReadings(stack.databaseUrl, load.ledger.all);
+    const { missed } = await auditAlerts(stack.databaseUrl, load.ledger.all);
     const found = { lost, altered, duplicated, 'alerts missed': missed };
     return Object.entries(found).flatMap(([what, count]) => (count > 0 ? [`${count} ${what} in the end`] : []));
   }

@@ -4,7 +4,7 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import { parseMetricName, type Reading } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-export interface LogPlan {
+export interface StreamFillPlan {
   readonly devices: number;
   readonly readingsPerEntry: number;
   readonly entriesPerDevice: number;
@@ -15,7 +15,7 @@ const ENTRIES_PER_PIPELINE = 1000;
 const SECOND_US = 1_000_000;
 
 /** Writes one reading per device per second directly to the Redis streams, bypassing ingest. */
-export async function fillLogs(redis: Redis, plan: LogPlan): Promise<void> {
+export async function fillStreams(redis: Redis, plan: StreamFillPlan): Promise<void> {
   const metric = parseMetricName('acc_z');
   if (metric === undefined) throw new Error('acc_z is not a metric name');
   const { devices, entriesPerDevice, readingsPerEntry, shardCount } = plan;

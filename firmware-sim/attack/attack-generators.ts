@@ -11,8 +11,8 @@ import type { TelemetryPost } from '../transport/http-connection.ts';
 import type { AttackGenerator } from './attack.ts';
 import type { AttackKind } from './attack-kind.ts';
 import { createMalformedRequests } from './garbage.ts';
-import { createRestingPack, nowS } from './pack-now.ts';
-import { ACCEPTED, BLOCKED, rejectionOutcome, type AttackOutcome } from './required-outcome.ts';
+import { createRestingPack, nowS } from './resting-pack.ts';
+import { ACCEPTED_OUTCOME, BLOCKED_OUTCOME, rejectionOutcome, type AttackOutcome } from './required-outcome.ts';
 
 export interface AttackGeneratorOptions {
   readonly device: FleetDevice;
@@ -45,13 +45,13 @@ export function createAttackGenerator(kind: AttackKind, parts: AttackGeneratorOp
     case 'replay':
       return always(captured, rejectionOutcome('replay-detected'));
     case 'bad-signature':
-      return always(signAs(withAnotherKey(device)), rejectionOutcome('signature-invalid'), BLOCKED);
+      return always(signAs(withAnotherKey(device)), rejectionOutcome('signature-invalid'), BLOCKED_OUTCOME);
     case 'stale':
       return always(signAs(device, STALE_BY_S), rejectionOutcome('timestamp-skew'));
     case 'unknown-key':
-      return always(signAs(withUnknownApiKey(device)), rejectionOutcome('unauthorized'), BLOCKED);
+      return always(signAs(withUnknownApiKey(device)), rejectionOutcome('unauthorized'), BLOCKED_OUTCOME);
     case 'flood':
-      return always(signAs(device), ACCEPTED, rejectionOutcome('quota-exceeded'));
+      return always(signAs(device), ACCEPTED_OUTCOME, rejectionOutcome('quota-exceeded'));
     case 'oversize':
       return always(() => withOversizeLength(signAs(device)()), rejectionOutcome('payload-too-large'));
     case 'garbage':
