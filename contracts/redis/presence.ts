@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Heard } from '../../core/detection/quorum/heard.ts';
+import type { Presence } from '../../core/detection/quorum/presence.ts';
 
 /** JSON value in a shard's presence hash, keyed by `<rule>|<device>`. */
 const presenceSchema = z.tuple([
@@ -16,7 +16,7 @@ export function presenceField(rule: string, device: string): string {
   return `${rule}|${device}`;
 }
 
-export function formatPresence({ site, owner, position, untilUs, atUs, periodUs }: Heard): string {
+export function formatPresence({ site, owner, position, untilUs, atUs, periodUs }: Presence): string {
   const columns: z.infer<typeof presenceSchema> = [
     site,
     owner,
@@ -31,14 +31,14 @@ export function formatPresence({ site, owner, position, untilUs, atUs, periodUs 
 
 interface PresenceHash {
   /** Keyed by hash field. */
-  readonly heard: Map<string, Heard>;
+  readonly heard: Map<string, Presence>;
   /** Hash fields with corrupt values. */
   readonly unreadable: readonly string[];
 }
 
 interface CachedRecord {
   readonly json: string;
-  readonly heard: Heard;
+  readonly heard: Presence;
 }
 
 /** Parses one shard's presence hash repeatedly. An unchanged record keeps its object identity between reads. */
@@ -47,7 +47,7 @@ export class PresenceReader {
 
   read(hash: Readonly<Record<string, string>>): PresenceHash {
     const known = new Map<string, CachedRecord>();
-    const heard = new Map<string, Heard>();
+    const heard = new Map<string, Presence>();
     const unreadable: string[] = [];
     for (const field of Object.keys(hash)) {
       const json = hash[field] ?? '';
@@ -69,7 +69,7 @@ export function ruleOfPresenceField(field: string): string {
   return field.slice(0, field.indexOf('|'));
 }
 
-function parsePresence(field: string, json: string): Heard {
+function parsePresence(field: string, json: string): Presence {
   const [site, owner, lat, lon, untilUs, atUs, periodUs] = presenceSchema.parse(JSON.parse(json));
   const device = field.slice(field.indexOf('|') + 1);
   return { device, site, owner, position: { lat, lon }, untilUs, atUs, ...(periodUs !== null && { periodUs }) };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
-import type { TriggerNews } from '../../core/detection/quorum/trigger.ts';
+import type { TriggerMessage } from '../../core/detection/quorum/trigger.ts';
 import { stationMotionSchema } from './motion.ts';
 
 /** Field of a trigger stream entry: a single-device detection for quorum rules. The entry id is the trigger's id. */
@@ -30,7 +30,7 @@ const triggerSchema = z.object({
 });
 
 export interface LoggedTrigger {
-  readonly news: TriggerNews;
+  readonly news: TriggerMessage;
   readonly receivedUs: number;
 }
 

@@ -1,7 +1,7 @@
 /** The area, parameters and text of a CAP message for an earthquake with an estimate of shaking. */
 import { distanceM } from '../geo/position.ts';
 import { romanNumeral, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityBy, type Shaking } from '../seismology/shaking.ts';
+import { expectedFootprints, intensityInArea, type Shaking } from '../seismology/shaking.ts';
 import type { TransitionKind } from './alert.ts';
 import { warnedRadiusM } from './warned-area.ts';
 
@@ -25,7 +25,7 @@ export function warnedCircles({ warned }: Shaking): readonly Circle[] {
 /** Peak intensity of the current estimate; undefined without an estimate. */
 function peakIntensity(shaking: Shaking): number | undefined {
   const footprints = expectedFootprints(shaking);
-  return footprints.length === 0 ? undefined : intensityBy(footprints, () => 0);
+  return footprints.length === 0 ? undefined : intensityInArea(footprints, () => 0);
 }
 
 export function shakingParameters(shaking: Shaking): readonly (readonly [string, string])[] {

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { Position } from '../geo/position.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityAtDistance, intensityBy, type Footprint, type Shaking } from '../seismology/shaking.ts';
+import { intensityAtDistance, intensityInArea, type Footprint, type Shaking } from '../seismology/shaking.ts';
 import { extendWarned } from '../seismology/warned-area.ts';
 import type { Evidence } from './alert.ts';
 
@@ -37,7 +37,7 @@ function indexOf(warnedZones: WarnedZones): ReadonlyMap<string, number> {
 }
 
 /** The highest intensity that any version of the alert predicted anywhere. */
-export const peakWarnedIntensity = ({ warned }: Shaking): number => intensityBy(warned, () => 0);
+export const peakWarnedIntensity = ({ warned }: Shaking): number => intensityInArea(warned, () => 0);
 
 /** The highest intensity that any version of the alert predicted in these zones; intensity I if none is warned. */
 export function warnedIntensityInZones({ warned_zones: warnedZones }: Shaking, zones: Iterable<string>): number {

@@ -1,6 +1,6 @@
 import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
 import { isInScope, RuleIndex } from '../detection/engine/rule-index.ts';
-import { inUnitOf, unitOf } from '../detection/rules/rule-unit.ts';
+import { inRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { positionPartOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
@@ -22,7 +22,7 @@ const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], l
 const NO_DEVICES: RuleDevices = noDevices();
 
 /** Rules with the same key see the same readings. */
-const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, unitOf(rule), rule.status]);
+const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status]);
 
 /** Which devices each enabled rule evaluates, by the worker's own index and unit conversion. Valid for one registry version. */
 export class RuleCoverage {
@@ -101,7 +101,7 @@ function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRu
   for (const [name, unit] of device.metrics) {
     const reading = { device: device.id, metric: name, timeUs: 0, value: 0, unit: unit ?? undefined };
     for (const rule of index.rulesFor(name, target)) {
-      if (matched.get(rule) !== true) matched.set(rule, inUnitOf(rule, reading) !== undefined);
+      if (matched.get(rule) !== true) matched.set(rule, inRuleUnit(rule, reading) !== undefined);
     }
     if (positionPartOf(name, unit) !== 'lat') continue;
     for (const rule of index.rulesFor(POSITION_METRIC, target)) matched.set(rule, true);

@@ -1,5 +1,5 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
-import { isOpen } from '../detection/rules/active-hours.ts';
+import { isScheduleOpen } from '../detection/rules/active-hours.ts';
 import type { Rule } from '../detection/rules/rule.ts';
 import { isSeverityAtLeast, passesRouteFilters } from '../notifications/route-match.ts';
 import {
@@ -138,7 +138,7 @@ export class DeliveryCheck {
 
 /** Routes whose schedule is closed at this time. */
 export const findClosedRoutes = ({ routes }: Routing, nowMs: number): readonly RoutingRoute[] =>
-  routes.filter(({ route }) => route.schedule !== undefined && !isOpen(route.schedule, nowMs));
+  routes.filter(({ route }) => route.schedule !== undefined && !isScheduleOpen(route.schedule, nowMs));
 
 /** The highest severity that the rule can raise. Routing only the higher levels of a rule is legitimate. */
 function highestSeverity(rule: Rule): Rule['severity'] {

@@ -1,5 +1,5 @@
 import { leastSeriousStatus, type CapStatus } from '../alerts/alert.ts';
-import { unitOf } from '../detection/rules/rule-unit.ts';
+import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevices } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
@@ -37,7 +37,7 @@ export function checkDeviceRule(rule: DeviceRule, input: DeviceRuleInput): reado
   const unitFindings: readonly Finding[] =
     wrongUnit.length === 0
       ? []
-      : [{ code: 'unit-mismatch', level, facts: { ...sampleDevices(wrongUnit), unit: unitOf(rule) ?? '' } }];
+      : [{ code: 'unit-mismatch', level, facts: { ...sampleDevices(wrongUnit), unit: ruleUnitOf(rule) ?? '' } }];
   if (eligible.length === 0) {
     if (unitFindings.length > 0) return unitFindings;
     const missing = input.isNewInstallation ? 'setup' : 'problem';

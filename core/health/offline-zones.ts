@@ -1,4 +1,4 @@
-import { noticeTimeS } from '../detection/quorum/notice-time.ts';
+import { detectionTimeS } from '../detection/quorum/detection-time.ts';
 import type { QuorumRule } from '../detection/rules/rule.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import type { DeviceStates } from './device-states.ts';
@@ -87,7 +87,9 @@ function detectionTimes(
   for (const { rule, stations } of quorums) {
     const all = nearestFirst(stations, place, rule.within_m);
     const timeOf = (some: readonly QuorumStation[]): number =>
-      noticeTimeS(rule, place, some.slice(0, NEAREST_PER_VOTE * rule.k)) ?? noticeTimeS(rule, place, some) ?? Infinity;
+      detectionTimeS(rule, place, some.slice(0, NEAREST_PER_VOTE * rule.k)) ??
+      detectionTimeS(rule, place, some) ??
+      Infinity;
     withAllS = Math.min(withAllS, timeOf(all));
     nowS = Math.min(nowS, timeOf(all.filter(({ device }) => states.connection(device) !== 'offline')));
   }

@@ -1,8 +1,8 @@
 import { effectiveQuorum } from '../detection/quorum/adapt.ts';
-import { noticeTimeS, type PossibleVoter } from '../detection/quorum/notice-time.ts';
-import { toleranceS } from '../detection/quorum/quorum-event.ts';
-import { votersAmong } from '../detection/quorum/trigger.ts';
-import { unitOf } from '../detection/rules/rule-unit.ts';
+import { detectionTimeS, type EligibleStation } from '../detection/quorum/detection-time.ts';
+import { arrivalToleranceS } from '../detection/quorum/quorum-event.ts';
+import { independentVoters } from '../detection/quorum/trigger.ts';
+import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
@@ -15,7 +15,7 @@ const METRES_PER_DEGREE = 111_195;
 /** Measured offsets include network delay and up to a second of rounding, so smaller differences are noise. */
 const CLOCK_RESOLUTION_MS = 600;
 
-export interface QuorumStation extends PossibleVoter {
+export interface QuorumStation extends EligibleStation {
   readonly record: FleetDevice;
 }
 
@@ -78,7 +78,7 @@ function explainTooFew(
     return {
       code: 'unit-mismatch',
       level: 'problem',
-      facts: { ...sampleDevices(wrongUnit), unit: unitOf(trigger) ?? '' },
+      facts: { ...sampleDevices(wrongUnit), unit: ruleUnitOf(trigger) ?? '' },
     };
   }
   if (eligible > 0)
@@ -90,10 +90,10 @@ function explainTooFew(
 
 function explainLayout(rule: QuorumRule, stations: readonly QuorumStation[]): Finding | undefined {
   const needed = rule.k;
-  const independent = votersAmong(stations).length;
+  const independent = independentVoters(stations).length;
   if (independent < needed) {
     const isEnoughWithout = (field: 'owner' | 'site'): boolean =>
-      votersAmong(stations.map((station) => ({ ...station, [field]: null }))).length >= needed;
+      independentVoters(stations.map((station) => ({ ...station, [field]: null }))).length >= needed;
     const shared = isEnoughWithout('owner') ? 'owner' : isEnoughWithout('site') ? 'site' : 'both';
     return {
       code: 'shared-votes',
@@ -153,7 +153,7 @@ const sampleOfStations = (stations: readonly QuorumStation[]) => sampleDevices(s
 
 /** Checks relative clock offsets. A station that is out of sync cannot vote, and counts against `fraction`. */
 function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], states: DeviceStates): readonly Finding[] {
-  const toleranceMs = Math.max(CLOCK_RESOLUTION_MS, toleranceS(rule) * 1000);
+  const toleranceMs = Math.max(CLOCK_RESOLUTION_MS, arrivalToleranceS(rule) * 1000);
   const measured = stations.flatMap((station) => {
     const offsetMs = states.clockOffsetMs(station.device);
     return offsetMs === undefined ? [] : [{ station, offsetMs }];
@@ -168,10 +168,10 @@ function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], state
   const bad = new Set(measured.filter((each) => !isInSync(each)).map(({ station }) => station));
   // The majority can be wrong, so the clocks to correct are those that differ from the platform's.
   const wrong = measured.filter(({ offsetMs }) => Math.abs(offsetMs) > toleranceMs).map(({ station }) => station);
-  const facts = { ...sampleOfStations(wrong), toleranceS: toleranceS(rule) };
+  const facts = { ...sampleOfStations(wrong), toleranceS: arrivalToleranceS(rule) };
   if (bad.size > 0) {
     const others = stations.filter((station) => !bad.has(station));
-    const share = votersAmong(others).length / votersAmong(stations).length;
+    const share = independentVoters(others).length / independentVoters(stations).length;
     if (share < rule.fraction || maxVotes(rule, others) < rule.k)
       return [{ code: 'voter-clocks', level: 'problem', facts }];
   }
@@ -198,13 +198,13 @@ function maxVotes(rule: QuorumRule, stations: readonly QuorumStation[]): number 
   const [first] = stations;
   if (first === undefined) return 0;
   // Fast path for large networks, where a few stations usually suffice.
-  if (noticeTimeS(rule, first.position, stations.slice(0, 50 * rule.k)) !== undefined) return rule.k;
-  const limit = Math.min(rule.k, votersAmong(stations).length);
+  if (detectionTimeS(rule, first.position, stations.slice(0, 50 * rule.k)) !== undefined) return rule.k;
+  const limit = Math.min(rule.k, independentVoters(stations).length);
   const index = new SpatialIndex(
     stations.map((station) => [station.position, station] as const),
     rule.within_m,
   );
-  const votesAt = (place: Position): number => votersAmong([...index.within(place, rule.within_m)]).length;
+  const votesAt = (place: Position): number => independentVoters([...index.within(place, rule.within_m)]).length;
   const cellDegrees = rule.within_m / 4 / METRES_PER_DEGREE;
   const tried = new Set<string>();
   let most = 0;

@@ -2,7 +2,7 @@ import type { Position } from '../geo/position.ts';
 import { zoneAreaSchema } from '../geo/zone-area.ts';
 import { ZoneOutline } from '../geo/zone-outline.ts';
 import { WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityBy, ringsOfMagnitude, type Shaking } from '../seismology/shaking.ts';
+import { intensityInArea, ringsOfMagnitude, type Shaking } from '../seismology/shaking.ts';
 
 const MAGNITUDE = 7;
 const MAX_EPICENTRES = 16;
@@ -32,7 +32,7 @@ export function strongEarthquakeShaking(
   const warnedZones = [...zones]
     .map(([id, zone]) => ({
       zone: id,
-      intensity: intensityBy(warned, (centre) => outlineOf(zone)?.distanceM(centre, reachM) ?? Infinity),
+      intensity: intensityInArea(warned, (centre) => outlineOf(zone)?.distanceM(centre, reachM) ?? Infinity),
     }))
     .filter(({ intensity }) => intensity >= WARNING_INTENSITY);
   return { sites: [], warned, warned_zones: warnedZones, s_wave_m_s: 0 };

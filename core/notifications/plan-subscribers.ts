@@ -1,7 +1,7 @@
 import type { Evidence } from '../alerts/alert.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityAt, intensityBy, shakingAt } from '../seismology/shaking.ts';
+import { expectedFootprints, intensityAt, intensityInArea, shakingAt } from '../seismology/shaking.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import { isDeliverySettled, type Delivery } from './delivery.ts';
 import { nextEarthquakeWarningForPerson, toExposure } from './earthquake-notifications.ts';
@@ -72,5 +72,5 @@ function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minInte
   if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
   // A chosen minimum applies to what the email shows: the current estimate at the subscriber's location.
   if (minIntensity) return intensityAt(expectedFootprints(shaking), position) >= minIntensity;
-  return intensityBy(shaking.warned, distanceToAreaM) >= WARNING_INTENSITY;
+  return intensityInArea(shaking.warned, distanceToAreaM) >= WARNING_INTENSITY;
 }

@@ -1,4 +1,4 @@
-import { closedMinutes, isOpen, mutesAt } from '../detection/rules/active-hours.ts';
+import { minutesUntilOpen, isScheduleOpen, mutesAt } from '../detection/rules/active-hours.ts';
 import type { Routing, RoutePolicy } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -8,9 +8,9 @@ const MINUTE_MS = 60_000;
 export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, alert: TrackedAlert, atMs: number): number {
   const device = alert.ruleKind === 'quorum' ? undefined : alert.subject;
   const ends = mutesAt(mutes.get(alert.rule) ?? [], device, atMs).map(({ until }) => Date.parse(until));
-  if (schedule === undefined || isOpen(schedule, atMs)) return Math.max(atMs, ...ends);
+  if (schedule === undefined || isScheduleOpen(schedule, atMs)) return Math.max(atMs, ...ends);
   const minuteMs = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
-  return Math.max(minuteMs + closedMinutes(schedule, minuteMs) * MINUTE_MS, ...ends);
+  return Math.max(minuteMs + minutesUntilOpen(schedule, minuteMs) * MINUTE_MS, ...ends);
 }
 
 /** The next time at which a mute may begin or a schedule may close. */

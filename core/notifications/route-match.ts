@@ -1,6 +1,6 @@
 import { severitySchema, type CapStatus, type Severity } from '../alerts/alert.ts';
 import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
-import { isOpen, type Schedule } from '../detection/rules/active-hours.ts';
+import { isScheduleOpen, type Schedule } from '../detection/rules/active-hours.ts';
 
 /** The filters of a route. */
 export interface RouteFilters {
@@ -65,4 +65,5 @@ export const matchesRouteAt = (
   reach: readonly string[] | null,
   alert: RoutedAlert,
   atMs: number,
-): boolean => passesRouteFilters(route, reach, alert) && (route.schedule === undefined || isOpen(route.schedule, atMs));
+): boolean =>
+  passesRouteFilters(route, reach, alert) && (route.schedule === undefined || isScheduleOpen(route.schedule, atMs));

@@ -4,7 +4,7 @@
  * They were fitted to shallow earthquakes in California and Japan. Beyond about 300 km or M7.3 they are extrapolations.
  */
 
-/** Unless the depth is known: a few stations cannot resolve it. */
+/** Assumed when the depth is unknown, because a few stations cannot resolve it. */
 const DEFAULT_DEPTH_M = 20_000;
 const M_PER_CM = 0.01;
 

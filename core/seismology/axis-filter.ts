@@ -9,9 +9,9 @@
 
 export const FRAME_US = 100_000;
 
-/** Sums over the axes, in SI units squared. */
+/** Motion in one 100 ms frame, summed over the axes, in SI units squared. */
 export interface Frame {
-  /** Its start, in frames since the Unix epoch. */
+  /** Start of the frame, in frames since the Unix epoch. */
   index: number;
   /** Squared peaks. */
   acceleration: number;
@@ -23,12 +23,15 @@ export interface Frame {
   shift: number;
 }
 
-/** Mutated in place. */
+/** Filter state of one axis. Mutated in place. */
 export interface AxisState {
   timeUs: number;
-  /** Velocity and displacement are withheld until then, while the start-up transient decays. */
+  /** Velocity and displacement are withheld until this time, while the start-up transient decays. */
   settledUs: number;
-  /** Smoothed, because timestamps jump between messages and an uneven step would add a false velocity. 0 at first. */
+  /**
+   * Smoothed sample period; 0 at first. Timestamps jump between messages, and an uneven step would add a false
+   * velocity.
+   */
   periodS: number;
   /** The newest sample. It is filtered one sample later, when it is known whether it was a spike. */
   held: number;
@@ -37,7 +40,10 @@ export interface AxisState {
   offset: number;
   /** Band-pass and low-pass state of each of the three filters. */
   integrators: [number, number, number, number, number, number];
-  /** Of the unfinished frame: peak acceleration, velocity and displacement, sum of squares, number of samples. */
+  /**
+   * Accumulators of the unfinished frame: peak acceleration, velocity and displacement, sum of squares, number of
+   * samples.
+   */
   partial: [number, number, number, number, number];
 }
 
@@ -51,7 +57,10 @@ const MAX_OVERLAP_US = 200_000;
 const CLOCK_STEP_US = 10e6;
 const SETTLE_US = 3e6;
 const OFFSET_WINDOW_FRAMES = 300;
-/** In mean steps: the height of a spike, and how near the next sample is back. Removing a real sample would add a false velocity. */
+/**
+ * Spike detection, in mean steps: the minimum height, and how close the next sample must be to the previous one.
+ * Strict, because removing a real sample would add a false velocity.
+ */
 const SPIKE_STEPS = 30;
 const SPIKE_RETURN_STEPS = 4;
 
@@ -71,7 +80,7 @@ export function startAxis(timeUs: number, values: Float64Array): AxisState {
   };
 }
 
-/** Discards what has been integrated. After a tilt, the present static acceleration becomes the offset. */
+/** Resets the integrators. After a tilt, the current static acceleration becomes the offset. */
 export function restartAxis(axis: AxisState, hasTilted = false): void {
   if (hasTilted) axis.offset = axis.integrators[1];
   axis.integrators = [0, axis.offset, 0, 0, 0, 0];
@@ -79,7 +88,7 @@ export function restartAxis(axis: AxisState, hasTilted = false): void {
   axis.settledUs = axis.timeUs + SETTLE_US;
 }
 
-/** Whether samples from this time on cannot continue the axis. */
+/** Whether a sample at this time is too far from the previous one to continue the axis. */
 export function isDiscontinuous(axis: AxisState, timeUs: number): boolean {
   return Math.abs(timeUs - axis.timeUs) > CLOCK_STEP_US;
 }
@@ -101,18 +110,18 @@ export function filterAxis(axis: AxisState, timesUs: Float64Array, values: Float
       if (Math.floor(timeUs / FRAME_US) > Math.floor(axis.timeUs / FRAME_US)) closeFrame(axis, frames);
       axis.timeUs = timeUs;
       if (elapsedUs > MAX_GAP_US) restartAxis(axis);
-      else if (elapsedUs > 1) followPeriod(axis, elapsedUs / 1e6);
+      else if (elapsedUs > 1) updatePeriod(axis, elapsedUs / 1e6);
     }
     filterSample(axis, despike(axis, values[i] ?? 0));
   }
 }
 
-function followPeriod(axis: AxisState, elapsedS: number): void {
+function updatePeriod(axis: AxisState, elapsedS: number): void {
   const { periodS } = axis;
   axis.periodS = periodS === 0 ? elapsedS : periodS + (Math.min(elapsedS, 3 * periodS) - periodS) / 32;
 }
 
-/** Returns the sample before `next`, or the one before that in place of a spike. */
+/** Returns the sample before `next`, or the last accepted sample if that one was a spike. */
 function despike(axis: AxisState, next: number): number {
   const step = Math.abs(axis.held - axis.accepted);
   const isSpike =

@@ -15,7 +15,7 @@ export interface StationAmplitude {
 const MIN_MAGNITUDE = 3;
 const MAX_MAGNITUDE = 8.5;
 const SEARCH_STEP = 0.25;
-/** The S-wave equation takes over within this time. */
+/** The estimate blends from the P-wave to the S-wave equation over this time. */
 const S_TRANSITION_S = 2;
 export const MIN_SIGNAL_TO_NOISE = 2;
 /** A background above any sensor's noise is a coda, whose long-period waves swell and fade by several times. */
@@ -23,18 +23,21 @@ const CODA_M_S2 = 0.05;
 const MIN_SIGNAL_TO_CODA = 6;
 /** Typical ratio of the peak accelerations of the S and the P wave. */
 const S_OVER_P_ACCELERATION = 3;
-/** How far the magnitude by acceleration may fall short. */
+/** Maximum amount by which the magnitude from acceleration underestimates. */
 const ACCELERATION_SHORTFALL = 0.5;
 /** Farther stations are used only when fewer than three are nearer. */
 const MAX_DISTANCE_M = 200_000;
 const MIN_STATIONS = 3;
 const FULL_WEIGHT_S = 4;
 const MIN_WEIGHT_S = 0.2;
-/** Distances from the median: values are limited to the first, and dropped beyond the second (a factor of about 30). */
+/**
+ * Station magnitudes are clamped to CLAMP from the median, and dropped beyond OUTLIER (an amplitude factor of about
+ * 30).
+ */
 const CLAMP = 0.7;
 const OUTLIER = 1.5;
 
-/** Undefined unless two stations roughly agree. No single station can raise it by more than a few tenths. */
+/** Undefined unless two stations roughly agree. No single station can raise the estimate by more than a few tenths. */
 export function estimateMagnitude(stations: readonly StationAmplitude[]): number | undefined {
   const byDistance = [...stations].sort((a, b) => a.distanceM - b.distanceM);
   const values = byDistance
@@ -44,7 +47,7 @@ export function estimateMagnitude(stations: readonly StationAmplitude[]): number
       weight: Math.min(FULL_WEIGHT_S, Math.max(MIN_WEIGHT_S, station.afterPS)),
     }))
     .sort((a, b) => a.magnitude - b.magnitude);
-  // Of two middle values the lower: a faulty sensor reads too high more often than too low.
+  // Take the lower median: a faulty sensor reads too high more often than too low.
   const median = values[(values.length - 1) >> 1]?.magnitude ?? NaN;
   const agreeing = values.filter(({ magnitude }) => Math.abs(magnitude - median) <= OUTLIER);
   if (agreeing.length < 2) return undefined;
@@ -65,7 +68,8 @@ function stationMagnitude({ distanceM, depthM, peak, background, afterSS }: Stat
   const isInCoda = background.acceleration > CODA_M_S2;
   const signalToNoise = isInCoda ? MIN_SIGNAL_TO_CODA : MIN_SIGNAL_TO_NOISE;
   if (peak.displacement > signalToNoise * background.displacement) return byDisplacement;
-  // Displacement hidden in noise or in an earlier coda is an upper bound. Acceleration saturates, and is a lower one.
+  // Displacement hidden in noise or in an earlier coda gives an upper bound. Acceleration saturates and gives a lower
+  // bound.
   const acceleration = peak.acceleration * S_OVER_P_ACCELERATION ** (1 - sShare);
   const byAcceleration = smallestMagnitude(acceleration, (magnitude) => peakAccelerationMS2(magnitude, distanceM));
   if (peak.displacement === 0) return byAcceleration;
@@ -85,10 +89,10 @@ function smallestMagnitude(observed: number, predict: (magnitude: number) => num
   return MAX_MAGNITUDE;
 }
 
-/** How long a fault ruptures: a stress drop of about 3 MPa gives 2 s at M5 and 20 s at M7. */
+/** Rupture duration: a stress drop of about 3 MPa gives 2 s at M5 and 20 s at M7. */
 export const ruptureDurationS = (magnitude: number): number => 2 * 10 ** ((magnitude - 5) / 2);
 
-/** How long after the S wave the peak motion may still come: the rupture, and 0.05 s for each km of path (Boore 2003). */
+/** How long after the S wave the peak motion may still occur: the rupture, plus 0.05 s per km of path (Boore 2003). */
 export function shakingDurationS(magnitude: number, distanceM: number): number {
   return 5 + ruptureDurationS(magnitude) + distanceM / 20_000;
 }

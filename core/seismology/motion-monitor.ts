@@ -9,9 +9,9 @@ import {
   type Frame,
 } from './axis-filter.ts';
 import {
-  noteTrigger,
+  recordTrigger,
   startTracker,
-  takeReport,
+  takeMotionReport,
   trackFrame,
   type PickerSettings,
   type TrackerState,
@@ -23,11 +23,11 @@ export interface AxisSamples {
   readonly metric: string;
   /** Ascending, Unix microseconds. At least one. */
   readonly timesUs: Float64Array;
-  /** m/s². */
+  /** Acceleration in m/s². */
   readonly values: Float64Array;
 }
 
-/** Mutated in place. */
+/** State of one station's monitor. Mutated in place. */
 export interface MonitorState {
   axes: (AxisState & { metric: string })[];
   /** Frames that not every axis has completed yet. */
@@ -35,12 +35,15 @@ export interface MonitorState {
   tracker?: TrackerState | undefined;
 }
 
-/** An axis that is further behind the others is not waited for. */
+/** Frames do not wait for an axis that is further behind the others than this. */
 const MAX_AXIS_LAG_US = 3e6;
 
 export const startMonitor = (): MonitorState => ({ axes: [], frames: [] });
 
-/** @param triggerUs onset of a trigger that the rule has found in these samples */
+/**
+ * Feeds one message to the monitor, and returns a report if one is due.
+ * @param triggerUs onset of a trigger that the rule found in these samples
+ */
 export function monitorSamples(
   state: MonitorState,
   message: readonly AxisSamples[],
@@ -53,11 +56,12 @@ export function monitorSamples(
   if (tracker === undefined) return undefined;
   const { tiltedUs } = tracker;
   for (const frame of frames) if (frame.index * FRAME_US >= tracker.untilUs) trackFrame(tracker, frame, settings);
-  if (triggerUs !== undefined) noteTrigger(tracker, triggerUs);
-  // The filters would ring for seconds, which looks like a large, slow displacement.
+  if (triggerUs !== undefined) recordTrigger(tracker, triggerUs);
+  // Restart the filters after a knock or tilt: they would ring for seconds, which looks like a large, slow
+  // displacement.
   const hasTilted = tracker.tiltedUs !== tiltedUs;
   if (hasTilted || tracker.burst?.fault === 'knock') for (const axis of state.axes) restartAxis(axis, hasTilted);
-  return takeReport(tracker, triggerUs !== undefined);
+  return takeMotionReport(tracker, triggerUs !== undefined);
 }
 
 function axisOf(state: MonitorState, { metric, timesUs, values }: AxisSamples): AxisState {

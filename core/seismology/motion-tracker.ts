@@ -1,9 +1,9 @@
 /**
- * Follows the frames of one station: its noise, bursts of motion, and the arrivals within a burst.
+ * Tracks one station's frames: its noise level, bursts of motion, and the arrivals within a burst.
  *
- * A burst begins with a trigger, a sharp onset, a slow rise above the noise or strong motion, and ends back at the noise.
- * Onsets are picked against the few seconds before them, so that an arrival is seen in the coda of another, where the
- * long window of a trigger rule is saturated.
+ * A burst begins with a trigger, a sharp onset, a slow rise above the noise or strong motion, and ends when the motion
+ * is back at the noise level. Onsets are picked against the preceding few seconds, so that an arrival is detected in
+ * the coda of another, where a trigger rule's long window is saturated.
  */
 import { FRAME_US, type Frame } from './axis-filter.ts';
 import {
@@ -19,28 +19,31 @@ import {
 } from './motion.ts';
 import { continuousIntensity, sustainedIntensity } from './strong-motion.ts';
 
-/** Taken from the trigger rule. */
+/** Picker settings, derived from the trigger rule. */
 export interface PickerSettings {
-  /** m/s². */
+  /** In m/s². */
   readonly noiseFloor: number;
   /** After a start or a burst the rule is insensitive for this long. */
   readonly warmUpS: number;
-  /** A rule with a fixed threshold decides alone what a trigger is. */
+  /** Whether the picker may emit triggers of its own. False for rules with a fixed threshold. */
   readonly canPick: boolean;
 }
 
 /** Mutated in place. Times are Unix microseconds. */
 export interface TrackerState {
-  /** Of the start, or of the end of the last burst with a sharp onset. The rule's long window needs time after either. */
+  /**
+   * Time of the start, or of the end of the last burst with a sharp onset. The rule's long window needs time to recover
+   * after either.
+   */
   disturbedUs: number;
   untilUs: number;
   shortEnergy: number;
   isArmed: boolean;
-  /** Since when the energy has been rising above the background. */
+  /** When the energy began to rise above the background. */
   riseUs?: number | undefined;
-  /** The unfinished second, with sums in place of the means. */
+  /** Accumulators of the unfinished second, with sums in place of the means. */
   current: Peaks & { energy: number; logEnergy: number; shift: number; frames: number };
-  /** Oldest first. */
+  /** The last completed seconds, oldest first. */
   seconds: MotionSecond[];
   noise?: (Peaks & { energy: number }) | undefined;
   tiltedUs?: number | undefined;
@@ -49,7 +52,7 @@ export interface TrackerState {
 
 interface Burst extends Arrival {
   whole: Arrival;
-  /** Peak velocity in its first second, or when it was first seen. */
+  /** Peak velocity in the burst's first second, or when the burst was first detected. */
   firstVelocity: number;
   isPick: boolean;
   recent: Peaks;
@@ -62,12 +65,12 @@ interface Burst extends Arrival {
 
 const SECOND_US = 1e6;
 const SHORT_WINDOW_FRAMES = 5;
-/** The newest second may hold the start of an arrival; the three before it are the background. */
-const KEPT_SECONDS = 4;
-/** Ratios of energy to the background: a pick, and the start of the rise that is its onset. */
+/** The newest second may contain the start of an arrival; the three before it are the background. */
+const HISTORY_SECONDS = 4;
+/** Ratios of energy to the background that make a pick, and that mark the start of its rise (the onset). */
 const PICK_RATIO = 7;
 const RISE_RATIO = 2;
-/** Until the background includes the previous arrival. */
+/** No new pick for this long, until the background includes the previous arrival. */
 const PICK_HOLD_OFF_US = 3e6;
 /** Ratios of energy to the noise that begin and end a burst without an onset. */
 const BURST_RATIO = 3;
@@ -76,23 +79,23 @@ const QUIET_RATIO = 1.5;
 const NOISE_FALL_S = 10;
 const NOISE_RISE_S = 60;
 const MAX_NOISE_STEP = 3;
-/** Machinery that runs on must not be reported for ever. */
+/** Ends a burst eventually, so that running machinery is not reported forever. */
 const MAX_BURST_US = 180e6;
-/** A knock has died away within this time, to this part of its energy. An earthquake's P wave lasts until the S wave. */
+/** A knock decays within this time, to this fraction of its energy. An earthquake's P wave lasts until the S wave. */
 const KNOCK_US = 4e6;
 const KNOCK_DECAY = 1 / 200;
-/** After a blow the high-pass filters ring below this. */
+/** After an impact, the high-pass filters ring below this frequency. */
 const FILTER_RINGING_HZ = 1;
-/** About 0.6°, and more than the shaking: ground motion has no static part. */
+/** A tilt is a static shift of about 0.6° that also exceeds the shaking: ground motion has no static component. */
 const TILT_M_S2 = 0.1;
 const TILT_OVER_SHAKING = 2;
-/** A sensor that tilts is being handled; its motion is distrusted for this long. */
+/** A sensor that tilts is being handled, so its motion is distrusted for this long. */
 const TILT_HOLD_US = 20e6;
-/** The first part of an arrival. */
+/** Duration of the early part of an arrival. */
 const EARLY_US = 2e6;
-/** Least ratio of an S wave's velocity to its P wave's. */
+/** Minimum ratio of an S wave's velocity to its P wave's. */
 const GROWTH = 2;
-/** Between reports: shorter just after an onset, when the magnitude changes fastest. */
+/** Report intervals. The shorter applies just after an onset, when the magnitude changes fastest. */
 const REPORT_US = 900_000;
 const EARLY_REPORT_US = 200_000;
 
@@ -136,8 +139,11 @@ export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSe
   }
 }
 
-/** The trigger rule has fired. A pick of the same arrival is dropped, so that the station does not vote twice. */
-export function noteTrigger(state: TrackerState, onsetUs: number): void {
+/**
+ * Records that the trigger rule has fired. A pick of the same arrival is dropped, so that the station does not vote
+ * twice.
+ */
+export function recordTrigger(state: TrackerState, onsetUs: number): void {
   const { burst } = state;
   const isSameArrival = burst !== undefined && !burst.isOver && onsetUs - burst.onsetUs < PICK_HOLD_OFF_US;
   if (isSameArrival && burst.isSharp) burst.isPick = false;
@@ -145,7 +151,7 @@ export function noteTrigger(state: TrackerState, onsetUs: number): void {
 }
 
 /** Undefined while the station is quiet or no report is due. */
-export function takeReport(state: TrackerState, isForced: boolean): MotionReport | undefined {
+export function takeMotionReport(state: TrackerState, isForced: boolean): MotionReport | undefined {
   const { burst, untilUs } = state;
   if (burst === undefined) return undefined;
   const { onsetUs, isSharp, isPick, recent, peak, background, whole, intensity, strong, fault, isOver } = burst;
@@ -170,9 +176,9 @@ export function takeReport(state: TrackerState, isForced: boolean): MotionReport
 
 function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPick }: PickerSettings): void {
   const { seconds, burst, shortEnergy } = state;
-  if (seconds.length < KEPT_SECONDS) return;
+  if (seconds.length < HISTORY_SECONDS) return;
   let background = 0;
-  for (let i = 0; i < KEPT_SECONDS - 1; i += 1) background += (seconds[i]?.energy ?? 0) / (KEPT_SECONDS - 1);
+  for (let i = 0; i < HISTORY_SECONDS - 1; i += 1) background += (seconds[i]?.energy ?? 0) / (HISTORY_SECONDS - 1);
   const ratio = shortEnergy / Math.max(background, noiseFloor ** 2);
   state.riseUs = ratio < RISE_RATIO ? undefined : (state.riseUs ?? timeUs);
   // Motion that was already rising when the picker started has no onset.
@@ -185,7 +191,7 @@ function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPic
 
 function beginArrival(state: TrackerState, onsetUs: number, isSharp: boolean): Burst {
   const before = state.burst?.isOver === false ? state.burst : undefined;
-  const background = largestPeaks(state.seconds.slice(0, KEPT_SECONDS - 1));
+  const background = largestPeaks(state.seconds.slice(0, HISTORY_SECONDS - 1));
   const arrival = (): Arrival => ({ onsetUs, isSharp, peak: largestPeaks([state.current]), background });
   const isFirst = before === undefined || (!before.whole.isSharp && onsetUs - before.whole.onsetUs < PICK_HOLD_OFF_US);
   state.burst = {
@@ -215,16 +221,16 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
   const continuity = Math.exp(sums.logEnergy / frames) / (energy + Number.EPSILON);
   const second = { acceleration, velocity, displacement, energy, continuity };
   const previous = state.seconds.at(-1) ?? second;
-  if (state.seconds.push(second) > KEPT_SECONDS) state.seconds.shift();
+  if (state.seconds.push(second) > HISTORY_SECONDS) state.seconds.shift();
   if (Math.sqrt(sums.shift) > Math.max(TILT_M_S2, TILT_OVER_SHAKING * acceleration)) {
     state.tiltedUs = state.untilUs;
     if (state.burst !== undefined) state.burst.fault = 'tilt';
   }
-  const noise = followNoise(state, second);
+  const noise = updateNoise(state, second);
   const overNoise = (choose: typeof Math.min): number =>
     choose(energy, previous.energy) / Math.max(noise.energy, noiseFloor ** 2);
   const intensity = isTilted(state) ? undefined : sustainedIntensity(state.seconds, noise);
-  // The seconds just after a burst still hold its tail.
+  // The seconds just after a burst still contain its tail.
   const hasEmerged = overNoise(Math.min) >= BURST_RATIO && state.untilUs - state.disturbedUs > EARLY_US;
   if (state.burst === undefined && intensity === undefined && !hasEmerged) return;
   const burst = state.burst ?? beginArrival(state, state.untilUs - EARLY_US, false);
@@ -252,7 +258,7 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
   }
 }
 
-function followNoise(state: TrackerState, second: MotionSecond): NonNullable<TrackerState['noise']> {
+function updateNoise(state: TrackerState, second: MotionSecond): NonNullable<TrackerState['noise']> {
   const { acceleration, velocity, displacement, energy } = second;
   const noise = (state.noise ??= { acceleration, velocity, displacement, energy });
   for (const key of NOISE_KEYS) {

@@ -9,18 +9,18 @@ export interface Peaks {
 export interface MotionSecond extends Peaks {
   /** Mean square of the acceleration. */
   energy: number;
-  /** Geometric over arithmetic mean of the energy of its frames: near 1 for continuous motion, near 0 for blows. */
+  /** Geometric over arithmetic mean of the frame energies: near 1 for continuous motion, near 0 for impacts. */
   continuity: number;
 }
 
 export interface StrongMotion {
-  /** Unix microseconds. */
+  /** Start of the strong motion, Unix microseconds. */
   sinceUs: number;
-  /** Reached in each of the last seconds (MMI). */
+  /** Intensity (MMI) that was reached in each of the last few seconds. */
   intensity: number;
-  /** The highest since then. */
+  /** Highest sustained intensity since `sinceUs`. */
   peakIntensity: number;
-  /** It is much stronger than when the motion began, as an S wave is after its P wave. */
+  /** The motion is much stronger than at its start, as an S wave is after its P wave. */
   hasGrown: boolean;
 }
 
@@ -28,26 +28,31 @@ export interface StrongMotion {
 export interface Arrival {
   /** Unix microseconds. */
   onsetUs: number;
-  /** The onset is abrupt enough to be timed. Otherwise it is when the motion emerged from the noise. */
+  /** The onset is abrupt enough to be timed. Otherwise `onsetUs` is when the motion emerged from the noise. */
   isSharp: boolean;
   peak: Peaks;
-  /** In the seconds before the onset: noise, or the coda of an earlier arrival. */
+  /** Peaks in the seconds before the onset: noise, or the coda of an earlier arrival. */
   background: Peaks;
 }
 
-/** What a station reports about once a second while it moves. The inherited fields describe its latest arrival. Times are by its clock. */
+/**
+ * A station's report, sent about once a second while it moves. The inherited fields describe its latest arrival. Times
+ * are by the station's clock.
+ */
 export interface MotionReport extends Readonly<Arrival> {
   readonly untilUs: number;
-  /** The onset is new and sharp, and came while the trigger rule could not fire: it is a trigger of its own. */
+  /**
+   * The onset is new and sharp, and occurred while the trigger rule could not fire, so it counts as a trigger itself.
+   */
   readonly isPick: boolean;
-  /** Since the previous report. */
+  /** Peaks since the previous report. */
   readonly recent: Peaks;
-  /** The whole stretch of motion, of which the latest arrival is the last part. */
+  /** The whole burst of motion, of which the latest arrival is the last part. */
   readonly whole: Arrival;
-  /** The highest in any second of continuous motion since the previous report (MMI). A blow does not raise it. */
+  /** Highest intensity (MMI) of any second of continuous motion since the previous report. Impacts do not raise it. */
   readonly intensity: number;
   readonly strong?: StrongMotion | undefined;
-  /** The motion since the onset was not the ground's: the sensor was knocked or has tilted. */
+  /** The motion since the onset was not ground motion: the sensor was knocked or tilted. */
   readonly fault?: 'knock' | 'tilt' | undefined;
 }
 
@@ -56,7 +61,7 @@ export const predominantFrequencyHz = ({ acceleration, velocity }: Peaks): numbe
 
 export const noPeaks = (): Peaks => ({ acceleration: 0, velocity: 0, displacement: 0 });
 
-/** Raises `peaks` in place. */
+/** Raises each of `peaks` to at least the value in `to`, in place. */
 export function raisePeaks(peaks: Peaks, to: Peaks): Peaks {
   if (to.acceleration > peaks.acceleration) peaks.acceleration = to.acceleration;
   if (to.velocity > peaks.velocity) peaks.velocity = to.velocity;

@@ -26,9 +26,12 @@ export const shakingSchema = z.object({
   /** Covers `source` and `sites` of this and every earlier version: it never shrinks. */
   warned: z.array(footprintSchema),
   s_wave_m_s: z.number(),
-  /** Centre of the first estimate. Titles name the place near it, so that they do not change. */
+  /** Centre of the first estimate. Alert titles name the place nearest to it, so that they stay stable. */
   anchor: z.object({ lat: z.number(), lon: z.number() }).optional(),
-  /** Zones that `warned` reaches with intensity III or more, and the highest intensity in each. They grant no rights. */
+  /**
+   * Zones that `warned` reaches with intensity III or more, with the highest intensity in each. They grant no access
+   * rights.
+   */
   warned_zones: z.array(z.object({ zone: z.string(), intensity: z.number() })).optional(),
 });
 export type Shaking = z.infer<typeof shakingSchema>;
@@ -40,18 +43,18 @@ export interface ShakingEvidence {
 }
 
 export interface LocalShaking {
-  /** By the current estimate, which may fall. For display. */
+  /** Intensity by the current estimate, which may decrease. For display. */
   readonly intensity: number;
-  /** The highest that any version expected. For deciding who is warned. */
+  /** Highest intensity that any version of the alert expected. Decides who is warned. */
   readonly warnedIntensity: number;
-  /** Of the S wave, Unix microseconds. Undefined without an origin. */
+  /** Arrival time of the S wave, Unix microseconds. Undefined without an origin. */
   readonly arrivalUs: number | undefined;
 }
 
-/** Intensity is close to linear in the logarithm of the distance plus this. */
+/** Intensity is nearly linear in log(distance + this offset). */
 const INTERPOLATION_OFFSET_M = 10_000;
 
-/** Undefined for an alert without an estimate of shaking. */
+/** The expected shaking at a place. Undefined for an alert without a shaking estimate. */
 export function shakingAt({ origin, shaking }: ShakingEvidence, place: Position): LocalShaking | undefined {
   if (shaking === undefined) return undefined;
   const travelS = origin && Math.hypot(distanceM(origin, place), origin.depth_m) / shaking.s_wave_m_s;
@@ -67,11 +70,11 @@ export function expectedFootprints({ source, sites }: Pick<Shaking, 'source' | '
 }
 
 export function intensityAt(footprints: readonly Footprint[], place: Position): number {
-  return intensityBy(footprints, (centre) => distanceM(centre, place));
+  return intensityInArea(footprints, (centre) => distanceM(centre, place));
 }
 
 /** The highest intensity in an area. @param distanceToM from a centre to the nearest point of the area; 0 inside it */
-export function intensityBy(footprints: readonly Footprint[], distanceToM: (centre: Position) => number): number {
+export function intensityInArea(footprints: readonly Footprint[], distanceToM: (centre: Position) => number): number {
   let highest = MIN_INTENSITY;
   for (const footprint of footprints) {
     highest = Math.max(highest, intensityAtDistance(footprint.rings, distanceToM(footprint)));
@@ -89,7 +92,7 @@ export function intensityAtDistance(rings: readonly Ring[], awayM: number): numb
   return inner.intensity + (fromInner(awayM) / fromInner(outer.radius_m)) * (outer.intensity - inner.intensity);
 }
 
-/** How far from its centre a footprint expects this intensity class or more; undefined if it does nowhere. */
+/** Radius within which a footprint expects at least this intensity class; undefined if it never does. */
 export function radiusOfClassM({ rings }: Footprint, intensityClass: number): number | undefined {
   return rings.findLast(({ intensity }) => intensity >= intensityClass)?.radius_m;
 }

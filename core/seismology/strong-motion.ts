@@ -1,21 +1,26 @@
-/** Whether one station measures strong motion of the kind that earthquakes cause. It needs no onset and no baseline. */
+/** Detects earthquake-like strong motion at one station. It needs no onset and no baseline. */
 import { intensityOfMotion, WARNING_INTENSITY } from './intensity.ts';
 import { predominantFrequencyHz, type MotionSecond, type Peaks } from './motion.ts';
 
-/** Longer than a knock or a slammed door rings. */
+/** Seconds that strong motion must last: longer than a knock or a slammed door rings. */
 export const SUSTAINED_S = 3;
-/** Independent sites that must measure it for an alert. */
+/** Number of independent sites that must measure strong motion for an alert. */
 export const STRONG_SITES = 2;
 
-/** Peak acceleration over peak velocity, as a frequency. Traffic, machines and thunder lie above this band. */
+/**
+ * Band of the predominant frequency (peak acceleration over peak velocity). Traffic, machines and thunder lie above it.
+ */
 const MAX_FREQUENCY_HZ = 6;
 const MIN_FREQUENCY_HZ = 0.2;
-/** Displacement over velocity. Earthquakes that are felt at separate sites radiate well below 3.5 Hz. */
+/** Minimum ratio of displacement to velocity. Earthquakes that are felt at separate sites radiate well below 3.5 Hz. */
 const MIN_DISPLACEMENT_RATIO_S = 1 / (2 * Math.PI * 3.5);
-/** Continuous random motion has about 0.8; a pile driver or footsteps have pauses between blows. */
+/** Continuous random motion has a continuity of about 0.8; pile drivers and footsteps have pauses between impacts. */
 const MIN_CONTINUITY = 0.45;
 const MIN_SIGNAL_TO_NOISE = 2;
-/** Peak velocity of the noisiest usable sensor (MPU-6050 class). A higher baseline was taken during shaking. */
+/**
+ * Peak velocity of the noisiest usable sensor (MPU-6050 class). A higher baseline must have been measured during
+ * shaking.
+ */
 const MAX_NOISE_VELOCITY_M_S = 0.0035;
 
 /**
@@ -34,7 +39,7 @@ export function sustainedIntensity(seconds: readonly MotionSecond[], noise: Peak
   return lowest >= WARNING_INTENSITY ? lowest : undefined;
 }
 
-/** 0 for a second that holds a blow or an abrupt onset. */
+/** The intensity of one second of motion; 0 if it contains an impact or an abrupt onset. */
 export function continuousIntensity({ acceleration, velocity, continuity }: MotionSecond): number {
   return continuity >= MIN_CONTINUITY ? intensityOfMotion(acceleration, velocity) : 0;
 }

@@ -18,18 +18,18 @@ export interface MeasuredIntensity {
 
 export interface ShakingInput {
   readonly source: { readonly position: Position; readonly magnitude: number } | undefined;
-  /** One for each independent site. */
+  /** One measurement per independent site. */
   readonly measured: readonly MeasuredIntensity[];
   readonly sWaveMS: number;
 }
 
 /** Measured motion is assumed undamped over this distance (PLUM, Kodera et al. 2018). */
 const SITE_RADIUS_M = 30_000;
-/** Three standard deviations of the model. A site that exceeds the estimate by more is limited to that. */
+/** Three standard deviations of the model (MMI). A site's intensity is capped at this much above the estimate. */
 const MAX_OVER_ESTIMATE = 2;
 const NEIGHBOUR_M = 100_000;
 const MAX_SITES = 16;
-/** Bounds the size of an alert. Beyond it, footprints are replaced by larger ones that cover them. */
+/** Bounds the size of an alert. Above this count, footprints are merged into larger ones that cover them. */
 const MAX_WARNED = 24;
 /** Slack when footprints are merged, for the error of interpolating between rings. */
 const MERGE_MARGIN = 1.02;
@@ -59,7 +59,7 @@ export function farthestWarnedM({ warned }: Shaking, from: Position): number {
   return Math.max(0, ...warned.map(reachM));
 }
 
-/** The union of both, without the footprints that others cover. The same array if nothing was added. */
+/** The union of both lists, without footprints that others cover. Returns the same array if nothing was added. */
 export function extendWarned(warned: Footprint[], added: readonly Footprint[]): Footprint[] {
   let all = warned;
   for (const footprint of added) {
@@ -74,14 +74,14 @@ export function extendWarned(warned: Footprint[], added: readonly Footprint[]): 
 
 function siteFootprints(measured: readonly MeasuredIntensity[], source: Footprint | undefined): Footprint[] {
   const strongestFirst = [...measured].sort((a, b) => b.intensity - a.intensity);
-  // No single device decides: the strongest counts only as much as the second.
+  // No single device decides: the strongest site is capped at the second strongest.
   const corroborated = strongestFirst[1]?.intensity ?? 0;
   const footprints: Footprint[] = [];
   for (const { position, intensity: own } of strongestFirst) {
     const expected = source === undefined ? Infinity : intensityAt([source], position);
     const isNeighbour = (other: MeasuredIntensity): boolean =>
       other.position !== position && distanceM(other.position, position) <= NEIGHBOUR_M;
-    // Far outside the estimate, only a neighbour's measurement makes one credible.
+    // Far outside the estimated area, a measurement is credible only if a neighbour confirms it.
     const support =
       expected < WARNING_INTENSITY - 1 ? (strongestFirst.find(isNeighbour)?.intensity ?? 0) : corroborated;
     const intensity = Math.floor(Math.min(own, support, expected + MAX_OVER_ESTIMATE) * 10) / 10;

@@ -8,11 +8,11 @@ export interface AxisSummary {
   readonly gaps: number;
   readonly missingUs: number;
   readonly spanUs: number;
-  /** The value at which the signal was cut off, if it was. */
+  /** The value at which the signal clipped, if it did. */
   readonly clipLevel: number | undefined;
 }
 
-/** What an axis carries from one window to the next. */
+/** The state that an axis carries from one window to the next. */
 export type AxisState = readonly [lastUs: number, lastValue: number, flatUs: number, intervalUs: number];
 
 const MIN_SAMPLES = 10;
@@ -25,13 +25,13 @@ const MAX_FLAT_INTERVAL_US = 1_000_000;
 /** Clipping: this many plateaus of this many samples at one extreme value, with swings of this size between them. */
 const CLIP = { plateaus: 3, samples: 3, swing: 0.2 };
 
-/** Counts separate plateaus at the highest value seen. */
+/** Counts separate plateaus at the highest value seen, to detect clipping. */
 class Ceiling {
   level = -Infinity;
   plateaus = 0;
   #isArmed = true;
 
-  /** @param run consecutive samples with this value */
+  /** @param run number of consecutive samples with this value */
   add(value: number, run: number): void {
     if (value < this.level) {
       if (value < this.level - CLIP.swing) this.#isArmed = true;
@@ -80,7 +80,7 @@ export class AxisWindow {
     return this.#samples >= MIN_SAMPLES;
   }
 
-  /** The time until the next sample is not a gap. */
+  /** Makes the time until the next sample not count as a gap. */
   interrupt(): void {
     this.lastUs = 0;
   }

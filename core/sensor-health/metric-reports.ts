@@ -1,10 +1,10 @@
-/** Finds a metric that has stopped while its device goes on sending others: a dead probe. */
+/** Detects a metric that has stopped while its device keeps sending others, as with a dead probe. */
 import { addReport, hasHeartbeat, learnedIntervalUs, type Cadence } from './report-interval.ts';
 
 export interface MetricReports extends Cadence {
   readonly metric: string;
   readonly value: number;
-  /** The last gap after which the value was unchanged. A sensor that sends only changes has none. */
+  /** The last interval after which the value was unchanged. Undefined for a sensor that sends only changes. */
   readonly repeatUs?: number | undefined;
   readonly longestUs: number;
   /** Reports of the device without this metric since its last reading. */
@@ -15,11 +15,11 @@ export interface OverdueMetric {
   readonly metric: string;
   readonly silentUs: number;
   readonly intervalUs: number;
-  /** It has repeated a value, so it does not send only changes. */
+  /** The metric has repeated a value, so the sensor does not send only changes. */
   readonly isPeriodic: boolean;
 }
 
-const OVERDUE = { intervals: 3, leastUs: 30e6, reports: 2 };
+const OVERDUE = { intervals: 3, minUs: 30e6, reports: 2 };
 
 export function addReading(
   before: MetricReports | undefined,
@@ -36,14 +36,14 @@ export function addReading(
   return { metric, value, lastUs: timeUs, gapsUs: cadence.gapsUs, repeatUs, longestUs, missed: 0 };
 }
 
-/** @param nowUs the newest reading of the device, by its clock */
+/** @param nowUs time of the device's newest reading, by its own clock */
 export function findOverdue(reports: MetricReports, nowUs: number): OverdueMetric | undefined {
   const { metric, value, lastUs, gapsUs, repeatUs, longestUs, missed } = reports;
   if (missed < OVERDUE.reports || !hasHeartbeat(gapsUs)) return undefined;
-  // On and off in turn are changes, however regular.
+  // Alternating on/off values are changes, however regular they are.
   if (repeatUs === undefined && (value === 0 || value === 1)) return undefined;
   const intervalUs = Math.max(learnedIntervalUs(reports, false), repeatUs ?? longestUs);
   const silentUs = nowUs - lastUs;
-  const isOverdue = silentUs > Math.max(OVERDUE.leastUs, OVERDUE.intervals * intervalUs);
+  const isOverdue = silentUs > Math.max(OVERDUE.minUs, OVERDUE.intervals * intervalUs);
   return isOverdue ? { metric, silentUs, intervalUs, isPeriodic: repeatUs !== undefined } : undefined;
 }

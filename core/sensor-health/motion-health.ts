@@ -1,6 +1,6 @@
 /**
- * What successive windows say about an accelerometer. Shaking must never look like a fault, so the noise level is that of the
- * quietest recent window, and tilt and scale are taken only from consecutive windows that agree.
+ * Derives an accelerometer's health from successive windows. Shaking must never look like a fault, so the noise level
+ * is that of the quietest recent window, and tilt and scale are taken only from consecutive windows that agree.
  */
 import type { AxisSummary } from './axis-window.ts';
 
@@ -35,14 +35,14 @@ export interface MotionHealth {
 export const GRAVITY = 9.806_65;
 export const MAX_TILT_DEGREES = 5;
 const BLOCK_US = 600e6;
-/** Clipping is reported for this long, and after this long a new orientation counts as the mounting. */
+/** Clipping is reported for this long, and a new orientation is accepted as the mounting after this long. */
 const REMEMBER_US = 86_400e6;
 /** Means of consecutive windows agree within this share of their magnitude, or this many m/s². */
 const STEADY = { share: 0.02, absolute: 0.02 };
 /** A sensor that freezes has one partly flat window, so it takes two to show that flat stretches are normal. */
 const FULL_LIVELINESS = 2;
 
-/** @param nowUs platform time */
+/** @param nowUs server time */
 export function addWindow(before: MotionHealth | undefined, axes: readonly AxisSummary[], nowUs: number): MotionHealth {
   const mean = axes.map((axis) => axis.mean);
   const clipLevel = axes.find((axis) => axis.clipLevel !== undefined)?.clipLevel;
@@ -67,7 +67,7 @@ export function noiseOf({ blocks }: MotionHealth): number {
   return Math.min(...blocks.map(({ quietest }) => quietest));
 }
 
-/** Over the last 10 to 20 minutes. */
+/** Gap statistics over the last 10 to 20 minutes. */
 export function gapsOf({ blocks }: MotionHealth): { readonly count: number; readonly missingShare: number } {
   const total = (field: keyof Block): number => blocks.reduce((sum, block) => sum + block[field], 0);
   return { count: total('gaps'), missingShare: total('missingUs') / Math.max(1, total('spanUs')) };
@@ -114,7 +114,7 @@ function rmsOf(axes: readonly AxisSummary[]): number {
   return Math.sqrt(axes.reduce((sum, { variance }) => sum + variance, 0));
 }
 
-/** Shaking shifts the mean, above all when it is clipped. */
+/** Shaking shifts the mean, especially when it clips. */
 function isShaking(axes: readonly AxisSummary[], mean: Vector): boolean {
   return rmsOf(axes) > 0.1 * Math.max(1, Math.hypot(...mean));
 }

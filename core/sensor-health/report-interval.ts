@@ -1,20 +1,23 @@
 /** Learns how often a device reports, from the times between its messages. */
 
 export interface Cadence {
-  /** Newest reading of the last message that counted, by the device's clock. */
+  /** Time of the newest reading of the last counted message, by the device's clock. */
   readonly lastUs: number;
-  /** Oldest first. */
+  /** Recent intervals between reports, oldest first. */
   readonly gapsUs: readonly number[];
 }
 
 const MAX_GAPS = 9;
 /** Messages closer together than this are parts of one report. */
 const BURST_US = 500_000;
-/** Assumed for a device with on/off metrics and no heartbeat: it is offline after three intervals, which is a day. */
+/**
+ * Interval assumed for a device with on/off metrics and no heartbeat. It is offline after three intervals, which is a
+ * day.
+ */
 const ON_CHANGE_INTERVAL_US = 8 * 3600e6;
-/** Assumed after a single report: offline after an hour. */
+/** Interval assumed after a single report, so that the device is offline after an hour. */
 const FIRST_INTERVAL_US = 1200e6;
-/** A heartbeat: this many of the recent gaps are within this share of one of them. */
+/** A device has a heartbeat if this many of its recent intervals are within this tolerance of one of them. */
 const HEARTBEAT = { gaps: 5, tolerance: 0.15 };
 
 export function addReport(before: Cadence | undefined, newestUs: number): Cadence {
@@ -27,7 +30,7 @@ export function addReport(before: Cadence | undefined, newestUs: number): Cadenc
 }
 
 /**
- * The second longest recent gap: it covers irregular senders, and one outage does not change it.
+ * Returns the second longest recent interval, which covers irregular senders and ignores a single outage.
  *
  * @param hasSwitch the device has an on/off metric, so it may report only changes
  */

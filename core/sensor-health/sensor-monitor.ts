@@ -15,9 +15,9 @@ export interface ObservedPack extends EnvelopeTimes {
   readonly switches?: readonly string[] | undefined;
 }
 
-/** Everything known about the health of one device; stored with the detection checkpoint. */
+/** The health state of one device. It is stored with the detection checkpoint. */
 export interface SensorState {
-  /** Platform time of the last message. */
+  /** Server time of the last message. */
   readonly atUs: number;
   readonly axes?: readonly (AxisState | null)[] | undefined;
   readonly motion?: MotionHealth | undefined;
@@ -25,7 +25,7 @@ export interface SensorState {
   readonly hasSwitch?: boolean | undefined;
   /** The metrics whose last value was a boolean. */
   readonly switches?: readonly string[] | undefined;
-  /** Of the metrics that rules read, other than the axes. */
+  /** Reporting cadence of the metrics that rules read, other than the accelerometer axes. */
   readonly reports?: readonly MetricReports[] | undefined;
   /** The smallest clock sample of each recent window. */
   readonly clockMs: readonly number[];
@@ -37,8 +37,8 @@ const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const WINDOW_US = 10e6;
 const CLOCK_WINDOWS = 3;
 /**
- * Flat time after which an accelerometer is stuck. One that showed noise cannot be flat for long. Others may be quieter than
- * their resolution, above all where the firmware removes the offset and rounds to zero.
+ * How long an accelerometer may repeat one value before it counts as stuck. One that has shown noise cannot be flat for
+ * long. Others may be quieter than their resolution, especially if the firmware removes the offset and rounds to zero.
  */
 const STUCK_AFTER_US = { lively: 20e6, zero: 120e6, other: 40e6 };
 
@@ -51,7 +51,7 @@ export function clockBehindMs({ clockMs }: Pick<SensorState, 'clockMs'>): number
   return clockMs.length < CLOCK_WINDOWS ? undefined : estimateClockOffset(clockMs)?.offsetMs;
 }
 
-/** Follows the health of one device. Each message costs a few additions per sample; the rest is done once per window. */
+/** Tracks the health of one device. Each message costs a few additions per sample; the rest is done once per window. */
 export class SensorMonitor {
   readonly skips: SkipCounter;
   #atUs: number;
@@ -98,7 +98,7 @@ export class SensorMonitor {
     };
   }
 
-  /** Platform time of the last message; 0 before the first. */
+  /** Server time of the last message; 0 before the first. */
   get atUs(): number {
     return this.#atUs;
   }
@@ -107,7 +107,9 @@ export class SensorMonitor {
     return this.#stuckUs !== undefined;
   }
 
-  /** The learned reporting interval; undefined for an accelerometer or other voter until its second message. */
+  /**
+   * The learned reporting interval. For an accelerometer or another quorum station, undefined until its second message.
+   */
   get intervalUs(): number | undefined {
     if (this.#cadence === undefined) return undefined;
     if (this.#hasSwitch && this.#axes === undefined) return learnedIntervalUs(this.#cadence, true);
@@ -122,7 +124,7 @@ export class SensorMonitor {
     return metrics;
   }
 
-  /** The time since the last message is not the fault of the device. */
+  /** Excludes the time since the last message from gaps and cadence, because ingest was down. */
   interrupt(): void {
     for (const axis of this.#axes ?? []) axis?.interrupt();
     if (this.#cadence !== undefined) this.#cadence = { ...this.#cadence, lastUs: Infinity };
@@ -137,11 +139,11 @@ export class SensorMonitor {
     const { createdUs, receivedUs, readings } = pack;
     const newestUs = this.#addSamples(pack);
     const isNewReport = this.#addReport(newestUs ?? createdUs, pack);
-    this.#followMetrics(pack, isNewReport, isWatched);
+    this.#trackMetrics(pack, isNewReport, isWatched);
     const clockMs = sampleClockOffset({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
     this.#windowClockMs = Math.min(this.#windowClockMs, clockMs);
     this.#atUs = receivedUs;
-    this.#followSwitches(pack);
+    this.#trackSwitches(pack);
     if (Math.abs(receivedUs - this.#windowFromUs) >= WINDOW_US) this.#closeWindow(receivedUs);
     const wasStuck = this.isStuck;
     this.#stuckUs = this.#findStuckUs();
@@ -177,7 +179,7 @@ export class SensorMonitor {
     return newestUs === -Infinity ? undefined : newestUs;
   }
 
-  /** Returns whether the message begins a report, as opposed to being a part of one. */
+  /** Returns whether the message begins a new report, as opposed to continuing the previous one. */
   #addReport(newestUs: number, { createdUs }: ObservedPack): boolean {
     const before = this.#cadence;
     // After an interruption, or when the clock was set back, measure from this message.
@@ -192,7 +194,7 @@ export class SensorMonitor {
     return this.#cadence !== before;
   }
 
-  #followMetrics({ readings }: ObservedPack, isNewReport: boolean, isWatched: (metric: string) => boolean): void {
+  #trackMetrics({ readings }: ObservedPack, isNewReport: boolean, isWatched: (metric: string) => boolean): void {
     for (const [metric, each] of this.#reports) {
       if (!isWatched(metric)) this.#reports.delete(metric);
       else if (isNewReport) this.#reports.set(metric, { ...each, missed: each.missed + 1 });
@@ -214,7 +216,7 @@ export class SensorMonitor {
     return this.#problems.some((problem) => problem.kind === 'overdue' && problem.metric === metric);
   }
 
-  #followSwitches({ readings, switches }: ObservedPack): void {
+  #trackSwitches({ readings, switches }: ObservedPack): void {
     if (switches === undefined && this.#switches.length === 0) return;
     this.#hasSwitch = true;
     const before = this.#switches;

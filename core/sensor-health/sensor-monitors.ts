@@ -26,7 +26,7 @@ export class SensorMonitors {
     this.#changed.add(device);
   }
 
-  /** States assessed since the last call, by device. */
+  /** Returns the states assessed since the last call, by device. */
   takeChanged(): ReadonlyMap<string, SensorState> {
     const changed = new Map([...this.#changed].map((device) => [device, this.of(device).state]));
     this.#changed.clear();

@@ -23,11 +23,11 @@ export interface MeasuredProblem {
    * `low_rate`: Hz. `gaps`: percent of the time. `tilt`: degrees. `overdue`: seconds without a reading.
    */
   readonly value: number;
-  /** What is acceptable or expected, in the same unit. */
+  /** The acceptable or expected value, in the same unit. */
   readonly limit?: number | undefined;
-  /** Of `overdue`. */
+  /** For `overdue`: the metric that stopped. */
   readonly metric?: string | undefined;
-  /** Of `overdue`: false if the sensor may be sending only changes. */
+  /** For `overdue`: false if the sensor may be sending only changes. */
   readonly periodic?: boolean | undefined;
 }
 
@@ -43,17 +43,17 @@ export type SensorProblem = MeasuredProblem | SkipProblem;
 
 export interface SensorFacts {
   readonly motion: MotionHealth | undefined;
-  /** Undefined unless it is stuck. */
+  /** How long the values have been constant; undefined unless the sensor is stuck. */
   readonly stuckUs: number | undefined;
   readonly clockBehindMs: number | undefined;
   readonly skipped: readonly SkippedReadings[];
   readonly overdue: readonly OverdueMetric[];
 }
 
-/** What the device is used for. */
+/** How the device is used, which decides the checks that apply. */
 export interface SensorRole {
   readonly isMobile: boolean;
-  /** The clock error that its quorums tolerate; undefined if it votes in none. */
+  /** The clock error that the device's quorums tolerate; undefined if it is in no quorum. */
   readonly clockToleranceS: number | undefined;
 }
 
@@ -61,11 +61,14 @@ export interface SensorRole {
 const MAX_NOISE = 0.05;
 const MIN_RATE_HZ = 10;
 const MAX_GAPS = { count: 2, share: 0.1 };
-/** Network delay and the whole seconds of `created` make a correct clock look behind, never ahead. */
+/** Network delay and the one-second resolution of `created` make a correct clock look behind, never ahead. */
 const DELAY_ALLOWANCE_S = 2;
-/** Windows before the noise level is trusted. */
+/** Number of windows needed before the noise level is trusted. */
 const MIN_WINDOWS = 3;
-/** Messages in a row. A wrong unit, type or axis does not fix itself, so it is reported at once. */
+/**
+ * Consecutive messages with skipped readings before a problem is reported. A wrong unit or type does not fix itself, so
+ * it is reported at once.
+ */
 const MIN_STREAK: Readonly<Record<SkipReason, number>> = {
   late: 3,
   out_of_order: 3,
@@ -102,7 +105,8 @@ function clockProblems(behindS: number, { clockToleranceS = Infinity }: SensorRo
 function motionProblems(motion: MotionHealth, { isMobile, clockToleranceS }: SensorRole): readonly MeasuredProblem[] {
   const { gravity = 0, rateHz, windows, clipping, tilt } = motion;
   const problems: MeasuredProblem[] = [];
-  // About 1 is gravity in g; far above gravity are gal, mg or raw counts. Anything else may be a sensor offset.
+  // A value near 1 means gravity in g; far above 9.81 means gal, mg or raw counts. Anything else may be a sensor
+  // offset.
   if (Math.abs(gravity - 1) < 0.1 || gravity > 2 * GRAVITY) {
     problems.push({ kind: 'scale', value: gravity, limit: GRAVITY });
   }

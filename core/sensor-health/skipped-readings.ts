@@ -13,10 +13,10 @@ export type SkipReason = (typeof SKIP_REASONS)[number];
 export interface SkippedReadings {
   readonly rule: string;
   readonly reason: SkipReason;
-  /** Of the last skipped reading. */
+  /** Metric of the last skipped reading. */
   readonly metric: string;
   readonly count: number;
-  /** Platform time of the last one. */
+  /** Server time of the last skipped reading. */
   readonly lastUs: number;
   /** Consecutive messages with that metric in which the rule skipped something; 0 once it no longer does. */
   readonly streak: number;
@@ -27,9 +27,9 @@ export interface SkipRecorder {
   skip(rule: string, reason: SkipReason, metric: string, count?: number): void;
 }
 
-/** Per device; the least recent are dropped. */
+/** Maximum entries per device; the least recent are dropped. */
 const MAX_ENTRIES = 32;
-const FORGET_AFTER_US = 30 * 86_400e6;
+const RETENTION_US = 30 * 86_400e6;
 
 /** The skipped readings of one device, by rule and reason. */
 export class SkipCounter implements SkipRecorder {
@@ -51,13 +51,13 @@ export class SkipCounter implements SkipRecorder {
     else known.count += count;
   }
 
-  /** Ends a message. Returns whether the entries changed. */
+  /** Commits the skips of one message. Returns whether the entries changed. */
   commit(readings: readonly { readonly metric: string }[], nowUs: number): boolean {
     const pending = this.#pending;
     if (pending === undefined && this.#entries.length === 0) return false;
     const hasEnded = ({ streak, metric }: SkippedReadings): boolean =>
       streak > 0 && readings.some((reading) => reading.metric === metric);
-    const isExpired = ({ lastUs }: SkippedReadings): boolean => nowUs - lastUs > FORGET_AFTER_US;
+    const isExpired = ({ lastUs }: SkippedReadings): boolean => nowUs - lastUs > RETENTION_US;
     if (pending === undefined && !this.#entries.some((entry) => hasEnded(entry) || isExpired(entry))) return false;
     this.#pending = undefined;
     const others = new Set(this.#entries);

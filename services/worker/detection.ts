@@ -42,7 +42,7 @@ export function createDetection(context: WorkerContext, registry: RegistryView):
     among,
     loop: new DetectLoop(connections, shards.length, { registry, alerts, triggers, times, metrics, log }),
   }));
-  const reports = new LagReports(redis, () => parts.flatMap(({ loop }) => loop.places), times);
+  const reports = new LagReports(redis, () => parts.flatMap(({ loop }) => loop.positions), times);
   const associate = new AssociateLoop({
     reader: openRedis('worker-associate'),
     redis,
@@ -64,7 +64,7 @@ export function createDetection(context: WorkerContext, registry: RegistryView):
     checkpoint: async () => {
       await Promise.all([...parts.map(({ loop }) => loop.checkpoint()), associate.checkpoint()]);
     },
-    maxLagMs: () => reports.longestMs,
+    maxLagMs: () => reports.maxLagMs,
     lagSeconds: () => parts.flatMap(({ loop }) => [...loop.lagSeconds]),
     associateLagSeconds: () => (associate.lagSeconds === undefined ? [] : [[{}, associate.lagSeconds]]),
   };

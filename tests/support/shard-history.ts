@@ -5,7 +5,7 @@ import { decideTransition, type AlertState } from '../../core/alerts/alert-state
 import { RuleIndex } from '../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
-import { isWatched, ShardDetector, type Caused } from '../../services/worker/detect/shard-detector.ts';
+import { isEnabledDevice, ShardDetector, type DetectionOutput } from '../../services/worker/detect/shard-detector.ts';
 import { numberReading, packOf, positionReadings } from './admitted-packs.ts';
 
 /** What comes from a device at a time, all in seconds. Nothing: time passes, and it is known that nothing has come. */
@@ -93,7 +93,7 @@ export async function tellHistory(
   const log: Entry[] = [];
   let index = new RuleIndex(rules, areas);
 
-  const tell = ({ transitions }: Caused): void => {
+  const tell = ({ transitions }: DetectionOutput): void => {
     for (const { cause, transition } of transitions) {
       const key = `${transition.rule}|${transition.subject}`;
       const next = decideTransition(transition, alerts.get(key), transition.kind, cause);
@@ -117,7 +117,7 @@ export async function tellHistory(
       active: new Set([...alerts].filter(([, { active }]) => active).map(([key]) => key)),
       cancelled: new Set([...alerts].filter(([, { cancelled }]) => cancelled).map(([key]) => key)),
       emitsTriggers: (id) => index.emitsTriggers(id),
-      heard: new Map(),
+      presence: new Map(),
     });
   const advance = async (detector: ShardDetector, atS: number): Promise<void> => {
     tell(await detector.advanceTime((HISTORY_START_S + atS) * 1e6, index, (id) => registry.get(id)));
@@ -127,14 +127,14 @@ export async function tellHistory(
   const readToEnd = async (detector: ShardDetector, atS: number): Promise<void> => {
     await advance(detector, atS);
     detector.catchUp(index);
-    tell(await detector.dismissUnwatched((HISTORY_START_S + atS) * 1e6, index, (id) => registry.get(id)));
+    tell(await detector.cancelForDisabledDevices((HISTORY_START_S + atS) * 1e6, index, (id) => registry.get(id)));
   };
   const take = async (detector: ShardDetector, { id, step }: Entry, nowS: number): Promise<void> => {
     const pack = packOfStep(step);
     const device = registry.get(pack.device);
     if (device === undefined) throw new Error(`${pack.device} is no device`);
     await advance(detector, step.at);
-    if (isWatched(device)) tell(detector.evaluate(id, pack, device, index, (HISTORY_START_S + nowS) * 1e6));
+    if (isEnabledDevice(device)) tell(detector.evaluate(id, pack, device, index, (HISTORY_START_S + nowS) * 1e6));
     tellPast(detector);
     detector.advance(id);
   };

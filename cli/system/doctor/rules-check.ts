@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
+import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
 import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
@@ -29,8 +29,8 @@ export async function checkRules(database: Pool, redisUrl: string | undefined): 
     ? lintRules(rules, { database }, null)
     : withRedis(redisUrl, (redis) => lintRules(rules, { database, redis }, null)));
   for (const rule of rules) {
-    for (const { member, detail } of mistakesOf(rule)) warn(rule.id, `${member}: ${detail}`);
-    const { misfits = [], doubts = [] } = inspections.get(rule.id) ?? {};
+    for (const { member, detail } of ruleValidationErrors(rule)) warn(rule.id, `${member}: ${detail}`);
+    const { errors: misfits = [], warnings: doubts = [] } = inspections.get(rule.id) ?? {};
     for (const each of [...misfits, ...doubts]) warn(rule.id, each);
     if (rule.kind !== 'quorum') continue;
     for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {

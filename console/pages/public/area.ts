@@ -5,7 +5,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { choosePlaces } from '../../../core/places/choose-places.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { intensityBy } from '../../../core/seismology/shaking.ts';
+import { intensityInArea } from '../../../core/seismology/shaking.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { toShakingEvidence } from '../../components/earthquake.ts';
 
@@ -72,7 +72,7 @@ export function countWarnings(
   const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusM);
   return alerts.filter(
     ({ state, shaking }) =>
-      state !== 'cancelled' && intensityBy(shaking?.warned ?? [], awayM) >= (minIntensity ?? WARNING_INTENSITY),
+      state !== 'cancelled' && intensityInArea(shaking?.warned ?? [], awayM) >= (minIntensity ?? WARNING_INTENSITY),
   ).length;
 }
 

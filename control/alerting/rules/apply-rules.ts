@@ -30,7 +30,7 @@ export async function applyRules(
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const found = [...(await lintRules(rules, stores, actor.zones))];
-  const misfits = found.flatMap(([id, each]) => each.misfits.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
+  const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {
     return rejectWith(
       'schema-invalid',
@@ -39,7 +39,7 @@ export async function applyRules(
     );
   }
   const health = await warnAboutRules(stores, actor, rules);
-  const warnings = found.flatMap(([rule, { doubts }]) =>
+  const warnings = found.flatMap(([rule, { warnings: doubts }]) =>
     [...doubts, ...(health.get(rule) ?? [])].map((warning) => ({ rule, warning })),
   );
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {

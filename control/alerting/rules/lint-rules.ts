@@ -1,6 +1,10 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { triggerMisfits } from '../../../core/detection/rules/earthquake-fields.ts';
-import { doubtsOf, type KnownNames, type RuleDoubts } from '../../../core/detection/rules/rule-warnings.ts';
+import { triggerCompatibilityErrors } from '../../../core/detection/rules/earthquake-fields.ts';
+import {
+  checkRuleAgainstRegistry,
+  type KnownNames,
+  type RuleFindings,
+} from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -13,16 +17,22 @@ export async function lintRules(
   rules: readonly Rule[],
   { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
   actorZones: Zones,
-): Promise<ReadonlyMap<string, RuleDoubts>> {
+): Promise<ReadonlyMap<string, RuleFindings>> {
   const known = await readKnownNames(database, actorZones);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
-  const found = new Map<string, RuleDoubts>();
+  const found = new Map<string, RuleFindings>();
   for (const rule of rules) {
-    const { misfits, doubts } = doubtsOf(rule, await readMetricsInScope(database, rule, actorZones), names);
+    const { errors: misfits, warnings: doubts } = checkRuleAgainstRegistry(
+      rule,
+      await readMetricsInScope(database, rule, actorZones),
+      names,
+    );
     const triggerErrors =
-      rule.kind === 'quorum' ? triggerMisfits(rule, await readTriggerSources(database, rule, rules, actorZones)) : [];
-    found.set(rule.id, { misfits: [...misfits, ...triggerErrors], doubts });
+      rule.kind === 'quorum'
+        ? triggerCompatibilityErrors(rule, await readTriggerSources(database, rule, rules, actorZones))
+        : [];
+    found.set(rule.id, { errors: [...misfits, ...triggerErrors], warnings: doubts });
   }
   return found;
 }

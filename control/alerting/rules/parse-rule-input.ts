@@ -1,5 +1,5 @@
 import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-issue.ts';
-import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
+import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
@@ -12,7 +12,7 @@ export function parseRuleInput(input: Readonly<Record<string, unknown>>, at = ''
   const given = { ...input, version: 1 };
   const parsed = ruleSchema.safeParse(given);
   const errors: readonly FieldError[] = parsed.success
-    ? mistakesOf(parsed.data).map(({ member, detail }) => ({ pointer: `${at}${pointerTo(member)}`, detail }))
+    ? ruleValidationErrors(parsed.data).map(({ member, detail }) => ({ pointer: `${at}${pointerTo(member)}`, detail }))
     : parsed.error.issues.map((issue) => ({
         pointer: `${at}${issue.path.map((part) => `/${String(part)}`).join('')}`,
         detail: explainRuleIssue(issue, given),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-issue.ts';
-import { mistakesOf } from '../../../core/detection/rules/rule-validation.ts';
+import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -42,7 +42,7 @@ export function parseNewRules(input: unknown): Outcome<readonly Rule[]> {
 }
 
 export function formatRuleErrors(rule: Rule): readonly string[] {
-  return mistakesOf(rule).map(({ member, detail }) => `rule ${rule.id}: ${member}: ${detail}`);
+  return ruleValidationErrors(rule).map(({ member, detail }) => `rule ${rule.id}: ${member}: ${detail}`);
 }
 
 function rejectRules(problems: readonly string[]): Outcome<never> {

@@ -42,7 +42,8 @@ export interface RuleCheck {
 
 /** Returns the errors and warnings that `saveRule` would, without saving. */
 export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): Promise<RuleCheck> {
-  const { misfits = [], doubts = [] } = (await lintRules([rule], stores, actor.zones)).get(rule.id) ?? {};
+  const { errors: misfits = [], warnings: doubts = [] } =
+    (await lintRules([rule], stores, actor.zones)).get(rule.id) ?? {};
   const scopeErrors = (await checkRuleScope(stores.database, actor, rule))?.errors ?? [];
   const health = (await warnAboutRules(stores, actor, [rule])).get(rule.id) ?? [];
   return {

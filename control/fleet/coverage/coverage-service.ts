@@ -1,7 +1,7 @@
 import { setImmediate as letOthers } from 'node:timers/promises';
 import { TIMELY_DETECTION_S, type CoverageReport } from '../../../contracts/api/coverage.ts';
-import { NoticeMap, type Cell } from '../../../core/detection/quorum/blind-spots.ts';
-import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
+import { CoverageMap, type CoverageCell } from '../../../core/detection/quorum/coverage-map.ts';
+import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import type { Place } from '../../../core/places/place.ts';
@@ -54,7 +54,7 @@ async function computeCoverage(
   const healthy = voters.filter(({ state }) => state === 'online');
   const grid = await loadCoverageGrid(stores, zones, rule.within_m);
   await letOthers();
-  const map = new NoticeMap(rule, grid.cells, healthy, TIMELY_DETECTION_S);
+  const map = new CoverageMap(rule, grid.cells, healthy, TIMELY_DETECTION_S);
   await letOthers();
   // Coverage outside a zone-limited caller's zones would show where other zones have stations.
   const reach =
@@ -64,9 +64,9 @@ async function computeCoverage(
           rule.within_m,
         )
       : grid;
-  const reachMap = reach === grid ? map : new NoticeMap(rule, reach.cells, healthy, TIMELY_DETECTION_S);
+  const reachMap = reach === grid ? map : new CoverageMap(rule, reach.cells, healthy, TIMELY_DETECTION_S);
   const { soon, late } = reachMap.areas;
-  const placesMap = new NoticeMap(
+  const placesMap = new CoverageMap(
     rule,
     places.map(({ position }) => ({ position, km2: 0 })),
     healthy,
@@ -86,7 +86,7 @@ async function computeCoverage(
   };
 }
 
-function describeCells({ size }: CellGrid, map: NoticeMap): Pick<CoverageReport, 'cell' | 'cells'> {
+function describeCells({ size }: CellGrid, map: CoverageMap): Pick<CoverageReport, 'cell' | 'cells'> {
   const cells = map.sources.map(({ position: { lat, lon }, detectedS }) => {
     return { lon, lat, s: detectedS === Infinity ? null : Math.round(detectedS * 10) / 10 };
   });
@@ -96,7 +96,7 @@ function describeCells({ size }: CellGrid, map: NoticeMap): Pick<CoverageReport,
 function describeWarnings(
   rule: QuorumRule,
   places: readonly Place[],
-  sources: NoticeMap['sources'],
+  sources: CoverageMap['sources'],
 ): CoverageReport['places'] {
   if (rule.wave === undefined || !isEarthquakeRule(rule)) return null;
   const wave = { slowMS: rule.wave.slow_m_s, depthM: rule.wave.depths_m[0] ?? 0 };
@@ -124,7 +124,7 @@ const pointOf = ({ lat, lon }: { readonly lat: number; readonly lon: number }) =
   return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
 };
 
-async function findRepairs(map: NoticeMap, voters: readonly CoverageStation[]): Promise<CoverageReport['repairs']> {
+async function findRepairs(map: CoverageMap, voters: readonly CoverageStation[]): Promise<CoverageReport['repairs']> {
   const repairs: CoverageReport['repairs'] = [];
   for (const voter of voters) {
     // Do not reveal devices outside the caller's zones.
@@ -139,8 +139,8 @@ async function findRepairs(map: NoticeMap, voters: readonly CoverageStation[]): 
 }
 
 async function suggestDeviceLocation(
-  map: NoticeMap,
-  cells: readonly Cell[],
+  map: CoverageMap,
+  cells: readonly CoverageCell[],
   rule: QuorumRule,
 ): Promise<CoverageReport['new_device']> {
   let best: CoverageReport['new_device'] = null;
@@ -149,7 +149,7 @@ async function suggestDeviceLocation(
     const position = cells[index]?.position;
     if (position === undefined) continue;
     await letOthers();
-    const voter: PossibleVoter = { device: `new-${rule.id}`, site: null, owner: null, position };
+    const voter: EligibleStation = { device: `new-${rule.id}`, site: null, owner: null, position };
     const gain = map.gainOf(voter);
     if (gainScore(gain) > (best === null ? 0 : gainScore(best.gain_km2)))
       best = { position: pointOf(position), gain_km2: gain };

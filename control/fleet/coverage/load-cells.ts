@@ -1,11 +1,11 @@
-import type { Cell } from '../../../core/detection/quorum/blind-spots.ts';
+import type { CoverageCell } from '../../../core/detection/quorum/coverage-map.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 export interface CellGrid {
   /** Cell width and height in degrees. */
   readonly size: readonly [number, number];
-  readonly cells: readonly Cell[];
+  readonly cells: readonly CoverageCell[];
   readonly inZones?: true;
 }
 
@@ -90,7 +90,7 @@ export function gridAroundStations(stations: readonly Position[], withinM: numbe
 function divide({ west, south, east, north }: Extent & { readonly west: number }, across = GRID_COLUMNS): CellGrid {
   const step = Math.max(east - west, north - south, 0.01) / across;
   const [columns, rows] = [Math.ceil((east - west) / step) || 1, Math.ceil((north - south) / step) || 1];
-  const cells = Array.from({ length: columns * rows }, (_, index): Cell => {
+  const cells = Array.from({ length: columns * rows }, (_, index): CoverageCell => {
     const lon = west + ((index % columns) + 0.5) * step;
     const lat = south + (Math.floor(index / columns) + 0.5) * step;
     return { position: { lat, lon }, km2: (step * KM_PER_DEGREE) ** 2 * Math.cos(lat * RADIANS) };

@@ -1,10 +1,10 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
-import type { PossibleVoter } from '../../../core/detection/quorum/notice-time.ts';
+import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 
-export interface CoverageStation extends PossibleVoter {
+export interface CoverageStation extends EligibleStation {
   readonly name: string | null;
   readonly state: DeviceState;
   readonly isSeen: boolean;

@@ -9,7 +9,7 @@
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
 import { applyMeasure, type HysteresisState } from '../kinds/hysteresis.ts';
-import { isInForce } from '../rules/active-hours.ts';
+import { isRuleActive } from '../rules/active-hours.ts';
 import type { MeasureResult, RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 
@@ -71,13 +71,13 @@ export function decideAlert(
   }
   const now = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
   if (!wasPublished) {
-    if (!isInForce(rule, device, timeUs)) return { told: { held: true, raises, levels, untoldUs: timeUs } };
+    if (!isRuleActive(rule, device, timeUs)) return { told: { held: true, raises, levels, untoldUs: timeUs } };
     return { told: now, transition: buildTransition(rule, 'raised', severity, measured) };
   }
   const isDue = rule.repeat_every_s !== undefined && timeUs - toldUs >= rule.repeat_every_s * 1e6;
   const hasUpdate = isStronger || isDue || severity !== toldSeverity;
   // A suppressed update is recorded in `untoldUs`, and published when the suppression ends.
-  if (!hasUpdate || !isInForce(rule, device, timeUs)) {
+  if (!hasUpdate || !isRuleActive(rule, device, timeUs)) {
     const told = { raises, levels, toldUs, toldSeverity: before.toldSeverity };
     return { told: hasUpdate ? { ...told, untoldUs: timeUs } : told };
   }

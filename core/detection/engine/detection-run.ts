@@ -3,11 +3,11 @@ import type { Position } from '../../geo/position.ts';
 import type { ZoneArea } from '../../geo/zone-area.ts';
 import { Detector, triggerActivityOf, updatedPresence, type ArrivedPack } from './detector.ts';
 import { ARRIVAL_GRACE_US } from './evaluate.ts';
-import type { Heard, PlacedDevice } from '../quorum/heard.ts';
+import type { Presence, LocatedDevice } from '../quorum/presence.ts';
 import type { QuorumTransition } from '../quorum/quorum-event.ts';
 import { Quorums, type QuorumDecision } from '../quorum/quorums.ts';
-import type { TriggerNews } from '../quorum/trigger.ts';
-import { motionNewsOf, triggerNewsOf, type VotingDevice } from '../quorum/trigger-of.ts';
+import type { TriggerMessage } from '../quorum/trigger.ts';
+import { motionMessageOf, triggerMessageOf, type VotingDevice } from '../quorum/trigger-messages.ts';
 import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import type { SenderClock } from './sender-clock.ts';
@@ -69,7 +69,7 @@ export class DetectionRun {
   readonly #devices: ReadonlyMap<string, RunDevice>;
   readonly #detector = new Detector(new RuleStates());
   readonly #quorums = new Quorums();
-  readonly #presence = new Map<string, Map<string, Heard>>();
+  readonly #presence = new Map<string, Map<string, Presence>>();
   #triggers = 0;
   #clockUs = -Infinity;
   #advancedUs = -Infinity;
@@ -95,7 +95,7 @@ export class DetectionRun {
         this.#withQuorumTransitions(device, rule, transition, arrivedUs),
       ),
       ...reports.flatMap(({ rule, motion }) =>
-        this.#associate(device, arrivedUs, (entry, voter) => motionNewsOf(entry, rule, voter, motion)),
+        this.#associate(device, arrivedUs, (entry, voter) => motionMessageOf(entry, rule, voter, motion)),
       ),
     ];
   }
@@ -134,9 +134,9 @@ export class DetectionRun {
   #recordPresence(device: RunDevice, pack: ArrivedPack): void {
     if (this.#detector.sensors.of(device.device).isStuck) return;
     const activity = triggerActivityOf(device, this.#rules, pack);
-    const before = (rule: string): Heard | undefined => this.#presence.get(rule)?.get(device.device);
+    const before = (rule: string): Presence | undefined => this.#presence.get(rule)?.get(device.device);
     for (const [rule, heard] of updatedPresence(placedDeviceOf(device), activity, pack.seenUs, before)) {
-      const byDevice = this.#presence.get(rule) ?? new Map<string, Heard>();
+      const byDevice = this.#presence.get(rule) ?? new Map<string, Presence>();
       this.#presence.set(rule, byDevice.set(device.device, heard));
     }
   }
@@ -149,21 +149,21 @@ export class DetectionRun {
   ): readonly RunTransition[] {
     const own: RunTransition = { of: 'device', nowUs, rule, device: device.device, transition };
     if (rule.emits === 'alert') return [own];
-    return [own, ...this.#associate(device, nowUs, (id, voter) => triggerNewsOf(id, rule.id, voter, transition))];
+    return [own, ...this.#associate(device, nowUs, (id, voter) => triggerMessageOf(id, rule.id, voter, transition))];
   }
 
-  #associate(device: RunDevice, nowUs: number, messageOf: (id: string, voter: VotingDevice) => TriggerNews) {
+  #associate(device: RunDevice, nowUs: number, messageOf: (id: string, voter: VotingDevice) => TriggerMessage) {
     const { position } = device;
     if (position === undefined) return [];
     this.#triggers += 1;
     const message = messageOf(`${this.#triggers}-0`, { ...device, position });
-    return this.#quorums.take(this.#rules.quorums, message, nowUs).map((decision) => toRunTransition(decision, nowUs));
+    return this.#quorums.apply(this.#rules.quorums, message, nowUs).map((decision) => toRunTransition(decision, nowUs));
   }
 
   #advanceQuorums(nowUs: number): readonly RunTransition[] {
     if (nowUs - this.#presenceUpdatedUs >= PRESENCE_INTERVAL_US) {
       this.#presenceUpdatedUs = nowUs;
-      this.#quorums.listenTo(new Map([...this.#presence].map(([rule, heard]) => [rule, new Map(heard)])));
+      this.#quorums.setPresence(new Map([...this.#presence].map(([rule, heard]) => [rule, new Map(heard)])));
     }
     if (nowUs - this.#advancedUs < ADVANCE_INTERVAL_US) return [];
     this.#advancedUs = nowUs;
@@ -171,7 +171,7 @@ export class DetectionRun {
   }
 }
 
-function placedDeviceOf({ device, site, owner, position }: RunDevice): PlacedDevice | undefined {
+function placedDeviceOf({ device, site, owner, position }: RunDevice): LocatedDevice | undefined {
   return position && { device, site, owner, position };
 }
 

@@ -3,8 +3,8 @@ import { SensorMonitors } from '../../sensor-health/sensor-monitors.ts';
 import type { MonitorState } from '../../seismology/motion-monitor.ts';
 import { isStaleReading } from '../../telemetry/reading.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
-import { GroundMotion, type RuleReport } from '../signal/ground-motion.ts';
-import { hear, type Heard, type PlacedDevice } from '../quorum/heard.ts';
+import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
+import { updatePresence, type Presence, type LocatedDevice } from '../quorum/presence.ts';
 import { readingAgeOf } from './reading-age.ts';
 import { POSITION_METRIC, type NumericReading } from './reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
@@ -38,7 +38,7 @@ interface DetectionResult {
   readonly timed: readonly TimedTransition[];
   /** Transitions caused by the readings. */
   readonly caused: readonly CausedTransition[];
-  readonly reports: readonly RuleReport[];
+  readonly reports: readonly RuleMotionReport[];
 }
 
 /** The trigger rules that received live readings in a message. */
@@ -54,7 +54,7 @@ const MAX_AHEAD_US = 1_000_000;
 /** Runs rules, ground-motion monitors and sensor-health monitors over messages. Shared by the worker and backtests. */
 export class Detector {
   readonly states: RuleStates;
-  readonly motion: GroundMotion;
+  readonly motion: GroundMotionMonitors;
   readonly sensors: SensorMonitors;
   readonly #clocks: Map<string, SenderClock>;
   readonly #changedClocks = new Set<string>();
@@ -66,7 +66,7 @@ export class Detector {
     sensors = new SensorMonitors(),
     motion: Iterable<readonly [string, MonitorState]> = [],
   ) {
-    this.motion = new GroundMotion(motion);
+    this.motion = new GroundMotionMonitors(motion);
     this.states = states;
     this.sensors = sensors;
     this.#clocks = new Map(clocks);
@@ -81,7 +81,7 @@ export class Detector {
     const sensor = this.sensors.of(target.device);
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
     const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, reachedUs, sensor.skips);
-    const { caused, reports } = this.motion.follow(target, rules, { readings, reachedUs }, evaluated);
+    const { caused, reports } = this.motion.observe(target, rules, { readings, reachedUs }, evaluated);
     this.#monitorHealth(sensor, target, rules, pack);
     return { timed: reset.length === 0 ? cancelled : [...cancelled, ...reset], caused, reports };
   }
@@ -160,13 +160,13 @@ function withAges(pack: ArrivedPack, seenUs: number): readonly ArrivedReading[] 
  * @param before returns a rule's previous record
  */
 export function updatedPresence(
-  device: PlacedDevice | undefined,
+  device: LocatedDevice | undefined,
   activity: TriggerActivity | undefined,
   seenUs: number,
-  before: (rule: string) => Heard | undefined,
-): readonly (readonly [rule: string, heard: Heard])[] {
+  before: (rule: string) => Presence | undefined,
+): readonly (readonly [rule: string, heard: Presence])[] {
   if (device === undefined || activity === undefined) return [];
-  return activity.rules.map(({ id }) => [id, hear(before(id), device, activity.untilUs, seenUs)]);
+  return activity.rules.map(({ id }) => [id, updatePresence(before(id), device, activity.untilUs, seenUs)]);
 }
 
 /** Undefined if no trigger rule received a live reading. */

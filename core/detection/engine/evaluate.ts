@@ -16,7 +16,7 @@ import {
 } from './timers.ts';
 import { clampNewestTimes, resetOrdering, withoutRetainedReadings } from './clock-correction.ts';
 import { evaluateRate } from '../kinds/rate.ts';
-import { inUnitOf, strengthOf, unitOf } from '../rules/rule-unit.ts';
+import { inRuleUnit, triggerStrengthOf, ruleUnitOf } from '../rules/rule-unit.ts';
 import { isNewerReading, ownProperty, type MetricState } from '../kinds/hysteresis.ts';
 import type { KindEvaluation, MeasureResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
@@ -215,7 +215,7 @@ function nextTimerOf(
   state: ConditionRuleState,
   reached?: QuietUntil,
 ): RuleTimer | undefined {
-  if (state.unit !== unitOf(rule)) return undefined;
+  if (state.unit !== ruleUnitOf(rule)) return undefined;
   const untilUs = (state.waiting?.[0]?.timeUs ?? Infinity) - ARRIVAL_GRACE_US;
   const timer = nextRuleTimer(rule, device, state, reached && ((last) => Math.min(reached(last), untilUs)));
   return timer !== undefined && timer.atUs < untilUs ? timer : undefined;
@@ -252,7 +252,7 @@ function evaluateInOrder(
   let transitions: RuleTransition[] | undefined;
   const timedRule = hasTimers(rule) ? rule : undefined;
   for (const given of readings) {
-    const reading = inUnitOf(rule, given);
+    const reading = inRuleUnit(rule, given);
     if (reading === undefined) continue;
     const countsUs = countsAfterUs === undefined ? arrivedUs : reading.timeUs + countsAfterUs;
     let known = withoutOtherUnit(rule, state);
@@ -272,7 +272,7 @@ function evaluateInOrder(
     state = withAlertState(after.state, told, known);
     if (timedRule !== undefined) retainReading(state, after.measured, reading, countsUs);
     if (transition === undefined) continue;
-    const strength = strengthOf(rule, given, transition);
+    const strength = triggerStrengthOf(rule, given, transition);
     const complete = withPosition(transition, reading);
     (transitions ??= []).push(strength === undefined ? complete : { ...complete, strength });
   }
@@ -349,7 +349,7 @@ function withoutOtherUnit(
   rule: ConditionRule,
   state: ConditionState & AlertState & ReorderBuffer,
 ): ConditionState & AlertState & ReorderBuffer {
-  const unit = unitOf(rule);
+  const unit = ruleUnitOf(rule);
   if (state.unit === unit) return state;
   if (state.kind === 'rate') return { ...state, unit, samples: {}, newest: undefined };
   if (state.kind !== 'deviation') return { ...withoutRetainedReadings(state), unit };

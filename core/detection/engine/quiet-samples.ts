@@ -10,7 +10,7 @@ import { ownProperty, limitSideOf, type MetricState } from '../kinds/hysteresis.
 import { draftInput, keepInput, takeInput, type InputDraft, type InputState } from '../signal/input-conditioning.ts';
 import type { ArrivedReading } from './arrived-reading.ts';
 import type { DeviationRule, DeviceRule } from '../rules/rule.ts';
-import { unitOf, type Meant } from '../rules/rule-unit.ts';
+import { ruleUnitOf, type StateUnit } from '../rules/rule-unit.ts';
 
 export interface Passed {
   readonly state: RuleState;
@@ -19,7 +19,7 @@ export interface Passed {
 }
 
 type QuietState = DeviationState &
-  Meant & { readonly baseline: BaselineDraft; readonly watermarkUs?: number | undefined };
+  StateUnit & { readonly baseline: BaselineDraft; readonly watermarkUs?: number | undefined };
 
 /** What changes with each sample. */
 interface Draft {
@@ -71,7 +71,7 @@ function isQuiet(rule: DeviationRule, state: RuleState): state is QuietState {
     state.gathered === undefined &&
     state.waiting === undefined &&
     state.baseline !== undefined &&
-    state.unit === unitOf(rule)
+    state.unit === ruleUnitOf(rule)
   );
 }
 
@@ -100,7 +100,7 @@ function isNextSample(
   const timeUs = readings[from]?.timeUs;
   if (timeUs === undefined || timeUs <= newestUs || timeUs <= baseline.atUs || timeUs > reachedUs) return false;
   if (!canGoOn(rule, baseline, timeUs)) return false;
-  const unit = unitOf(rule);
+  const unit = ruleUnitOf(rule);
   for (let axis = 0; axis < metrics.length; axis += 1) {
     const reading = readings[from + axis];
     if (reading?.metric !== metrics[axis] || reading?.timeUs !== timeUs || reading.age !== undefined) return false;

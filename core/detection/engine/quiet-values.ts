@@ -6,7 +6,7 @@ import type { ArrivedReading } from './arrived-reading.ts';
 import type { RuleState } from './evaluate.ts';
 import { ownProperty, limitSideOf, type MetricState } from '../kinds/hysteresis.ts';
 import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
-import { unitOf } from '../rules/rule-unit.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
 
 export interface Passed {
   readonly state: RuleState;
@@ -29,7 +29,7 @@ export function passQuietValues(
 ): Passed | undefined {
   if (rule.kind !== 'threshold' || !isSimple(rule) || !isQuiet(rule, before)) return undefined;
   const { metrics } = rule.scope;
-  const unit = unitOf(rule);
+  const unit = ruleUnitOf(rule);
   const judged: (MetricState | undefined)[] = metrics.map((metric) => ownProperty(before.metrics, metric));
   let place = from;
   let isChanged = false;
@@ -61,7 +61,7 @@ function isSimple({ lateness_s: latenessS, levels, flapping }: ThresholdRule): b
 type QuietState = Extract<RuleState, { readonly kind: 'threshold' }>;
 
 function isQuiet(rule: ThresholdRule, state: RuleState): state is QuietState {
-  return state.kind === 'threshold' && !state.raised && state.waiting === undefined && state.unit === unitOf(rule);
+  return state.kind === 'threshold' && !state.raised && state.waiting === undefined && state.unit === ruleUnitOf(rule);
 }
 
 function keep(rule: ThresholdRule, before: QuietState, judged: readonly (MetricState | undefined)[]): QuietState {

@@ -4,7 +4,7 @@ import type { RuleState } from './evaluate.ts';
 import { ownProperty } from '../kinds/hysteresis.ts';
 import type { NumericReading } from './reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { inUnitOf } from '../rules/rule-unit.ts';
+import { inRuleUnit } from '../rules/rule-unit.ts';
 
 /** Whether a deviation rule discarded an incomplete sample in favour of a newer one. */
 export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
@@ -17,7 +17,7 @@ export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
 /** Why a reading left a rule's state unchanged. Undefined if the rule did not need the reading. */
 export function skipReasonOf(rule: DeviceRule, state: RuleState, reading: NumericReading): SkipReason | undefined {
   if (state.kind === 'absence') return undefined;
-  if (inUnitOf(rule, reading) === undefined) return 'wrong_unit';
+  if (inRuleUnit(rule, reading) === undefined) return 'wrong_unit';
   const { metric, timeUs } = reading;
   const newestUs =
     ownProperty(state.metrics, state.kind === 'deviation' ? DEVIATION_MEASURE : metric)?.newestUs ?? -Infinity;

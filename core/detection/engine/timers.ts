@@ -14,7 +14,7 @@ import {
   type HysteresisState,
   type RetainedReading,
 } from '../kinds/hysteresis.ts';
-import { lastRepeatUs, nextInForceUs } from '../rules/next-active-time.ts';
+import { lastRepeatUs, nextActiveUs } from '../rules/next-active-time.ts';
 import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule, GeofenceRule, ThresholdRule } from '../rules/rule.ts';
 import { clearAfterS, decideAlert, type AlertState } from './alert-lifecycle.ts';
@@ -110,7 +110,7 @@ function repeatTimer(
   if (updateUs === undefined && everyUs !== undefined) {
     updateUs = lastRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
-  const atUs = updateUs === undefined ? undefined : nextInForceUs(rule, device, updateUs);
+  const atUs = updateUs === undefined ? undefined : nextActiveUs(rule, device, updateUs);
   return atUs === undefined ? undefined : { atUs, dueUs: last.countsUs + atUs - last.timeUs };
 }
 

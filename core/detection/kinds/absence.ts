@@ -11,8 +11,8 @@
  * missed.
  */
 import type { Evidence } from '../../alerts/alert.ts';
-import { isInForce } from '../rules/active-hours.ts';
-import { lastRepeatUs, nextInForceUs } from '../rules/next-active-time.ts';
+import { isRuleActive } from '../rules/active-hours.ts';
+import { lastRepeatUs, nextActiveUs } from '../rules/next-active-time.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
 import type { AlertState } from '../engine/alert-lifecycle.ts';
@@ -56,9 +56,9 @@ export function absenceDueUs(
 ): number | undefined {
   if (heardUs === undefined) return undefined;
   if (!raised) return heardUs + Math.round(rule.absent_s * 1e6);
-  if (held === true) return nextInForceUs(rule, device, toldUs ?? heardUs);
+  if (held === true) return nextActiveUs(rule, device, toldUs ?? heardUs);
   if (rule.repeat_every_s === undefined) return undefined;
-  return nextInForceUs(rule, device, (toldUs ?? heardUs) + Math.round(rule.repeat_every_s * 1e6));
+  return nextActiveUs(rule, device, (toldUs ?? heardUs) + Math.round(rule.repeat_every_s * 1e6));
 }
 
 /** Fires the timer that was due at `dueUs`. No reading has arrived up to `nowUs`. */
@@ -73,7 +73,7 @@ export function fireAbsenceTimer(
   const everyUs = Math.round((rule.repeat_every_s ?? Infinity) * 1e6);
   const atUs = isPublished ? lastRepeatUs(rule, device, dueUs, { everyUs, untilUs: nowUs - 1 }) : dueUs;
   const state = { ...before, raised: true, toldUs: atUs };
-  if (!isInForce(rule, device, atUs)) return { state: { ...state, held: true } };
+  if (!isRuleActive(rule, device, atUs)) return { state: { ...state, held: true } };
   const kind = isPublished ? 'updated' : 'raised';
   return {
     state: { ...state, held: undefined },

@@ -2,7 +2,7 @@
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
 import type { ConditionRule, RuleState } from '../engine/evaluate.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
-import { inUnitOf } from '../rules/rule-unit.ts';
+import { inRuleUnit } from '../rules/rule-unit.ts';
 
 /** An alert that late readings have raised and that has not been published. Times are by the device's clock. */
 export interface Excursion {
@@ -55,7 +55,7 @@ export function updateExcursion(excursion: Excursion, updated: RuleTransition): 
 export function withExtremeReading(rule: ConditionRule, excursion: Excursion, given: NumericReading): Excursion {
   const { peak } = excursion;
   const [known] = peak.evidence.readings;
-  const reading = inUnitOf(rule, given);
+  const reading = inRuleUnit(rule, given);
   if (rule.kind !== 'threshold' || known === undefined || reading === undefined) return excursion;
   const excess = (value: number): number =>
     rule.when === 'beyond' ? Math.abs(value) : rule.when === 'above' ? value : -value;

@@ -1,36 +1,42 @@
 /**
- * Fits an `adaptive` quorum to the spacing and the noise of its stations. The rule's values hold for stations tens of
- * kilometres apart. Where they are closer, paths are more alike and chance coincidences more frequent, so the quorum is
- * stricter; there, more votes also cost little time.
+ * Adapts an `adaptive` quorum to the spacing and noise of its stations. The rule's values apply to stations tens of
+ * kilometres apart. Closer stations have more similar paths and more chance coincidences, so the quorum becomes
+ * stricter; extra votes also cost little time there.
  */
 import { distanceM, type Position } from '../../geo/position.ts';
 import { predominantFrequencyHz } from '../../seismology/motion.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { votersAmong, type Listener, type Network, type Trigger } from './trigger.ts';
+import { independentVoters, type OnlineStation, type StationNetwork, type Trigger } from './trigger.ts';
 
-type Station = Omit<Listener, 'heardUntilUs'>;
+type Station = Omit<OnlineStation, 'heardUntilUs'>;
 
-/** Spacings at which the rule's values hold, and at which the strictest do. */
+/** Station spacing at which the rule's own values apply (sparse), and at which the strictest values apply (dense). */
 const SPARSE_M = 30_000;
 const DENSE_M = 10_000;
 const DENSE_WINDOW_SHARE = 0.25;
 const DENSE_FRACTION = 0.7;
-/** The P wave reaches one more station within about half a second. */
+/** Within this radius, the P wave reaches one more station in about half a second. */
 const EXTRA_VOTE_RADIUS_M = 3000;
-/** Numbers of disturbed neighbours, each of which asks for one more vote. */
+/** Each of these counts of disturbed neighbours, once reached, requires one more vote. */
 const DISTURBED_NEIGHBOURS = [1, 4];
-/** Thunder and traffic lie above this. So does some of a near earthquake's P wave, but seldom at every station. */
+/**
+ * Thunder and traffic lie above this frequency. So does part of a nearby earthquake's P wave, but rarely at every
+ * station.
+ */
 const NOISE_HZ = 7;
-/** Extra votes are asked only if this many further stations stand within SPARSE_M. */
+/** Extra votes are required only if at least this many stations beyond `k` are within SPARSE_M. */
 const SPARE_STATIONS = 5;
-/** Onsets this much before the first vote are not of the same wave. */
+/** An onset this much before the first vote belongs to another signal. */
 const BEFORE_US = 1e6;
 
-/** The rule as it applies around a place while all is quiet. @param stations that could vote, at least the nearest */
+/**
+ * The rule with `k`, `window_s` and `fraction` adapted to the station spacing around a position.
+ * @param stations eligible stations; must include the nearest ones
+ */
 export function effectiveQuorum(rule: QuorumRule, around: Position, stations: Iterable<Station>): QuorumRule {
   if (rule.adaptive !== true) return rule;
   const nearest = nearestVoters(around, stations);
-  // The distance within which a quorum and one spare station stand.
+  // The distance that contains a quorum plus one spare station.
   const spacingM = nearest[rule.k]?.awayM ?? Infinity;
   const density = Math.min(1, Math.max(0, (SPARSE_M - spacingM) / (SPARSE_M - DENSE_M)));
   return {
@@ -41,36 +47,37 @@ export function effectiveQuorum(rule: QuorumRule, around: Position, stations: It
   };
 }
 
-/** The same from the stations that are online. */
-export function quorumAround(rule: QuorumRule, around: Position, network: Network): QuorumRule {
+/** `effectiveQuorum` for the stations that are online. */
+export function quorumAround(rule: QuorumRule, around: Position, network: StationNetwork): QuorumRule {
   if (rule.adaptive !== true) return rule;
-  // Small circles first: in a dense network the large one holds thousands.
+  // Try small radii first: in a dense network the largest contains thousands of stations.
   for (const radiusM of [EXTRA_VOTE_RADIUS_M, DENSE_M]) {
-    const stations = [...network.listeners(around, radiusM)];
-    if (votersAmong(stations).length > rule.k + 1) return effectiveQuorum(rule, around, stations);
+    const stations = [...network.onlineStations(around, radiusM)];
+    if (independentVoters(stations).length > rule.k + 1) return effectiveQuorum(rule, around, stations);
   }
-  return effectiveQuorum(rule, around, network.listeners(around, SPARSE_M));
+  return effectiveQuorum(rule, around, network.onlineStations(around, SPARSE_M));
 }
 
-/** Whether enough stations stand around a place to ask for more evidence without losing much time. */
-export function isDense(rule: QuorumRule, around: Position, network: Network): boolean {
+/** Whether there are enough stations around a position to require more evidence without losing much time. */
+export function isDense(rule: QuorumRule, around: Position, network: StationNetwork): boolean {
   return (
-    rule.adaptive === true && votersAmong([...network.listeners(around, SPARSE_M)]).length >= rule.k + SPARE_STATIONS
+    rule.adaptive === true &&
+    independentVoters([...network.onlineStations(around, SPARSE_M)]).length >= rule.k + SPARE_STATIONS
   );
 }
 
 /**
- * The votes that a group needs. Where stations were already moving or triggering before it, as in a storm or in traffic,
- * a few of them fit an origin by chance.
+ * The number of votes that a group needs. If stations were already moving or triggering before it, as in a storm or in
+ * traffic, a few of them may fit an origin by chance.
  *
- * @param group by onset
- * @param open  all triggers that belong to no event
+ * @param group sorted by onset
+ * @param open all triggers that belong to no event
  */
 export function votesAgainstNoise(
   rule: QuorumRule,
   group: readonly Trigger[],
   open: readonly Trigger[],
-  network: Network,
+  network: StationNetwork,
 ): number {
   const [first] = group;
   if (first === undefined || !isDense(rule, first.position, network)) return rule.k;
@@ -81,15 +88,17 @@ export function votesAgainstNoise(
   const disturbed = [...open, ...moving].filter(
     ({ onsetUs, position }) => onsetUs < first.onsetUs - BEFORE_US && distanceM(position, first.position) <= SPARSE_M,
   );
-  const count = votersAmong(disturbed).length;
+  const count = independentVoters(disturbed).length;
   const isHighFrequency = group.every(({ device }) => {
     const peak = network.moving?.get(device)?.peak;
     return peak !== undefined && predominantFrequencyHz(peak) >= NOISE_HZ;
   });
-  return rule.k + Math.max(isHighFrequency ? 1 : 0, DISTURBED_NEIGHBOURS.filter((least) => count >= least).length);
+  return (
+    rule.k + Math.max(isHighFrequency ? 1 : 0, DISTURBED_NEIGHBOURS.filter((threshold) => count >= threshold).length)
+  );
 }
 
 function nearestVoters(around: Position, stations: Iterable<Station>) {
   const byDistance = [...stations].map((station) => ({ ...station, awayM: distanceM(around, station.position) }));
-  return votersAmong(byDistance.sort((a, b) => a.awayM - b.awayM));
+  return independentVoters(byDistance.sort((a, b) => a.awayM - b.awayM));
 }

@@ -1,25 +1,38 @@
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { eventsExplaining, isPassing, isPhaseOf, isTooStrongFor, mayTriggerAt } from './earthquake/wavefield.ts';
+import { eventsExplaining, areWavesPassing, isPhaseOf, isTooStrongFor, mayTriggerAt } from './earthquake/wavefield.ts';
 import { publishChange } from './publish-event.ts';
-import { withoutNewest } from './quarantine.ts';
-import { centreOf, delaysS, toleranceS, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
+import { withoutNewestFalseTrigger } from './quarantine.ts';
+import {
+  eventCentreOf,
+  phaseDelaysS,
+  arrivalToleranceS,
+  type QuorumEvent,
+  type QuorumTransition,
+} from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
-import { relocate } from './relocate.ts';
-import { inOrder, type Network, type Trigger } from './trigger.ts';
-import { windowS } from './window.ts';
+import { relocateEvent } from './relocate.ts';
+import { sortedByOnset, type StationNetwork, type Trigger } from './trigger.ts';
+import { coincidenceWindowS } from './window.ts';
 
-/** What the ground does for so long behind the slow wave belongs to it, also where nothing was felt before, in seconds. */
+/**
+ * A trigger up to this many seconds after the slow wave belongs to the event, even at a station that had not triggered.
+ */
 const CODA_S = 15;
-/** An earthquake whose size is measured explains triggers beyond the distance within which they could have raised it. */
+/** An earthquake with measurements explains triggers up to this distance, beyond the rule's `within_m`. */
 const EARTHQUAKE_REACH_M = 1_000_000;
-/** Each merge costs as much as the members are many. Beyond this many, it waits for a batch or for the next second. */
+/** Merging is linear in the number of members. Above this many, new members are merged in batches or once a second. */
 export const MANY_MEMBERS = 100;
 const BATCH_SHARE = 0.2;
 
-/** A trigger that is known has become stronger. */
-export function strengthen(rule: QuorumRule, before: QuorumState, trigger: Trigger, network: Network): Association {
+/** Raises the peak of a known trigger, and publishes an update if that changes its event enough. */
+export function updateTriggerPeak(
+  rule: QuorumRule,
+  before: QuorumState,
+  trigger: Trigger,
+  network: StationNetwork,
+): Association {
   const { device, peak } = trigger;
   const grow = (triggers: readonly Trigger[]): readonly Trigger[] => {
     const newest = triggers.findLast((known) => known.device === device);
@@ -38,10 +51,10 @@ export function strengthen(rule: QuorumRule, before: QuorumState, trigger: Trigg
 }
 
 /**
- * Open triggers that an event's wave explains become part of it. What shakes on behind the wave keeps the event going, and may
- * be stronger. Behind an earthquake it also stays open, because it may be the next one. Undefined when there are none.
+ * Adds open triggers to the events whose waves explain them. Triggers in an event's coda prolong it and may raise its
+ * peak; for earthquakes they also stay open, because they may be the next one. Undefined if no trigger joins.
  */
-export function join(rule: QuorumRule, before: QuorumState, network: Network): Association | undefined {
+export function joinEvents(rule: QuorumRule, before: QuorumState, network: StationNetwork): Association | undefined {
   const joining = new Map<QuorumEvent, Trigger[]>();
   const isEarthquake = isEarthquakeRule(rule);
   const latest = before.events.at(-1)?.subject;
@@ -69,19 +82,19 @@ export function join(rule: QuorumRule, before: QuorumState, network: Network): A
       event.members.length < MANY_MEMBERS ||
       pendingMembers.length >= event.members.length * BATCH_SHARE;
     return isBatchFull
-      ? mergePending(rule, { ...event, pendingMembers }, network, transitions)
+      ? mergePendingMembers(rule, { ...event, pendingMembers }, network, transitions)
       : { ...event, pendingMembers };
   });
   const explained = [...joining.values()].flat().filter(({ codaOf }) => codaOf === undefined);
-  const falseTriggers = withoutNewest(before.falseTriggers, new Set(explained.map(({ device }) => device)));
+  const falseTriggers = withoutNewestFalseTrigger(before.falseTriggers, new Set(explained.map(({ device }) => device)));
   return { state: { ...before, open, events, falseTriggers }, transitions };
 }
 
-/** Appends an update to `transitions` if the new members are news. */
-export function mergePending(
+/** Merges the pending members. Appends an update to `transitions` if they change the event enough. */
+export function mergePendingMembers(
   rule: QuorumRule,
   { pendingMembers = [], ...event }: QuorumEvent,
-  network: Network,
+  network: StationNetwork,
   transitions: QuorumTransition[],
 ): QuorumEvent {
   return publishChange(rule, withMembers(rule, event, pendingMembers, network), network, transitions);
@@ -90,37 +103,45 @@ export function mergePending(
 function bestEvent(rule: QuorumRule, events: readonly QuorumEvent[], trigger: Trigger): QuorumEvent | undefined {
   let best: { readonly event: QuorumEvent; readonly offS: number } | undefined;
   for (const event of events) {
-    const offS = offFrom(rule, event, trigger);
+    const offS = residualOf(rule, event, trigger);
     if (offS !== undefined && (best === undefined || offS < best.offS)) best = { event, offS };
   }
   return best?.event;
 }
 
-/** Seconds by which the trigger is off its time. Undefined when the event does not explain it, as what shakes before the wave. */
-function offFrom(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): number | undefined {
+/**
+ * The trigger's residual in seconds. Undefined if the event does not explain it, for example because it precedes the
+ * wave.
+ */
+function residualOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): number | undefined {
   const { members, origin } = event;
   const isEarthquake = isEarthquakeRule(rule);
-  const awayM = distanceM(centreOf(event), trigger.position);
+  const awayM = distanceM(eventCentreOf(event), trigger.position);
   if (awayM > Math.max(rule.within_m, event.measurements ? EARTHQUAKE_REACH_M : 0)) return undefined;
   if (isEarthquake && isTooStrongFor(rule, event, trigger)) return undefined;
   const isMember = members.some(({ device }) => device === trigger.device);
   if (origin === undefined) {
     const lastUs = Math.max(...members.map(({ onsetUs }) => onsetUs));
     const offS = Math.abs(trigger.onsetUs - lastUs) / 1e6;
-    if (isEarthquake) return isPassing(rule, event, trigger.position, trigger.onsetUs) ? offS : undefined;
-    return offS <= (isMember ? rule.clear_after_s : windowS(rule, 0)) ? offS : undefined;
+    if (isEarthquake) return areWavesPassing(rule, event, trigger.position, trigger.onsetUs) ? offS : undefined;
+    return offS <= (isMember ? rule.clear_after_s : coincidenceWindowS(rule, 0)) ? offS : undefined;
   }
-  const { fastS, slowS } = delaysS(rule, origin, trigger);
+  const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
   const shakesForS = isMember ? rule.clear_after_s : Math.min(CODA_S, rule.clear_after_s);
   const isExplained =
-    (fastS >= -toleranceS(rule, origin) && slowS <= shakesForS) ||
-    (isEarthquake && isPassing(rule, event, trigger.position, trigger.onsetUs));
+    (fastS >= -arrivalToleranceS(rule, origin) && slowS <= shakesForS) ||
+    (isEarthquake && areWavesPassing(rule, event, trigger.position, trigger.onsetUs));
   return isExplained ? Math.min(Math.abs(fastS), Math.abs(slowS)) : undefined;
 }
 
-function withMembers(rule: QuorumRule, before: QuorumEvent, joined: readonly Trigger[], network: Network): QuorumEvent {
+function withMembers(
+  rule: QuorumRule,
+  before: QuorumEvent,
+  joined: readonly Trigger[],
+  network: StationNetwork,
+): QuorumEvent {
   const byDevice = new Map(before.members.map((member) => [member.device, member]));
-  for (const trigger of inOrder(joined)) {
+  for (const trigger of sortedByOnset(joined)) {
     const known = byDevice.get(trigger.device);
     // A timed onset replaces the start of strong motion.
     const isEarlier =
@@ -129,9 +150,9 @@ function withMembers(rule: QuorumRule, before: QuorumEvent, joined: readonly Tri
     byDevice.set(trigger.device, { ...(isEarlier ? trigger : known), peak });
   }
   const all = [...byDevice.values()];
-  // Without a wave the first member is the centre, and stays it.
+  // Without a wave, the first member is the event's centre and must stay first.
   const fixed = rule.wave === undefined ? 1 : 0;
-  const members = [...all.slice(0, fixed), ...inOrder(all.slice(fixed))];
+  const members = [...all.slice(0, fixed), ...sortedByOnset(all.slice(fixed))];
   const shookUs = Math.max(before.shookUs, ...joined.map(({ onsetUs }) => onsetUs));
-  return relocate(rule, { ...before, shookUs, members }, network);
+  return relocateEvent(rule, { ...before, shookUs, members }, network);
 }

@@ -1,28 +1,31 @@
 import { distanceM, type Position } from '../../geo/position.ts';
-import type { PossibleVoter } from './notice-time.ts';
+import type { EligibleStation } from './detection-time.ts';
 
 export interface NearVoter {
-  readonly voter: PossibleVoter;
+  readonly voter: EligibleStation;
   readonly awayM: number;
 }
 
 const RADIANS = Math.PI / 180;
 
-export function shareVote(a: PossibleVoter, b: PossibleVoter): boolean {
+export function shareSiteOrOwner(a: EligibleStation, b: EligibleStation): boolean {
   return a.device === b.device || (a.site !== null && a.site === b.site) || (a.owner !== null && a.owner === b.owner);
 }
 
-/** Finds the stations that would vote first for a source. Scans typed arrays: a map asks this for thousands of cells. */
+/**
+ * Finds the stations that would trigger first for a source. Scans typed arrays, because a coverage map queries
+ * thousands of cells.
+ */
 export class NearestVoters {
-  readonly #devices: readonly PossibleVoter[];
+  readonly #devices: readonly EligibleStation[];
   /** Unit vectors, three numbers per device. Their dot product orders by distance without trigonometry. */
   readonly #vectors: Float64Array;
   readonly #sites: Int32Array;
   readonly #owners: Int32Array;
-  /** Scratch: closeness of each device to the current source; -Infinity once it cannot vote. */
+  /** Scratch buffer: closeness of each device to the current source; -Infinity once the device is excluded. */
   readonly #closeness: Float64Array;
 
-  constructor(devices: readonly PossibleVoter[]) {
+  constructor(devices: readonly EligibleStation[]) {
     this.#devices = devices;
     this.#vectors = Float64Array.from(devices.flatMap(({ position }) => unitVector(position)));
     this.#sites = groupIds(devices.map(({ site }) => site));
@@ -48,7 +51,10 @@ export class NearestVoters {
     return found;
   }
 
-  /** Excludes the devices that share the previous voter's vote, and returns the nearest of the rest; -1 for none. */
+  /**
+   * Excludes the devices that share the previous voter's site or owner, and returns the nearest of the rest; -1 for
+   * none.
+   */
   #nearestAfter(previous: number): number {
     const [sites, owners, closeness] = [this.#sites, this.#owners, this.#closeness];
     const [site, owner] = previous < 0 ? [-1, -1] : [sites[previous] ?? -1, owners[previous] ?? -1];
@@ -70,7 +76,7 @@ function unitVector({ lat, lon }: Position): readonly [number, number, number] {
   return [radius * Math.cos(lon * RADIANS), radius * Math.sin(lon * RADIANS), Math.sin(lat * RADIANS)];
 }
 
-/** Equal names get equal ids. A device without a name is a group of its own. */
+/** Maps equal names to equal ids. Each null gets an id of its own. */
 function groupIds(names: readonly (string | null)[]): Int32Array {
   const ids = new Map(names.map((name, index) => [name, index]));
   return Int32Array.from(names, (name, index) => (name === null ? index : (ids.get(name) ?? index)));

@@ -1,29 +1,29 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { isQuarantined, type FalseTriggers } from './quarantine.ts';
-import type { PlacedDevice } from './heard.ts';
+import type { LocatedDevice } from './presence.ts';
 
-/** What is known of a device that stood around when an alert was raised. Times are Unix microseconds by our clock. */
-export interface Bystander extends PlacedDevice {
+/** A nearby station that did not contribute to an alert. Times are Unix microseconds by the server's clock. */
+export interface NearbyStation extends LocatedDevice {
   readonly distanceM: number;
   readonly isDisabled: boolean;
-  /** Of what it measured while the wave passed: all that came, and that came in time. */
+  /** Number of readings taken while the wave passed: all that arrived, and those that arrived in time. */
   readonly readings: number;
   readonly timely: number;
-  /** When something was last heard of it before. */
+  /** When the station was last seen before the alert. */
   readonly heardUs: number | undefined;
-  /** How far its clock is behind ours, where it was heard since. */
+  /** How far the station's clock is behind the server's, if it has been seen since. */
   readonly behindMs: number | undefined;
 }
 
-export interface Voted {
+export interface QuorumOutcome {
   readonly raisedUs: number;
   readonly sites: ReadonlySet<string>;
   readonly owners: ReadonlySet<string>;
   readonly falseTriggers: FalseTriggers;
 }
 
-export interface NoVote {
+export interface NoVoteReason {
   readonly reason:
     | 'silent'
     | 'disabled'
@@ -38,17 +38,17 @@ export interface NoVote {
   readonly behindMs?: number | undefined;
 }
 
-/** Why a device has no vote: the first thing that somebody would have to change. */
-export function explainNoVote(rule: QuorumRule, bystander: Bystander, voted: Voted): NoVote {
-  const { device, site, owner, behindMs, heardUs } = bystander;
-  if (bystander.isDisabled) return { reason: 'disabled' };
-  // Its readings are there under other times.
+/** Why a station did not contribute to an alert. Returns the first reason that an operator would have to fix. */
+export function explainNoVote(rule: QuorumRule, station: NearbyStation, outcome: QuorumOutcome): NoVoteReason {
+  const { device, site, owner, behindMs, heardUs } = station;
+  if (station.isDisabled) return { reason: 'disabled' };
+  // With a wrong clock, the station's readings exist but are stored under other times.
   if (behindMs !== undefined && Math.abs(behindMs) >= CLOCK_SKEW_WARNING_MS) return { reason: 'clock', behindMs };
-  if (bystander.readings === 0) return { reason: 'silent', sinceUs: heardUs };
-  if (bystander.timely === 0) return { reason: 'late' };
-  if (bystander.distanceM > rule.within_m) return { reason: 'too-far' };
-  if (isQuarantined(rule.quarantine, voted.falseTriggers, device, voted.raisedUs)) return { reason: 'quarantined' };
-  if (site !== null && voted.sites.has(site)) return { reason: 'same-site' };
-  if (owner !== null && voted.owners.has(owner)) return { reason: 'same-owner' };
+  if (station.readings === 0) return { reason: 'silent', sinceUs: heardUs };
+  if (station.timely === 0) return { reason: 'late' };
+  if (station.distanceM > rule.within_m) return { reason: 'too-far' };
+  if (isQuarantined(rule.quarantine, outcome.falseTriggers, device, outcome.raisedUs)) return { reason: 'quarantined' };
+  if (site !== null && outcome.sites.has(site)) return { reason: 'same-site' };
+  if (owner !== null && outcome.owners.has(owner)) return { reason: 'same-owner' };
   return { reason: 'not-felt' };
 }

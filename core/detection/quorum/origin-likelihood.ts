@@ -1,9 +1,9 @@
 /**
- * How well a source in one cell of the map explains the arrivals and the silences.
+ * Likelihood that a source in one grid cell explains the arrivals and the stations that have not triggered.
  *
- * - An onset is the fast wave, the slow one (the fast one was too weak), something between them, or rarely neither.
- * - A device that could have detected the wave and has not speaks against the cell, the more the nearer it is.
- * - Sources far from all devices are rare: to be felt they have to be large, and large ones are rare.
+ * An onset is the fast wave, the slow wave (if the fast one was too weak), something between them, or rarely neither. A
+ * station that should have triggered and has not is evidence against the cell, more so the nearer it is. Sources far
+ * from all stations have a low prior, because only rare large events are felt that far.
  */
 import type { Point, Wave } from './wave.ts';
 
@@ -13,21 +13,21 @@ import type { Point, Wave } from './wave.ts';
  */
 export type OnsetKind = 'first' | 'later' | 'emergent' | 'coda';
 
-export interface Cell extends Point {
-  /** Of its side. */
+export interface GridCell extends Point {
+  /** Side length of the cell, in metres. */
   readonly sizeM: number;
 }
 
-export interface Fit {
-  /** Posterior mass of the cell. */
+export interface CellFit {
+  /** Log of the cell's posterior mass. */
   readonly logWeight: number;
-  /** Optimistic: as if the best point of the cell stood for all of it. Decides which cell is split next. */
+  /** Upper bound of `logWeight`, as if the whole cell fitted like its best point. Decides which cell is split next. */
   readonly logBound: number;
   readonly depthM: number;
 }
 
-interface Timed extends Point {
-  /** After the first arrival. */
+interface TimedPoint extends Point {
+  /** Seconds after the first arrival. */
   readonly timeS: number;
 }
 
@@ -46,29 +46,29 @@ const ODDS: Readonly<Record<OnsetKind, Odds>> = {
 };
 /** The onset of the slow wave is less sharp. */
 const SLOW_ERROR_FACTOR = 1.5;
-/** The real speeds differ from the rule's by path, so the error grows with the travel time. */
+/** Relative travel-time error: real wave speeds vary by path. */
 const TRAVEL_TIME_ERROR = 0.03;
-/** Spread of the distance to a station over a cell, as a part of its side. */
+/** Standard deviation of the distance to a station within a cell, as a fraction of the cell's side. */
 const CELL_SPREAD = 0.35;
 
-/** A device is given this long after the wave to trigger, in seconds. */
-const TO_TRIGGER_S = 1;
-const HEARS_FAST = 0.9;
-const HEARS_SLOW = 0.97;
-/** The chance to hear falls off around the distance of the farthest device that heard, over this part of it. */
+/** Seconds that a station is allowed for triggering after the wave arrives. */
+const TRIGGER_DELAY_S = 1;
+const FAST_TRIGGER_PROBABILITY = 0.9;
+const SLOW_TRIGGER_PROBABILITY = 0.97;
+/** The trigger probability falls off around the farthest triggered station, over this fraction of its distance. */
 const FALL_OFF = 0.25;
-/** The slow wave is stronger and is heard farther off. */
+/** The slow wave is stronger and triggers stations this many times farther away. */
 const SLOW_REACH = 1.3;
 
 /**
- * How much rarer sources are that are felt from farther off: amplitude falls with (R + 25 km)^-2 and grows with e^(0.8 M)
- * (Esteva 1970), and the number of earthquakes falls with 10^-M (Gutenberg and Richter).
+ * Exponent of the prior over distance: amplitude falls with (R + 25 km)^-2 and grows with e^(0.8 M) (Esteva 1970), and
+ * the number of earthquakes falls with 10^-M (Gutenberg and Richter).
  */
-const RARER_EXPONENT = (2 / 0.8) * Math.LN10;
-const RARER_FROM_M = 25_000;
+const PRIOR_EXPONENT = (2 / 0.8) * Math.LN10;
+const PRIOR_OFFSET_M = 25_000;
 
-/** An arrival, with scratch fields for the source that is being tried. */
-interface Onset extends Timed {
+/** An arrival, with scratch fields for the candidate source. */
+interface Onset extends TimedPoint {
   readonly odds: Odds;
   fastS: number;
   slowS: number;
@@ -78,33 +78,33 @@ interface Onset extends Timed {
 
 export class OriginLikelihood {
   readonly #onsets: readonly Onset[];
-  readonly #silences: readonly Timed[];
+  readonly #untriggered: readonly TimedPoint[];
   readonly #wave: Wave;
   readonly #arrivalErrorS: number;
   readonly #originTimes: Float64Array;
 
   constructor(
-    arrivals: readonly (Timed & { readonly kind: OnsetKind })[],
-    silences: readonly Timed[],
+    arrivals: readonly (TimedPoint & { readonly kind: OnsetKind })[],
+    untriggered: readonly TimedPoint[],
     { wave, arrivalErrorS }: { readonly wave: Wave; readonly arrivalErrorS: number },
   ) {
     this.#onsets = arrivals.map(({ x, y, timeS, kind }) => {
       return { x, y, timeS, odds: ODDS[kind], fastS: 0, slowS: 0, fastErrorS: 0, slowErrorS: 0 };
     });
-    this.#silences = silences;
+    this.#untriggered = untriggered;
     this.#wave = wave;
     this.#arrivalErrorS = arrivalErrorS;
     this.#originTimes = new Float64Array(arrivals.length);
   }
 
-  fit(cell: Cell): Fit {
+  fit(cell: GridCell): CellFit {
     const spreadS = (CELL_SPREAD * cell.sizeM) / this.#wave.fast_m_s;
     let [weight, depthSum] = [0, 0];
     for (const depthM of this.#wave.depths_m) {
-      const { nearestM, farthestM } = this.#place(cell, depthM, spreadS);
+      const { nearestM, farthestM } = this.#computeTravelTimes(cell, depthM, spreadS);
       const { timeS, likelihood } = this.#bestTime();
-      const prior = (1 + nearestM / RARER_FROM_M) ** -RARER_EXPONENT;
-      const own = likelihood * prior * this.#silence(cell, depthM, timeS, farthestM);
+      const prior = (1 + nearestM / PRIOR_OFFSET_M) ** -PRIOR_EXPONENT;
+      const own = likelihood * prior * this.#untriggeredLikelihood(cell, depthM, timeS, farthestM);
       weight += own;
       depthSum += own * depthM;
     }
@@ -114,13 +114,13 @@ export class OriginLikelihood {
     return { logBound, logWeight: logBound - (this.#onsets.length - 1) * blur, depthM };
   }
 
-  /** Seconds after the first arrival. */
+  /** Best origin time for a source, in seconds after the first arrival. */
   originTimeS(source: Point & { readonly depthM: number }): number {
-    this.#place(source, source.depthM, 0);
+    this.#computeTravelTimes(source, source.depthM, 0);
     return this.#bestTime().timeS;
   }
 
-  /** Of each arrival from the nearer of its two waves, seconds. */
+  /** Residual of each arrival from the nearer of its two phases, in seconds. */
   residualsS(source: Point & { readonly depthM: number }): readonly number[] {
     const originS = this.originTimeS(source);
     return this.#onsets.map(({ timeS, fastS, slowS }) =>
@@ -128,8 +128,8 @@ export class OriginLikelihood {
     );
   }
 
-  /** Fills the scratch fields of the onsets. */
-  #place(source: Point, depthM: number, spreadS: number) {
+  /** Computes each onset's travel times and errors for a candidate source. */
+  #computeTravelTimes(source: Point, depthM: number, spreadS: number) {
     const { fast_m_s: fast, slow_m_s: slow } = this.#wave;
     let [nearestM, farthestM] = [Infinity, 1];
     for (const onset of this.#onsets) {
@@ -149,25 +149,28 @@ export class OriginLikelihood {
     return { nearestM, farthestM };
   }
 
-  /** Tries the origin time that most arrivals give as the fast wave, as the slow one, and that the earliest gives. */
+  /**
+   * Returns the best of three origin times: assuming most arrivals are the fast wave, assuming the slow wave, and from
+   * the earliest arrival.
+   */
   #bestTime(): { readonly timeS: number; readonly likelihood: number } {
     const times = this.#originTimes;
     const onsets = this.#onsets;
     for (let i = 0; i < times.length; i += 1) times[i] = (onsets[i]?.timeS ?? 0) - (onsets[i]?.fastS ?? 0);
-    // The lower quartile or so: an arrival is never early, and late when it is the slow wave.
+    // Use roughly the lower quartile: an arrival is never early, but is late if it is the slow wave.
     const byEarliest = times.sort()[0] ?? 0;
     const byFast = times[Math.floor((times.length - 0.5) / 3)] ?? 0;
     for (let i = 0; i < times.length; i += 1) times[i] = (onsets[i]?.timeS ?? 0) - (onsets[i]?.slowS ?? 0);
     const bySlow = times.sort()[times.length >> 1] ?? 0;
-    let [timeS, likelihood] = [byFast, this.#arrivals(byFast)];
+    let [timeS, likelihood] = [byFast, this.#arrivalLikelihood(byFast)];
     for (const other of [byEarliest, bySlow]) {
-      const otherLikelihood = other === byFast ? 0 : this.#arrivals(other);
+      const otherLikelihood = other === byFast ? 0 : this.#arrivalLikelihood(other);
       if (otherLikelihood > likelihood) [timeS, likelihood] = [other, otherLikelihood];
     }
     return { timeS, likelihood };
   }
 
-  #arrivals(originS: number): number {
+  #arrivalLikelihood(originS: number): number {
     let likelihood = 1;
     for (const { timeS, odds, fastS, slowS, fastErrorS, slowErrorS } of this.#onsets) {
       const afterS = timeS - originS;
@@ -180,23 +183,25 @@ export class OriginLikelihood {
     return likelihood;
   }
 
-  #silence(source: Point, depthM: number, originS: number, farthestM: number): number {
+  #untriggeredLikelihood(source: Point, depthM: number, originS: number, farthestM: number): number {
     const { fast_m_s: fast, slow_m_s: slow } = this.#wave;
     let likelihood = 1;
-    for (const silence of this.#silences) {
-      const slantM = slantBetween(source, silence, depthM);
-      const listenedS = silence.timeS - originS - TO_TRIGGER_S;
-      if (listenedS <= slantM / fast) continue;
-      const isPastSlow = listenedS > slantM / slow;
+    for (const station of this.#untriggered) {
+      const slantM = slantBetween(source, station, depthM);
+      const observedS = station.timeS - originS - TRIGGER_DELAY_S;
+      if (observedS <= slantM / fast) continue;
+      const isPastSlow = observedS > slantM / slow;
       const reachM = isPastSlow ? farthestM * SLOW_REACH : farthestM;
       likelihood *=
-        1 - (isPastSlow ? HEARS_SLOW : HEARS_FAST) / (1 + Math.exp((slantM - reachM) / (FALL_OFF * farthestM)));
+        1 -
+        (isPastSlow ? SLOW_TRIGGER_PROBABILITY : FAST_TRIGGER_PROBABILITY) /
+          (1 + Math.exp((slantM - reachM) / (FALL_OFF * farthestM)));
     }
     return likelihood;
   }
 }
 
-/** Math.hypot would take ten times as long. */
+/** Avoids Math.hypot, which is ten times slower. */
 function slantBetween(a: Point, b: Point, depthM: number): number {
   return Math.sqrt((a.x - b.x) ** 2 + (a.y - b.y) ** 2 + depthM * depthM);
 }

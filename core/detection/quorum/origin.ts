@@ -1,27 +1,27 @@
 /**
- * Where and when a wave began, from when it arrived and from where it has not arrived yet.
+ * Locates the origin of a wave from its arrivals and from the stations that it has not reached yet.
  *
- * The estimate is the mean of a posterior (origin-likelihood.ts), and its error the standard deviation. The posterior is
- * sampled on a grid whose most promising cells are split again and again (Lomax and Curtis 2001), so that a narrow peak
- * inside a network and a long ridge outside it are both resolved.
+ * The estimate is the mean of a posterior (origin-likelihood.ts), and its error is the standard deviation. The
+ * posterior is sampled on a grid whose most promising cells are split recursively (Lomax and Curtis 2001), which
+ * resolves both a narrow peak inside a network and a long ridge outside it.
  */
 import { LocalPlane } from '../../geo/local-plane.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
-import { OriginLikelihood, type Cell, type Fit, type OnsetKind } from './origin-likelihood.ts';
+import { OriginLikelihood, type GridCell, type CellFit, type OnsetKind } from './origin-likelihood.ts';
 import type { Point, Wave } from './wave.ts';
 
 export interface Arrival {
   readonly position: Position;
   /** Unix microseconds. */
   readonly timeUs: number;
-  /** `first` unless given. */
+  /** Defaults to `first`. */
   readonly kind?: OnsetKind;
 }
 
-/** A device that has not triggered. */
-export interface Silence {
+/** An online station that has not triggered. */
+export interface UntriggeredStation {
   readonly position: Position;
-  /** Of its newest reading, Unix microseconds. */
+  /** Time of the station's newest reading, Unix microseconds. */
   readonly heardUntilUs: number;
 }
 
@@ -36,32 +36,32 @@ export interface Origin {
 
 export interface OriginOptions {
   readonly wave: Wave;
-  /** Standard deviation of an arrival's time, seconds: clock and onset. */
+  /** Standard deviation of an arrival time in seconds, from clock error and pick error. */
   readonly arrivalErrorS: number;
-  /** No source is looked for farther from the first device, metres. */
+  /** Search radius around the first station, in metres. */
   readonly reachM: number;
 }
 
 const CELLS_ACROSS = 9;
 const MAX_SPLITS = 160;
-/** Cells are not split below this part of the distance that the fast wave travels within the arrival error. */
+/** Minimum cell size, as a fraction of the distance that the fast wave travels within the arrival error. */
 const RESOLUTION = 0.4;
-/** The earliest say where it is; the others cost time. */
-const MOST_ARRIVALS = 12;
+/** Only the earliest arrivals are used: they constrain the origin, and more would cost time. */
+const MAX_ARRIVALS = 12;
 const MAX_LATER_ARRIVALS = 8;
-const MOST_SILENCES = 24;
+const MAX_UNTRIGGERED = 24;
 /** From this many arrivals on, their scatter replaces the assumed error if it is smaller. */
 const ARRIVALS_TO_MEASURE_ERROR = 8;
 const MIN_ARRIVAL_ERROR_S = 0.25;
 /** Added error as a fraction of the distance to the nearest station: in full at an azimuthal gap of 270°, 0 at 90°. */
 const EXTRAPOLATION_ERROR = 0.75;
 
-type FittedCell = Cell & Fit;
+type FittedCell = GridCell & CellFit;
 
-/** @param arrivals at least one; times of one origin */
+/** @param arrivals at least one, all from the same source */
 export function estimateOrigin(
   arrivals: readonly Arrival[],
-  silences: readonly Silence[],
+  untriggered: readonly UntriggeredStation[],
   options: OriginOptions,
 ): Origin {
   const byTime = [...arrivals].sort((a, b) => a.timeUs - b.timeUs);
@@ -73,14 +73,14 @@ export function estimateOrigin(
     timeS: (timeUs - first.timeUs) / 1e6,
   });
   const used = [
-    ...byTime.filter(({ kind }) => kind !== 'later').slice(0, MOST_ARRIVALS),
+    ...byTime.filter(({ kind }) => kind !== 'later').slice(0, MAX_ARRIVALS),
     ...byTime.filter(({ kind }) => kind === 'later').slice(0, MAX_LATER_ARRIVALS),
   ].map(({ position, timeUs, kind = 'first' }) => ({ ...relative(position, timeUs), kind }));
-  const silent = nearestTo(first.position, silences).map(({ position, heardUntilUs }) =>
+  const nearestUntriggered = nearestTo(first.position, untriggered).map(({ position, heardUntilUs }) =>
     relative(position, heardUntilUs),
   );
   const solve = (arrivalErrorS: number) => {
-    const likelihood = new OriginLikelihood(used, silent, { ...options, arrivalErrorS });
+    const likelihood = new OriginLikelihood(used, nearestUntriggered, { ...options, arrivalErrorS });
     return { likelihood, mean: meanOf(sample(likelihood, { ...options, arrivalErrorS })) };
   };
   const prior = solve(options.arrivalErrorS);
@@ -96,14 +96,19 @@ export function estimateOrigin(
   };
 }
 
-/** The standard deviation by the upper quartile, enlarged for the four parameters that were fitted. */
+/**
+ * Estimates the standard deviation from the upper quartile of the residuals, corrected for the four fitted parameters.
+ */
 function errorOf(residualsS: readonly number[]): number {
   const count = residualsS.length;
   const quartileS = residualsS.toSorted((a, b) => a - b)[Math.floor(0.75 * count)] ?? Infinity;
   return Math.max(MIN_ARRIVAL_ERROR_S, 0.87 * quartileS * Math.sqrt(count / (count - 4)));
 }
 
-/** With few stations on one side only, wrong wave speeds or a mistaken wave move the origin without spoiling the fit. */
+/**
+ * Extra error for an origin outside the network, where wrong speeds or a misidentified phase move it without spoiling
+ * the fit.
+ */
 function extrapolationErrorM(source: Point, stations: readonly Point[]): number {
   const bearings = stations.map(({ x, y }) => Math.atan2(y - source.y, x - source.x)).sort((a, b) => a - b);
   const gap = Math.max(
@@ -113,11 +118,11 @@ function extrapolationErrorM(source: Point, stations: readonly Point[]): number 
   return EXTRAPOLATION_ERROR * nearestM * Math.min(1, Math.max(0, gap / Math.PI - 0.5));
 }
 
-function nearestTo(centre: Position, silences: readonly Silence[]): readonly Silence[] {
-  const byDistance = silences.map((silence) => ({ silence, distanceM: distanceM(centre, silence.position) }));
+function nearestTo(centre: Position, untriggered: readonly UntriggeredStation[]): readonly UntriggeredStation[] {
+  const byDistance = untriggered.map((silence) => ({ silence, distanceM: distanceM(centre, silence.position) }));
   return byDistance
     .sort((a, b) => a.distanceM - b.distanceM)
-    .slice(0, MOST_SILENCES)
+    .slice(0, MAX_UNTRIGGERED)
     .map(({ silence }) => silence);
 }
 
@@ -148,7 +153,7 @@ function sample(likelihood: OriginLikelihood, { wave, arrivalErrorS, reachM }: O
 }
 
 function meanOf(cells: readonly FittedCell[]) {
-  const best = cells.reduce((most, { logWeight }) => Math.max(most, logWeight), -Infinity);
+  const best = cells.reduce((max, { logWeight }) => Math.max(max, logWeight), -Infinity);
   const sum = { weight: 0, x: 0, y: 0, squares: 0, depthM: 0 };
   for (const { x, y, sizeM, depthM, logWeight } of cells) {
     const weight = Math.exp(logWeight - best);

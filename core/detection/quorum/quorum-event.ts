@@ -15,54 +15,54 @@ import { peakIntensity } from '../../seismology/warned-area.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { estimateOrigin, type Arrival, type Origin } from './origin.ts';
-import { votersAmong, Votes, type Listener, type Network, type Trigger } from './trigger.ts';
+import { independentVoters, Votes, type OnlineStation, type StationNetwork, type Trigger } from './trigger.ts';
 
-/** Something that enough devices have noticed. */
+/** An event on which enough stations agree. The field names are part of the checkpoint format. */
 export interface QuorumEvent {
-  /** Id of its first trigger. */
+  /** The alert's subject: the id of the event's first trigger. */
   readonly subject: string;
-  /** One of each device, by onset; without an origin, the one that was first when it was raised stays first. */
+  /** One trigger per device, sorted by onset. Without an origin, the first one at the time of raising stays first. */
   readonly members: readonly Trigger[];
-  /** Have joined an event of many members, and are merged into them in batches. */
+  /** Triggers that have joined a large event and are waiting to be merged into `members` in a batch. */
   readonly pendingMembers?: readonly Trigger[] | undefined;
   readonly origin?: Origin | undefined;
-  /** Arrivals that the origin was estimated from. */
+  /** Number of arrivals from which the origin was estimated. */
   readonly locatedFrom: number;
-  /** By the platform's clock, Unix microseconds. */
+  /** When the alert was raised, Unix microseconds by the server's clock. */
   readonly raisedUs: number;
-  /** Onset of the newest trigger around, also of what shakes on behind the wave. */
+  /** Onset of the newest trigger of the event, including triggers in its coda. */
   readonly shookUs: number;
-  /** What the last transition said. */
-  readonly told: Told;
+  /** Summary of the last published transition. */
+  readonly told: PublishedSummary;
   /** The number of votes that was required, if it differs from `k`. */
   readonly required?: number | undefined;
-  /** Set if strong motion raised it: the status that two of those sites agree on. */
+  /** Set if strong motion raised the event: the status on which two of those sites agree. */
   readonly strongMotionStatus?: CapStatus | undefined;
-  readonly measurements?: readonly Measurement[] | undefined;
-  /** As last published. */
+  readonly measurements?: readonly StationMeasurement[] | undefined;
+  /** The last published shaking estimate. */
   readonly shaking?: Shaking | undefined;
-  /** Times of the reports at which the shaking was last estimated and published. */
+  /** Times of the motion reports at which shaking was last estimated and published. */
   readonly estimatedUs?: number | undefined;
   readonly publishedUs?: number | undefined;
 }
 
-/** What one station has measured of one earthquake. Times are Unix microseconds by its clock. */
-export interface Measurement extends Pick<Trigger, 'device' | 'site' | 'owner' | 'position' | 'status'> {
+/** One station's measurement of one earthquake. Times are Unix microseconds by the station's clock. */
+export interface StationMeasurement extends Pick<Trigger, 'device' | 'site' | 'owner' | 'position' | 'status'> {
   readonly isFixed: boolean;
   /** Absent if the station was already moving when the earthquake reached it. */
   readonly onset?: { readonly timeUs: number; readonly isSharp: boolean } | undefined;
-  /** Its second sharp onset, usually the S wave. */
+  /** The station's second sharp onset, usually the S wave. */
   readonly laterOnsetUs?: number | undefined;
   readonly untilUs: number;
   readonly peak: Peaks;
   readonly background: Peaks;
-  /** The highest of a second of continuous motion (MMI). */
+  /** Highest intensity (MMI) of any second of continuous motion. */
   readonly intensity: number;
-  /** It has measured sustained strong motion. */
+  /** The station has measured sustained strong motion. */
   readonly isStrong: boolean;
 }
 
-export interface Told {
+export interface PublishedSummary {
   readonly severity: Severity;
   readonly status?: CapStatus | undefined;
   readonly voters: number;
@@ -73,39 +73,42 @@ export interface QuorumTransition {
   readonly kind: 'raised' | 'updated' | 'cleared' | 'cancelled';
   readonly subject: string;
   readonly severity: Severity;
-  /** That k of the votes are agreed on, and no more serious than the rule. */
+  /** The most serious status on which `k` votes agree, capped by the rule's status. */
   readonly status: CapStatus;
   /** Event time, Unix microseconds. */
   readonly atUs: number;
   readonly position: Position;
-  /** Of the devices that convinced it. */
+  /** Zones of the stations that voted. */
   readonly zones: readonly string[];
   readonly evidence: Evidence;
 }
 
-/** A device is given this long after the wave to trigger, in seconds. */
-const TO_TRIGGER_S = 1;
-/** Standard deviation of the onset of a phase in a noisy place, in seconds. */
+/** Seconds that a station is allowed for triggering after the wave arrives. */
+const TRIGGER_DELAY_S = 1;
+/** Standard deviation of a phase pick at a noisy site, in seconds. */
 const ONSET_ERROR_S = 0.4;
-/** How far beyond the outermost votes an origin is looked for. */
+/** Search radius for an origin, as a multiple of the rule's `within_m`. */
 const REACH_FACTOR = 1.5;
 const MAX_FIT_ERROR_M = 10_000;
-const MOST_EVIDENCE = 64;
-/** Of the voters, by distance. */
-const MOST_VOTERS = 0.8;
+const MAX_EVIDENCE_READINGS = 64;
+/** The triggered fraction is computed within the radius that contains this share of the voters. */
+const VOTER_QUANTILE = 0.8;
 
-/** The epicentre, or without an origin the first member's position. */
-export function centreOf({ members, origin }: Pick<QuorumEvent, 'members' | 'origin'>): Position {
+/** The epicentre, or the first member's position if there is no origin. */
+export function eventCentreOf({ members, origin }: Pick<QuorumEvent, 'members' | 'origin'>): Position {
   const position = origin?.position ?? members[0]?.position;
   if (position === undefined) throw new Error('an event has members');
   return position;
 }
 
-/** @param later second onsets of the voters */
-export function locate(
+/**
+ * Estimates the origin from the voters' onsets.
+ * @param later the voters' second onsets
+ */
+export function locateOrigin(
   rule: QuorumRule,
   voters: readonly Trigger[],
-  network: Network,
+  network: StationNetwork,
   later: readonly Arrival[] = [],
 ): Origin | undefined {
   const [first] = voters;
@@ -120,38 +123,42 @@ export function locate(
       })),
       ...later,
     ],
-    silentAround(voters, network.listeners(first.position, reachM), network),
+    untriggeredStations(voters, network.onlineStations(first.position, reachM), network),
     { wave: rule.wave, arrivalErrorS: Math.hypot(ONSET_ERROR_S, rule.clock_uncertainty_s), reachM },
   );
 }
 
-/** Once per site and owner, and nobody who has voted: a hundred silent devices of one owner are no evidence either. */
-function silentAround(
+/**
+ * The online stations that have not triggered, one per site and owner and independent of the voters: a hundred quiet
+ * devices of one owner count once.
+ */
+function untriggeredStations(
   voters: readonly Trigger[],
-  listeners: Iterable<Listener>,
-  { moving }: Network,
-): readonly Listener[] {
+  stations: Iterable<OnlineStation>,
+  { moving }: StationNetwork,
+): readonly OnlineStation[] {
   const votes = new Votes();
-  for (const voter of voters) votes.take(voter);
-  // A station that began to move with the others is not silent, even if too gently to trigger.
-  const hasBegun = ({ device }: Listener): boolean =>
+  for (const voter of voters) votes.add(voter);
+  // A station that began to move with the others does not count as quiet, even if the motion was too weak to trigger
+  // it.
+  const hasBegun = ({ device }: OnlineStation): boolean =>
     (moving?.get(device)?.onsetUs ?? -Infinity) >= (voters[0]?.onsetUs ?? 0);
-  return [...listeners].filter((listener) => votes.take(listener) && !hasBegun(listener));
+  return [...stations].filter((station) => votes.add(station) && !hasBegun(station));
 }
 
-/** How much earlier or later than its wave a trigger may be, in seconds. */
-export function toleranceS(rule: QuorumRule, origin?: Origin): number {
+/** Maximum residual of a trigger from its predicted arrival, in seconds. */
+export function arrivalToleranceS(rule: QuorumRule, origin?: Origin): number {
   const errorS = origin === undefined || rule.wave === undefined ? 0 : origin.errorM / rule.wave.fast_m_s;
   return rule.window_s + rule.clock_uncertainty_s + errorS;
 }
 
-/** For tests of fit: an origin that is known badly would otherwise explain anything. */
+/** Caps the origin's error for tests of fit, where a poorly located origin would otherwise explain any trigger. */
 export function withBoundedError(origin: Origin): Origin {
   return { ...origin, errorM: Math.min(origin.errorM, MAX_FIT_ERROR_M) };
 }
 
-/** Seconds after the fast and the slow wave. */
-export function delaysS(
+/** The trigger's delay after the predicted fast and slow arrivals, in seconds. */
+export function phaseDelaysS(
   rule: QuorumRule,
   origin: Origin,
   { position, onsetUs }: Pick<Trigger, 'position' | 'onsetUs'>,
@@ -164,29 +171,33 @@ export function delaysS(
 }
 
 /**
- * Part of the devices that should have heard it which has: of those no farther off than most voters. One that came late or
- * stands far out neither counts nor widens the circle.
+ * Fraction of stations that triggered, among those no farther from the centre than most voters. Late or outlying voters
+ * neither count nor widen the circle.
  */
-export function heardBy(
+export function triggeredFraction(
   rule: QuorumRule,
   voters: readonly Trigger[],
   origin: Origin | undefined,
-  network: Network,
+  network: StationNetwork,
 ): number {
   const centre = origin?.position ?? voters[0]?.position;
   if (centre === undefined) return 0;
-  const onTime = voters.filter((voter) => origin === undefined || isOnTime(rule, origin, voter));
+  const onTime = voters.filter((voter) => origin === undefined || matchesArrival(rule, origin, voter));
   const distances = onTime.map(({ position }) => distanceM(centre, position)).sort((a, b) => a - b);
-  const radiusM = distances[Math.ceil(MOST_VOTERS * distances.length) - 1] ?? 0;
-  const heard = distances.filter((distance) => distance <= radiusM).length;
-  const silent = silentAround(voters, shouldHaveHeard(rule, onTime, { centre, radiusM, origin }, network), network);
-  return heard === 0 ? 0 : heard / (heard + silent.length);
+  const radiusM = distances[Math.ceil(VOTER_QUANTILE * distances.length) - 1] ?? 0;
+  const triggered = distances.filter((distance) => distance <= radiusM).length;
+  const untriggered = untriggeredStations(
+    voters,
+    stationsReached(rule, onTime, { centre, radiusM, origin }, network),
+    network,
+  );
+  return triggered === 0 ? 0 : triggered / (triggered + untriggered.length);
 }
 
-/** Whether its onset is one of the wave, and not of what shakes on behind it. */
-export function isOnTime(rule: QuorumRule, origin: Origin, trigger: Trigger): boolean {
-  const { fastS, slowS } = delaysS(rule, origin, trigger);
-  const withinS = toleranceS(rule, origin);
+/** Whether the onset matches the fast or the slow arrival, as opposed to the coda. */
+export function matchesArrival(rule: QuorumRule, origin: Origin, trigger: Trigger): boolean {
+  const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
+  const withinS = arrivalToleranceS(rule, origin);
   return Math.abs(fastS) <= withinS || Math.abs(slowS) <= withinS;
 }
 
@@ -196,46 +207,51 @@ interface Circle {
   readonly origin: Origin | undefined;
 }
 
-function* shouldHaveHeard(
+function* stationsReached(
   rule: QuorumRule,
   voters: readonly Trigger[],
   { centre, radiusM, origin }: Circle,
-  network: Network,
-): Generator<Listener> {
+  network: StationNetwork,
+): Generator<OnlineStation> {
   const lastUs = Math.max(...voters.map(({ onsetUs }) => onsetUs));
-  for (const listener of network.listeners(centre, radiusM)) {
-    const heardS =
+  for (const station of network.onlineStations(centre, radiusM)) {
+    const observedS =
       origin === undefined
-        ? (listener.heardUntilUs - lastUs) / 1e6
-        : delaysS(rule, origin, { position: listener.position, onsetUs: listener.heardUntilUs }).fastS;
-    if (heardS >= TO_TRIGGER_S) yield listener;
+        ? (station.heardUntilUs - lastUs) / 1e6
+        : phaseDelaysS(rule, origin, { position: station.position, onsetUs: station.heardUntilUs }).fastS;
+    if (observedS >= TRIGGER_DELAY_S) yield station;
   }
 }
 
-/** By what half of k voters have reached, and two at least: no single one decides it. */
-export function severityOf(rule: QuorumRule, voters: readonly Trigger[]): Severity {
+/**
+ * Severity by the peak that half of `k` voters, and at least two, have reached, so that no single station decides it.
+ */
+export function severityOfPeaks(rule: QuorumRule, voters: readonly Trigger[]): Severity {
   const peaks = voters.map((voter) => peakOf(rule, voter)).sort((a, b) => b - a);
   const peak = peaks[Math.max(2, Math.ceil(rule.k / 2)) - 1] ?? 0;
   const reached = [...rule.levels].sort((a, b) => b.peak - a.peak).find((level) => peak >= level.peak);
   return reached?.severity ?? rule.severity;
 }
 
-/** By the expected intensity where the rule has levels for it. An earthquake's never falls. */
+/**
+ * Severity by expected intensity if the rule has intensity levels, otherwise by peak. An earthquake's severity never
+ * decreases.
+ */
 export function severityOfEvent(rule: QuorumRule, { members, shaking, told }: DescribedEvent): Severity {
   const intensity = peakIntensity(shaking?.warned ?? []);
   const levels = rule.intensity_levels?.toSorted((a, b) => b.intensity - a.intensity);
   const severity =
     shaking === undefined || levels === undefined
-      ? severityOf(rule, votersAmong(members))
+      ? severityOfPeaks(rule, independentVoters(members))
       : (levels.find((level) => intensity >= level.intensity)?.severity ?? rule.severity);
   if (told === undefined || told.voters === 0 || !isEarthquakeRule(rule)) return severity;
   return severitySchema.options.find((worst) => worst === severity || worst === told.severity) ?? severity;
 }
 
-/** What k votes or two sites with strong motion agree on, and no more serious than the rule. */
-export function statusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test' }: DescribedEvent): CapStatus {
+/** The status on which `k` votes or two strong-motion sites agree, capped by the rule's status. */
+export function eventStatusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test' }: DescribedEvent): CapStatus {
   const byVotes = quorumStatus(
-    votersAmong(members).map(({ status }) => status),
+    independentVoters(members).map(({ status }) => status),
     rule.k,
   );
   return leastSeriousStatus(rule.status, quorumStatus([byVotes, strongMotionStatus], 1));
@@ -243,33 +259,35 @@ export function statusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test
 
 type DescribedEvent = Pick<QuorumEvent, 'subject' | 'members'> & Partial<QuorumEvent>;
 
-/** A trigger's own peak is updated only in large steps, and may include the next earthquake. */
+/**
+ * Prefers the measured peak: a trigger's own peak is updated only in large steps, and may include the next earthquake.
+ */
 function withMeasuredPeak(voter: Trigger, { measurements }: DescribedEvent): Trigger {
   const peak = measurements?.find(({ device }) => device === voter.device)?.peak.acceleration;
   return peak === undefined ? voter : { ...voter, peak, unit: 'm/s2', isChange: true };
 }
 
-/** In the unit of the rule. */
+/** The trigger's peak in the rule's unit. */
 function peakOf({ unit }: QuorumRule, { peak, unit: given, isChange }: Trigger): number {
   const converter = unit === undefined || given === undefined ? undefined : converterBetween(given, unit);
   return converter === undefined ? peak : converter[isChange === true ? 'scale' : 'convert'](peak);
 }
 
-export function describe(
+export function buildQuorumTransition(
   rule: QuorumRule,
   event: DescribedEvent,
   kind: QuorumTransition['kind'],
   fraction: number,
 ): QuorumTransition {
   const { subject, members, origin, shaking, strongMotionStatus, required = rule.k } = event;
-  const voters = votersAmong(members);
+  const voters = independentVoters(members);
   const [first] = voters;
   if (first === undefined) throw new Error(`${subject} has no voters`);
   return {
     kind,
     subject,
     severity: severityOfEvent(rule, event),
-    status: statusOf(rule, event),
+    status: eventStatusOf(rule, event),
     atUs: origin?.timeUs ?? first.onsetUs,
     position: origin?.position ?? first.position,
     zones: [...new Set(voters.flatMap(({ zones }) => zones))].sort(),
@@ -289,7 +307,7 @@ export function describe(
       }),
       ...(shaking !== undefined && { shaking }),
       ...(rule.unit !== undefined && { unit: rule.unit }),
-      readings: voters.slice(0, MOST_EVIDENCE).map((voter) => ({
+      readings: voters.slice(0, MAX_EVIDENCE_READINGS).map((voter) => ({
         device: voter.device,
         metric: voter.metric,
         time_us: voter.onsetUs,

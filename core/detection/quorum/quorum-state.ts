@@ -4,7 +4,7 @@ import type { QuorumEvent, QuorumTransition } from './quorum-event.ts';
 import type { Trigger } from './trigger.ts';
 
 export interface QuorumState {
-  /** Triggers that belong to no event, by arrival. */
+  /** Triggers that belong to no event, in arrival order. */
   readonly open: readonly Trigger[];
   readonly events: readonly QuorumEvent[];
   readonly falseTriggers: FalseTriggers;

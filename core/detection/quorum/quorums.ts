@@ -1,73 +1,74 @@
 import type { QuorumRule } from '../rules/rule.ts';
-import { advance, associate } from './associate.ts';
-import { HeardIndex, type Heard } from './heard.ts';
-import { describe, type QuorumTransition } from './quorum-event.ts';
+import { advanceQuorum, associateTrigger } from './associate.ts';
+import { PresenceIndex, type Presence } from './presence.ts';
+import { buildQuorumTransition, type QuorumTransition } from './quorum-event.ts';
 import { EMPTY_QUORUM, type Association, type QuorumState } from './quorum-state.ts';
-import { triggerOfMotion, withCoda } from './trigger-of.ts';
-import type { MovingStation, Network, TriggerNews } from './trigger.ts';
+import { triggerOfMotion, withCoda } from './trigger-messages.ts';
+import type { MovingStation, StationNetwork, TriggerMessage } from './trigger.ts';
 
 export interface QuorumDecision {
   readonly rule: QuorumRule;
   readonly transition: QuorumTransition;
 }
 
-/** By the rule that looks at the readings, and any key. */
-export type HeardByRule = ReadonlyMap<string, ReadonlyMap<string, Heard>>;
+/** Presence records by trigger rule. The inner keys are arbitrary. */
+export type PresenceByRule = ReadonlyMap<string, ReadonlyMap<string, Presence>>;
 
-const SMALLEST_CELL_M = 1000;
-/** Cells of a circle's width. */
+const MIN_CELL_M = 1000;
+/** Number of spatial index cells across the diameter of a rule's `within_m` circle. */
 const CELLS = 4;
-/** A station that has not reported for this long is taken to be still. Older reports are history, and raise nothing. */
-const MOVING_FOR_US = 30e6;
+/** A station without a motion report for this long is considered at rest. Older reports raise nothing. */
+const MOTION_TTL_US = 30e6;
 
-/** All quorum rules and what they know. */
+/** Holds the states of all quorum rules, and applies triggers and time to them. */
 export class Quorums {
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
-  /** By rule and device. Not checkpointed: `restoreMotion` restores it from the trigger stream. */
+  /** Moving stations by rule and device. Not checkpointed: `restoreMotion` rebuilds it from the trigger stream. */
   readonly #moving = new Map<string, Map<string, MovingStation>>();
-  #indexes = new Map<string, HeardIndex>();
-  #heard: HeardByRule = new Map();
+  #indexes = new Map<string, PresenceIndex>();
+  #presence: PresenceByRule = new Map();
 
-  /** @param states by rule */
+  /** @param states by rule id */
   constructor(states: Iterable<readonly [string, QuorumState]> = []) {
     this.#states = new Map(states);
   }
 
   /**
-   * Who is there from now on.
+   * Sets the presence records that decide which stations are online.
    *
-   * @param isMoved false when it is the same maps as before with the same devices at the same places
+   * @param isMoved false if the maps are the same as before, with the same devices at the same positions
    */
-  listenTo(heard: HeardByRule, isMoved = true): void {
-    if (!isMoved && heard === this.#heard) return;
-    this.#heard = heard;
+  setPresence(presence: PresenceByRule, isMoved = true): void {
+    if (!isMoved && presence === this.#presence) return;
+    this.#presence = presence;
     this.#indexes = new Map();
   }
 
-  /** What a trigger changes. */
-  take(rules: readonly QuorumRule[], news: TriggerNews, nowUs: number): readonly QuorumDecision[] {
+  /** Applies a trigger message to every quorum that its rule feeds. */
+  apply(rules: readonly QuorumRule[], message: TriggerMessage, nowUs: number): readonly QuorumDecision[] {
     return rules
-      .filter(({ enabled, triggers }) => enabled && triggers.includes(news.trigger.rule))
+      .filter(({ enabled, triggers }) => enabled && triggers.includes(message.trigger.rule))
       .flatMap((rule) => {
-        const live = this.#noteMotion(rule, news, nowUs);
-        return this.#keep(rule, (before) => associate(rule, before, live, this.#network(rule, nowUs), nowUs));
+        const live = this.#recordMotion(rule, message, nowUs);
+        return this.#update(rule, (before) => associateTrigger(rule, before, live, this.#network(rule, nowUs), nowUs));
       });
   }
 
-  /** Restores the motion of a trigger that was taken before the states were saved. */
-  restoreMotion(rules: readonly QuorumRule[], news: TriggerNews, nowUs: number): void {
-    for (const rule of rules) if (rule.triggers.includes(news.trigger.rule)) this.#noteMotion(rule, news, nowUs);
+  /** Restores the motion of a trigger message that was applied before the checkpoint. */
+  restoreMotion(rules: readonly QuorumRule[], message: TriggerMessage, nowUs: number): void {
+    for (const rule of rules)
+      if (rule.triggers.includes(message.trigger.rule)) this.#recordMotion(rule, message, nowUs);
   }
 
-  /** What only time changes, and what is taken back because its rule is switched off. */
+  /** Applies the passage of time, and cancels the alerts of disabled rules. */
   advance(rules: readonly QuorumRule[], nowUs: number): readonly QuorumDecision[] {
     for (const moving of this.#moving.values()) {
-      for (const [device, { untilUs }] of moving) if (nowUs - untilUs > MOVING_FOR_US) moving.delete(device);
+      for (const [device, { untilUs }] of moving) if (nowUs - untilUs > MOTION_TTL_US) moving.delete(device);
     }
     return rules.flatMap((rule) =>
-      this.#keep(rule, (before) =>
-        rule.enabled ? advance(rule, before, this.#network(rule, nowUs), nowUs) : takeBack(rule, before),
+      this.#update(rule, (before) =>
+        rule.enabled ? advanceQuorum(rule, before, this.#network(rule, nowUs), nowUs) : cancelAll(rule, before),
       ),
     );
   }
@@ -77,19 +78,19 @@ export class Quorums {
     return new Set([...this.#states].flatMap(([id, { events }]) => events.map(({ subject }) => `${id}|${subject}`)));
   }
 
-  /** Whether triggers or alerts are waiting for time to pass. */
+  /** Whether any open trigger or active event needs `advance` to be called. */
   get isBusy(): boolean {
     return [...this.#states.values()].some(({ open, events }) => open.length > 0 || events.length > 0);
   }
 
-  /** Those that have changed since the last call. */
+  /** Returns the states that have changed since the last call. */
   takeChanged(): ReadonlyMap<string, QuorumState> {
     const changed = new Map([...this.#changed].map((id) => [id, this.#states.get(id) ?? EMPTY_QUORUM] as const));
     this.#changed.clear();
     return changed;
   }
 
-  #keep(rule: QuorumRule, decide: (before: QuorumState) => Association): readonly QuorumDecision[] {
+  #update(rule: QuorumRule, decide: (before: QuorumState) => Association): readonly QuorumDecision[] {
     const before = this.#states.get(rule.id) ?? EMPTY_QUORUM;
     const { state, transitions } = decide(before);
     if (state !== before) {
@@ -99,33 +100,33 @@ export class Quorums {
     return transitions.map((transition) => ({ rule, transition }));
   }
 
-  /** Returns the news without its motion if that is too old to act on. */
-  #noteMotion({ id }: QuorumRule, news: TriggerNews, nowUs: number): TriggerNews {
-    const { motion } = news;
-    const trigger = withCoda(news.trigger, motion);
-    if (motion === undefined) return news;
-    if (nowUs - motion.untilUs > MOVING_FOR_US) return { ...news, motion: undefined };
+  /** Records the station's motion. Returns the message without its motion if that is too old to act on. */
+  #recordMotion({ id }: QuorumRule, message: TriggerMessage, nowUs: number): TriggerMessage {
+    const { motion } = message;
+    const trigger = withCoda(message.trigger, motion);
+    if (motion === undefined) return message;
+    if (nowUs - motion.untilUs > MOTION_TTL_US) return { ...message, motion: undefined };
     const moving = this.#moving.get(id) ?? new Map<string, MovingStation>();
     this.#moving.set(id, moving.set(trigger.device, { ...motion, trigger: triggerOfMotion(trigger, motion) }));
-    return { ...news, trigger };
+    return { ...message, trigger };
   }
 
-  #network(rule: QuorumRule, nowUs: number): Network {
+  #network(rule: QuorumRule, nowUs: number): StationNetwork {
     return { ...this.#index(rule).at(nowUs), moving: this.#moving.get(rule.id) };
   }
 
-  #index(rule: QuorumRule): HeardIndex {
+  #index(rule: QuorumRule): PresenceIndex {
     const known = this.#indexes.get(rule.id);
     if (known !== undefined) return known;
-    const heard = rule.triggers.flatMap((id) => this.#heard.get(id) ?? []);
-    const index = new HeardIndex(heard, Math.max(SMALLEST_CELL_M, (2 * rule.within_m) / CELLS));
+    const presence = rule.triggers.flatMap((id) => this.#presence.get(id) ?? []);
+    const index = new PresenceIndex(presence, Math.max(MIN_CELL_M, (2 * rule.within_m) / CELLS));
     this.#indexes.set(rule.id, index);
     return index;
   }
 }
 
-function takeBack(rule: QuorumRule, before: QuorumState): Association {
+function cancelAll(rule: QuorumRule, before: QuorumState): Association {
   if (before.events.length === 0 && before.open.length === 0) return { state: before, transitions: [] };
-  const transitions = before.events.map((event) => describe(rule, event, 'cancelled', 0));
+  const transitions = before.events.map((event) => buildQuorumTransition(rule, event, 'cancelled', 0));
   return { state: EMPTY_QUORUM, transitions };
 }

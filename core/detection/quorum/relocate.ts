@@ -1,49 +1,65 @@
-/** Estimates the origin of an event again as its stations report more onsets. */
+/** Re-estimates an event's origin as its stations report more onsets. */
 import { leastSeriousStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { isPhaseOf } from './earthquake/wavefield.ts';
 import type { Arrival, Origin } from './origin.ts';
-import { delaysS, isOnTime, locate, statusOf, toleranceS, withBoundedError, type QuorumEvent } from './quorum-event.ts';
-import { inOrder, votersAmong, type Network, type Trigger } from './trigger.ts';
+import {
+  phaseDelaysS,
+  matchesArrival,
+  locateOrigin,
+  eventStatusOf,
+  arrivalToleranceS,
+  withBoundedError,
+  type QuorumEvent,
+} from './quorum-event.ts';
+import { sortedByOnset, independentVoters, type StationNetwork, type Trigger } from './trigger.ts';
 
-/** An origin is estimated anew for each arrival up to so many, and then when there are so many times as many. */
+/**
+ * The origin is re-estimated for every arrival up to this count, and then whenever the count has grown by the factor
+ * below.
+ */
 const MANY_ARRIVALS = 12;
-const MANY_MORE_ARRIVALS = 1.5;
-/** An earthquake without an origin gets one from this many sites with onsets, if two are sharp, or from one more. */
+const RELOCATE_GROWTH_FACTOR = 1.5;
+/**
+ * An unlocated earthquake is located from this many sites with onsets if two onsets are sharp, otherwise from one more.
+ */
 const SITES_TO_LOCATE = 3;
 const SHARP_TO_LOCATE = 2;
-/** So many of the earliest and of the strongest stations anchor an origin. */
+/** Number of earliest stations, and of strongest stations, that a new origin must explain. */
 const ANCHORS = 2;
-/** More onsets can show that an origin is less certain than it seemed, but not by more than this: those are another event's. */
+/**
+ * More onsets may increase an origin's error by at most this much. A larger increase means that they belong to another
+ * event.
+ */
 const MAX_ERROR_GROWTH = { factor: 2, plusM: 20_000 };
 
 /** Returns the same object until enough new onsets have arrived. */
-export function relocate(rule: QuorumRule, event: QuorumEvent, network: Network): QuorumEvent {
+export function relocateEvent(rule: QuorumRule, event: QuorumEvent, network: StationNetwork): QuorumEvent {
   const { origin: before, locatedFrom } = event;
   if (before === undefined && !isEarthquakeRule(rule)) return event;
-  const status = statusOf(rule, event);
+  const status = eventStatusOf(rule, event);
   const isTrusted = (onset: Trigger): boolean =>
     !isEarthquakeRule(rule) || leastSeriousStatus(onset.status, status) === status;
-  const sites = votersAmong(inOrder(onsetsOf(rule, event).filter(isTrusted)));
+  const sites = independentVoters(sortedByOnset(onsetsOf(rule, event).filter(isTrusted)));
   const later = laterOnsetsOf(event, sites);
   const count = sites.length + later.length;
-  const isWorthIt = count <= MANY_ARRIVALS || count >= locatedFrom * MANY_MORE_ARRIVALS;
-  if (!isWorthIt || count <= locatedFrom) return event;
+  const isDue = count <= MANY_ARRIVALS || count >= locatedFrom * RELOCATE_GROWTH_FACTOR;
+  if (!isDue || count <= locatedFrom) return event;
   if (before === undefined) {
     const sharp = sites.filter(({ isEmergent }) => isEmergent !== true).length;
     if (sites.length < SITES_TO_LOCATE + (sharp >= SHARP_TO_LOCATE ? 0 : 1)) return event;
   }
-  const origin = locate(rule, sites, network, later);
+  const origin = locateOrigin(rule, sites, network, later);
   const isBetter = origin !== undefined && explainsAnchors(rule, event, origin);
   return { ...event, origin: isBetter ? origin : before, locatedFrom: count };
 }
 
-/** The first onset of each station: its vote, or where it has none, the start of its motion. */
+/** The first onset of each station: its vote, or the start of its motion if it has no vote. */
 function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
   const { members, measurements = [], origin } = event;
   const [first] = members;
-  // What shakes on behind the wave says nothing about where it began.
+  // Triggers in the coda say nothing about the origin.
   const votes = members.filter(
     (member) =>
       origin === undefined || (member.isInCoda ? isPhaseOf(rule, event, member) : isWithinWave(rule, origin, member)),
@@ -76,18 +92,18 @@ function laterOnsetsOf({ measurements = [] }: QuorumEvent, sites: readonly Trigg
   });
 }
 
-/** From the fast wave to the slow one. */
+/** Whether the onset lies between the fast and the slow arrival. */
 function isWithinWave(rule: QuorumRule, origin: Origin, trigger: Trigger): boolean {
-  const { fastS, slowS } = delaysS(rule, origin, trigger);
-  return fastS >= -toleranceS(rule, origin) && slowS <= toleranceS(rule, origin);
+  const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
+  return fastS >= -arrivalToleranceS(rule, origin) && slowS <= arrivalToleranceS(rule, origin);
 }
 
 /** Many late, weak onsets must not outvote the earliest and the strongest stations. */
 function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEvent, origin: Origin): boolean {
-  const voters = votersAmong(members);
+  const voters = independentVoters(members);
   const strongest = voters.toSorted((a, b) => b.peak - a.peak);
   const anchors = [...new Set([...voters.slice(0, ANCHORS), ...strongest.slice(0, ANCHORS)])];
-  const explained = (by: Origin, isOfWave: typeof isOnTime): number =>
+  const explained = (by: Origin, isOfWave: typeof matchesArrival): number =>
     anchors.filter((anchor) => (anchor.isEmergent ? isWithinWave : isOfWave)(rule, withBoundedError(by), anchor))
       .length;
   if (before === undefined) return explained(origin, isWithinWave) >= anchors.length / 2;
@@ -95,5 +111,5 @@ function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEv
   const fits = (by: Origin) => (voter: Trigger) => isWithinWave(rule, withBoundedError(by), voter);
   if (!decisive.filter(fits(before)).every(fits(origin))) return false;
   if (origin.errorM > MAX_ERROR_GROWTH.factor * before.errorM + MAX_ERROR_GROWTH.plusM) return false;
-  return explained(origin, isOnTime) >= explained(before, isOnTime);
+  return explained(origin, matchesArrival) >= explained(before, matchesArrival);
 }

@@ -1,15 +1,15 @@
-/** A wave that spreads from a point below the ground, in two phases as an earthquake's P and S waves do. */
+/** A wave that spreads from a point below ground in two phases, like an earthquake's P and S waves. */
 export interface Wave {
-  /** Of what arrives first, metres per second. */
+  /** Speed of the first phase (P wave), in metres per second. */
   readonly fast_m_s: number;
-  /** Of what shakes most. */
+  /** Speed of the slower, stronger phase (S wave), in metres per second. */
   readonly slow_m_s: number;
-  /** Depths at which sources are looked for, metres. */
+  /** Candidate source depths, in metres. */
   readonly depths_m: readonly number[];
 }
 
 export interface Point {
-  /** East and north of a reference, metres. */
+  /** Metres east (`x`) and north (`y`) of a reference position. */
   readonly x: number;
   readonly y: number;
 }

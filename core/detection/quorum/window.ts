@@ -1,15 +1,15 @@
 import type { QuorumRule } from '../rules/rule.ts';
 
-/** A trigger comes at most so long after its onset, in seconds: readings that are later are not live. */
-const ON_ITS_WAY_S = 60;
+/** Maximum delay from a trigger's onset to its arrival, in seconds. Later readings do not count as live. */
+const MAX_TRIGGER_DELAY_S = 60;
 
-/** The longest that the votes of one event can lie apart, and that a trigger can be on its way. */
-export function longestWindowS(rule: QuorumRule): number {
-  return windowS(rule, 2 * rule.within_m) + ON_ITS_WAY_S;
+/** How long a trigger stays relevant, in seconds: the widest coincidence window plus the maximum delay. */
+export function triggerRetentionS(rule: QuorumRule): number {
+  return coincidenceWindowS(rule, 2 * rule.within_m) + MAX_TRIGGER_DELAY_S;
 }
 
-/** The longest that two votes can lie apart. */
-export function windowS(
+/** Maximum time between two votes of one event, in seconds, for stations `apartM` apart. */
+export function coincidenceWindowS(
   { window_s: baseS, clock_uncertainty_s: clockS, wave }: Pick<QuorumRule, 'window_s' | 'clock_uncertainty_s' | 'wave'>,
   apartM: number,
 ): number {

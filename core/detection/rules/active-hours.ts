@@ -9,9 +9,9 @@ const WEEK_MIN = 7 * DAY_MIN;
 
 const timeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$|^24:00$/, 'a time of day, such as 07:30');
 
-/** Hours of a week in which a rule may tell people. */
+/** The weekly time windows in which a rule may raise alerts. */
 export const scheduleSchema = z.strictObject({
-  /** IANA name. */
+  /** IANA time zone name. */
   time_zone: z.string().refine(isTimeZone, 'not a time zone, such as America/Mexico_City'),
   windows: z
     .array(
@@ -19,7 +19,7 @@ export const scheduleSchema = z.strictObject({
         .strictObject({ days: z.array(z.enum(DAYS)).min(1).max(7), from: timeOfDay, to: timeOfDay })
         .refine(({ from, to }) => from !== to && from !== '24:00', {
           path: ['from'],
-          error: 'a window ends at another time than it begins; 00:00 to 24:00 is a whole day',
+          error: 'from and to must differ; use 00:00 to 24:00 for a whole day',
         }),
     )
     .min(1)
@@ -27,7 +27,7 @@ export const scheduleSchema = z.strictObject({
 });
 export type Schedule = z.infer<typeof scheduleSchema>;
 
-/** A time in which a rule tells nobody, of some devices or of all. */
+/** A period in which a rule's alerts are suppressed, for some devices or for all. */
 export const muteSchema = z
   .strictObject({
     from: z.iso.datetime({ offset: true }).optional(),
@@ -36,7 +36,7 @@ export const muteSchema = z
   })
   .refine(({ from, until }) => from === undefined || Date.parse(from) < Date.parse(until), {
     path: ['until'],
-    error: 'it must end after it has begun',
+    error: 'it must be later than from',
   });
 export type Mute = z.infer<typeof muteSchema>;
 
@@ -46,17 +46,21 @@ export interface NotificationTimes {
 }
 
 /**
- * Whether a rule may tell people of something at a time.
+ * Whether a rule may publish alerts at a time: it is within its schedule and not muted.
  *
- * @param device undefined for what is of no device
+ * @param device undefined for an alert that is not about one device
  * @param timeUs event time, Unix microseconds
  */
-export function isInForce({ schedule, mutes }: NotificationTimes, device: string | undefined, timeUs: number): boolean {
+export function isRuleActive(
+  { schedule, mutes }: NotificationTimes,
+  device: string | undefined,
+  timeUs: number,
+): boolean {
   const timeMs = timeUs / 1000;
-  return mutesAt(mutes, device, timeMs).length === 0 && (schedule === undefined || isOpen(schedule, timeMs));
+  return mutesAt(mutes, device, timeMs).length === 0 && (schedule === undefined || isScheduleOpen(schedule, timeMs));
 }
 
-/** Those that keep it from telling then. */
+/** The mutes that apply to a device at a time. */
 export function mutesAt(mutes: readonly Mute[], device: string | undefined, timeMs: number): readonly Mute[] {
   if (mutes.length === 0) return mutes;
   return mutes.filter(
@@ -67,8 +71,8 @@ export function mutesAt(mutes: readonly Mute[], device: string | undefined, time
   );
 }
 
-/** A window that ends earlier in the day than it begins goes on in the next day. */
-export function isOpen({ time_zone: timeZone, windows }: Schedule, timeMs: number): boolean {
+/** Whether a time is within the schedule. A window whose `to` is before its `from` continues into the next day. */
+export function isScheduleOpen({ time_zone: timeZone, windows }: Schedule, timeMs: number): boolean {
   const { day, minute } = wallClock(timeZone, timeMs);
   const before = DAYS[(DAYS.indexOf(day) + DAYS.length - 1) % DAYS.length];
   return windows.some(({ days, from, to }) => {
@@ -80,8 +84,8 @@ export function isOpen({ time_zone: timeZone, windows }: Schedule, timeMs: numbe
   });
 }
 
-/** Up to the next beginning of a window, or the next change of the clocks on the wall if that comes first; 1 at least. */
-export function closedMinutes({ time_zone: timeZone, windows }: Schedule, timeMs: number): number {
+/** Minutes until the next window opens, or until the next daylight-saving change if that is sooner. At least 1. */
+export function minutesUntilOpen({ time_zone: timeZone, windows }: Schedule, timeMs: number): number {
   const minuteOfWeek = (ms: number): number => {
     const { day, minute } = wallClock(timeZone, ms);
     return DAYS.indexOf(day) * DAY_MIN + minute;
@@ -89,14 +93,14 @@ export function closedMinutes({ time_zone: timeZone, windows }: Schedule, timeMs
   const now = minuteOfWeek(timeMs);
   const starts = windows.flatMap(({ days, from }) => days.map((day) => DAYS.indexOf(day) * DAY_MIN + minuteOf(from)));
   let minutes = Math.min(...starts.map((start) => (start > now ? start - now : start - now + WEEK_MIN)));
-  const isAsNow = (): boolean => (now + minutes) % WEEK_MIN === minuteOfWeek(timeMs + minutes * 60_000);
-  while (minutes > 1 && !isAsNow()) minutes = Math.floor(minutes / 2);
+  const hasSameOffset = (): boolean => (now + minutes) % WEEK_MIN === minuteOfWeek(timeMs + minutes * 60_000);
+  while (minutes > 1 && !hasSameOffset()) minutes = Math.floor(minutes / 2);
   return minutes;
 }
 
 const clocks = new Map<string, Intl.DateTimeFormat>();
 
-/** What a clock on the wall shows there. */
+/** Local weekday and minute of the day in a time zone. */
 function wallClock(timeZone: string, timeMs: number): { readonly day: (typeof DAYS)[number]; readonly minute: number } {
   let clock = clocks.get(timeZone);
   if (clock === undefined) {

@@ -1,4 +1,4 @@
-/** Validation of, and advice on, the quorum fields that depend on an estimate of shaking. */
+/** Validation and advice for the quorum fields that depend on a shaking estimate. */
 import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../alerts/earthquake.ts';
 import { severitySchema } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
@@ -15,12 +15,12 @@ export interface TriggerSource {
   readonly inScope: readonly MetricInScope[];
 }
 
-interface FieldMistake {
+interface FieldError {
   readonly member: string;
   readonly detail: string;
 }
 
-export function earthquakeFieldMistakes(rule: QuorumRule): readonly FieldMistake[] {
+export function earthquakeFieldErrors(rule: QuorumRule): readonly FieldError[] {
   const obstacle = explainNoEarthquake(rule);
   return [
     ...(obstacle === undefined ? [] : usedFields(rule)).map((member) => ({
@@ -30,7 +30,7 @@ export function earthquakeFieldMistakes(rule: QuorumRule): readonly FieldMistake
     ...(rule.adaptive === true && rule.wave === undefined
       ? [{ member: 'adaptive', detail: 'it needs the speed of a wave: add "wave", or remove adaptive' }]
       : []),
-    ...levelMistakes(rule),
+    ...levelErrors(rule),
   ];
 }
 
@@ -47,7 +47,7 @@ function explainNoEarthquake(rule: QuorumRule): string | undefined {
 }
 
 /** Stronger shaking must not lower the severity. */
-function levelMistakes({ intensity_levels: levels = [] }: QuorumRule): readonly FieldMistake[] {
+function levelErrors({ intensity_levels: levels = [] }: QuorumRule): readonly FieldError[] {
   const rankOf = ({ severity }: (typeof levels)[number]): number => severitySchema.options.indexOf(severity);
   return levels.flatMap((level, index) => {
     const milder = levels.find((other) => rankOf(other) > rankOf(level) && other.intensity >= level.intensity);
@@ -57,8 +57,11 @@ function levelMistakes({ intensity_levels: levels = [] }: QuorumRule): readonly 
   });
 }
 
-/** Why the quorum's fields cannot work with its trigger rules. @param sources those of them that exist */
-export function triggerMisfits(rule: QuorumRule, sources: readonly TriggerSource[]): readonly string[] {
+/**
+ * Errors for quorum fields that cannot work with the quorum's trigger rules.
+ * @param sources the trigger rules that exist
+ */
+export function triggerCompatibilityErrors(rule: QuorumRule, sources: readonly TriggerSource[]): readonly string[] {
   const fields = usedFields(rule).join(' and ');
   if (fields === '' || mayMeasureShaking(rule, sources)) return [];
   const reasons = sources.flatMap((source) => explainNoAcceleration(source) ?? []).join(', and ');
@@ -66,7 +69,10 @@ export function triggerMisfits(rule: QuorumRule, sources: readonly TriggerSource
   return [`${fields} cannot work without a trigger over acceleration, but ${reasons}: ${fix}`];
 }
 
-/** True as long as a trigger rule or its metrics are unknown: rules are often written before the first reading. */
+/**
+ * Returns true while a trigger rule or its metrics are unknown, because rules are often written before the first
+ * reading.
+ */
 function mayMeasureShaking({ triggers }: QuorumRule, sources: readonly TriggerSource[]): boolean {
   return (
     sources.length < new Set(triggers).size || sources.some((source) => explainNoAcceleration(source) === undefined)
@@ -89,7 +95,7 @@ export interface RuleAdvice {
   readonly add: string;
 }
 
-/** What an earthquake rule from an earlier release lacks. It works without. */
+/** Recommends the fields that an earthquake rule from an earlier release lacks. The rule works without them. */
 export function adviseOnEarthquakeRule(rule: QuorumRule, sources: readonly TriggerSource[]): readonly RuleAdvice[] {
   if (!isEarthquakeRule(rule) || !mayMeasureShaking(rule, sources)) return [];
   const advice = (field: (typeof SHAKING_FIELDS)[number], found: string): readonly RuleAdvice[] =>

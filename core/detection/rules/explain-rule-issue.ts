@@ -3,17 +3,17 @@ import { closestWord } from '../../text/closest-word.ts';
 import { deviceRuleSchema, quorumRuleSchema } from './rule.ts';
 import { explainWrittenNumber } from './written-number.ts';
 
-/** Members by kind. */
-const KINDS: ReadonlyMap<string, readonly string[]> = new Map(
+/** Top-level field names, by rule kind. */
+const FIELDS_BY_KIND: ReadonlyMap<string, readonly string[]> = new Map(
   [...deviceRuleSchema.options, quorumRuleSchema].map(({ shape }) => [shape.kind.value, Object.keys(shape)]),
 );
-/** Of what is inside a rule. */
-const INNER = (
+/** Names of the fields of nested objects. */
+const NESTED_FIELDS = (
   'metrics devices zones tags time_zone windows days from to until severity limit clear_limit peak raises within_s triggers ' +
   'intensity fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m'
 ).split(' ');
-/** What people write who know other platforms. */
-const MEANT: ReadonlyMap<string, string> = new Map([
+/** Field names used by other monitoring systems, mapped to ours. */
+const FIELD_ALIASES: ReadonlyMap<string, string> = new Map([
   ['for', 'duration_s'],
   ['duration', 'duration_s'],
   ['threshold', 'limit'],
@@ -28,50 +28,54 @@ const MEANT: ReadonlyMap<string, string> = new Map([
 ]);
 /** Examples for fields whose shape is easily guessed wrong. */
 const EXAMPLES: ReadonlyMap<string, string> = new Map([
-  ['strong_motion', 'write {} to switch it on, or {"intensity": 4}; leave it out to switch it off'],
+  ['strong_motion', 'write {} or {"intensity": 4} to enable it; omit it to disable it'],
   ['intensity_levels', 'write a list such as [{"severity": "Severe", "intensity": 6}]'],
 ]);
 const ROMAN_NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
-const LONGEST_SHOWN = 60;
+const MAX_SHOWN_LENGTH = 60;
 
-/** What is wrong with a rule, with the member, its value and what to write. @param rule that was parsed */
+/**
+ * Turns a schema issue into a message with the field, its value and a suggested fix.
+ * @param rule the input that was parsed
+ */
 export function explainRuleIssue(issue: z.core.$ZodIssue, rule: unknown): string {
-  const place = issue.path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
-  const member = place.replace(/^\./, '');
+  const location = issue.path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
+  const field = location.replace(/^\./, '');
   const value = valueAt(rule, issue.path);
-  if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => explainMember(key, member, rule)).join('; ');
+  if (issue.code === 'unrecognized_keys')
+    return issue.keys.map((key) => explainUnknownField(key, field, rule)).join('; ');
   if (issue.code === 'invalid_union' && issue.path.at(-1) === 'kind') {
-    return explainChoice(member, value, [...KINDS.keys()]);
+    return explainChoice(field, value, [...FIELDS_BY_KIND.keys()]);
   }
-  if (value === undefined) return `${member} is missing${issue.code === 'custom' ? `: ${issue.message}` : ''}`;
+  if (value === undefined) return `${field} is missing${issue.code === 'custom' ? `: ${issue.message}` : ''}`;
   return issue.code === 'invalid_value'
-    ? explainChoice(member, value, issue.values.map(String))
-    : `${member} is ${show(value)}: ${adviceOn(issue, value)}`;
+    ? explainChoice(field, value, issue.values.map(String))
+    : `${field} is ${show(value)}: ${adviceOn(issue, value)}`;
 }
 
-function explainMember(name: string, place: string, rule: unknown): string {
+function explainUnknownField(name: string, location: string, rule: unknown): string {
   const kind = String(valueAt(rule, ['kind']));
-  if (/^(strong_motion|intensity_levels)/.test(place) && INNER.includes(name)) {
-    return `${JSON.stringify(name)}: there is no such member of ${place}; it takes an intensity (MMI)`;
+  if (/^(strong_motion|intensity_levels)/.test(location) && NESTED_FIELDS.includes(name)) {
+    return `${JSON.stringify(name)}: unknown field in ${location}; it takes an intensity (MMI)`;
   }
-  const members = place === '' ? (KINDS.get(kind) ?? []) : INNER;
-  const where = place === '' ? '' : ` of ${place}`;
-  const meant = (place === '' ? MEANT.get(name) : undefined) ?? closestWord(name, members);
-  const isOfOthers = place === '' && [...KINDS.values()].some((others) => others.includes(name));
-  const advice = isOfOthers ? `a ${kind} rule has none` : `there is no such member${where}`;
-  return `${JSON.stringify(name.slice(0, LONGEST_SHOWN))}: ${advice}${meant === undefined || isOfOthers ? '' : `; write ${meant}`}`;
+  const fields = location === '' ? (FIELDS_BY_KIND.get(kind) ?? []) : NESTED_FIELDS;
+  const where = location === '' ? '' : ` in ${location}`;
+  const suggestion = (location === '' ? FIELD_ALIASES.get(name) : undefined) ?? closestWord(name, fields);
+  const belongsToOtherKind = location === '' && [...FIELDS_BY_KIND.values()].some((others) => others.includes(name));
+  const advice = belongsToOtherKind ? `not a field of ${kind} rules` : `unknown field${where}`;
+  return `${JSON.stringify(name.slice(0, MAX_SHOWN_LENGTH))}: ${advice}${suggestion === undefined || belongsToOtherKind ? '' : `; write ${suggestion}`}`;
 }
 
-function explainChoice(member: string, value: unknown, choices: readonly string[]): string {
-  const meant = typeof value === 'string' ? closestWord(value, choices) : undefined;
-  const advice = meant === undefined ? `one of ${choices.join(', ')}` : `write ${meant}`;
-  return value === undefined ? `${member} is missing: ${advice}` : `${member} is ${show(value)}: ${advice}`;
+function explainChoice(field: string, value: unknown, choices: readonly string[]): string {
+  const suggestion = typeof value === 'string' ? closestWord(value, choices) : undefined;
+  const advice = suggestion === undefined ? `one of ${choices.join(', ')}` : `write ${suggestion}`;
+  return value === undefined ? `${field} is missing: ${advice}` : `${field} is ${show(value)}: ${advice}`;
 }
 
 const TYPES: Readonly<Record<string, string>> = {
   number: 'it must be a number',
-  int: 'it must be a whole number',
-  string: 'it must be a text, in double quotes',
+  int: 'it must be an integer',
+  string: 'it must be a string, in double quotes',
   boolean: 'it must be true or false, without quotes',
   array: 'it must be a list, in square brackets',
   object: 'it must be an object, in curly brackets',
@@ -88,7 +92,7 @@ function adviceOn(issue: z.core.$ZodIssue, value: unknown): string {
     case 'too_big':
       return issue.origin === 'number' || issue.origin === 'int'
         ? `it must be ${issue.inclusive === false ? 'less than' : 'at most'} ${issue.maximum}`
-        : `at most ${issue.maximum} ${issue.origin === 'string' ? 'characters' : 'of them'}`;
+        : `at most ${issue.maximum} ${issue.origin === 'string' ? 'characters' : 'items'}`;
     case 'invalid_format':
       return issue.format === 'datetime' ? 'write a time with its offset, such as 2026-11-22T10:00:00Z' : issue.message;
     default:
@@ -96,12 +100,12 @@ function adviceOn(issue: z.core.$ZodIssue, value: unknown): string {
   }
 }
 
-function adviceOnType(expected: string, value: unknown, member: string): string {
-  const example = EXAMPLES.get(member);
+function adviceOnType(expected: string, value: unknown, field: string): string {
+  const example = EXAMPLES.get(field);
   if (example !== undefined) return example;
   const intensity = typeof value === 'string' ? ROMAN_NUMERALS.indexOf(value.trim().toUpperCase()) + 1 : 0;
-  if (member === 'intensity' && intensity > 0) return `write ${intensity}, a number without quotes`;
-  const number = typeof value === 'string' ? explainWrittenNumber(value, member) : undefined;
+  if (field === 'intensity' && intensity > 0) return `write ${intensity}, a number without quotes`;
+  const number = typeof value === 'string' ? explainWrittenNumber(value, field) : undefined;
   if (expected === 'number' && number !== undefined) return number;
   if (expected === 'array' && typeof value === 'string') return `write [${JSON.stringify(value)}]`;
   return TYPES[expected] ?? `it must be of the type ${expected}`;
@@ -117,5 +121,5 @@ function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
 
 function show(value: unknown): string {
   const text = JSON.stringify(value);
-  return text.length > LONGEST_SHOWN ? `${text.slice(0, LONGEST_SHOWN)}…` : text;
+  return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
 }

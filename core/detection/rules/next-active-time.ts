@@ -1,14 +1,21 @@
-import { closedMinutes, isInForce, isOpen, mutesAt, type Schedule, type NotificationTimes } from './active-hours.ts';
+import {
+  minutesUntilOpen,
+  isRuleActive,
+  isScheduleOpen,
+  mutesAt,
+  type Schedule,
+  type NotificationTimes,
+} from './active-hours.ts';
 
 const MINUTE_MS = 60_000;
-/** Every window opens once a week, and a clock change may skip it once. */
-const LONGEST_MS = 15 * 24 * 60 * MINUTE_MS;
+/** Search limit: every window opens once a week, and a daylight-saving change may skip it once. */
+const MAX_SEARCH_MS = 15 * 24 * 60 * MINUTE_MS;
 
 /**
- * When a rule may tell people next: `fromUs` itself, or else the first minute for which `isInForce` is true, or the end of a mute
- * that comes in one. Event time, Unix microseconds. Undefined when that is never.
+ * The first time from `fromUs` on at which `isRuleActive` is true: `fromUs` itself, the start of a window, or the end
+ * of a mute. Event time, Unix microseconds. Undefined if there is none.
  */
-export function nextInForceUs(
+export function nextActiveUs(
   { schedule, mutes }: NotificationTimes,
   device: string,
   fromUs: number,
@@ -28,8 +35,8 @@ export function nextInForceUs(
 }
 
 /**
- * What nobody was there to tell again is not made up for: the last time until then at which people may be told, or where that is in
- * closed hours, the last one before some of them. `firstUs` when there is none.
+ * Missed repeats are skipped, not made up for. Returns the last repeat up to `untilUs`; if the rule is inactive then, a
+ * repeat just before an inactive period; and `firstUs` if there is none.
  */
 export function lastRepeatUs(
   rule: NotificationTimes,
@@ -40,14 +47,14 @@ export function lastRepeatUs(
   const timeOf = (repeat: number): number => firstUs + repeat * everyUs;
   const last = Math.floor((untilUs - firstUs) / everyUs);
   if (last <= 0) return firstUs;
-  if (isInForce(rule, device, timeOf(last))) return timeOf(last);
-  let [told, closed] = [0, last];
-  while (closed - told > 1) {
-    const middle = (told + closed) >> 1;
-    if (isInForce(rule, device, timeOf(middle))) told = middle;
-    else closed = middle;
+  if (isRuleActive(rule, device, timeOf(last))) return timeOf(last);
+  let [active, inactive] = [0, last];
+  while (inactive - active > 1) {
+    const middle = (active + inactive) >> 1;
+    if (isRuleActive(rule, device, timeOf(middle))) active = middle;
+    else inactive = middle;
   }
-  return timeOf(told);
+  return timeOf(active);
 }
 
 interface ClosedHours {
@@ -55,21 +62,23 @@ interface ClosedHours {
   readonly opensMs: number | undefined;
 }
 
-/** Each closed time is looked through once, however many alerts wait for its end. */
+/**
+ * Caches the current closed period of each schedule, so that it is searched once however many alerts wait for its end.
+ */
 const closedHours = new WeakMap<Schedule, ClosedHours>();
 
 function nextOpenMs(schedule: Schedule, fromMs: number): number | undefined {
   const known = closedHours.get(schedule);
   if (known !== undefined && known.fromMs <= fromMs && fromMs < (known.opensMs ?? Infinity)) return known.opensMs;
-  if (isOpen(schedule, fromMs)) return fromMs;
+  if (isScheduleOpen(schedule, fromMs)) return fromMs;
   let opensMs = Math.floor(fromMs / MINUTE_MS) * MINUTE_MS;
   do {
-    opensMs += closedMinutes(schedule, opensMs) * MINUTE_MS;
-    if (opensMs > fromMs + LONGEST_MS) {
+    opensMs += minutesUntilOpen(schedule, opensMs) * MINUTE_MS;
+    if (opensMs > fromMs + MAX_SEARCH_MS) {
       closedHours.set(schedule, { fromMs, opensMs: undefined });
       return undefined;
     }
-  } while (!isOpen(schedule, opensMs));
+  } while (!isScheduleOpen(schedule, opensMs));
   closedHours.set(schedule, { fromMs, opensMs });
   return opensMs;
 }

@@ -1,4 +1,4 @@
-/** What rules of several kinds have in common. */
+/** Schema fragments shared by several rule kinds. */
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../alerts/alert.ts';
 import { isKnownUnit, meantUnit } from '../../telemetry/unit-conversion.ts';
@@ -10,16 +10,16 @@ export const ZONE_ID = /^[a-z0-9][a-z0-9-]{0,63}$/;
 export const TAG = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 export const zoneId = z.string().regex(ZONE_ID, 'lower case letters, digits and hyphens');
 
-/** Which devices a rule is for: all, or those that are named, in a zone or have a tag, as each of the lists wants it. */
-const whose = {
+/** Device selectors. A device must match every list that is present; without any, the rule applies to all devices. */
+const deviceSelectors = {
   devices: z.array(z.string()).optional(),
   zones: z.array(z.string()).optional(),
   tags: z.array(z.string()).optional(),
 };
-const scopeSchema = z.strictObject({ metrics: z.array(metricName).min(1).max(16), ...whose });
-export const deviceScopeSchema = z.strictObject(whose);
+const scopeSchema = z.strictObject({ metrics: z.array(metricName).min(1).max(16), ...deviceSelectors });
+export const deviceScopeSchema = z.strictObject(deviceSelectors);
 
-/** Texts and codes of CAP 1.2 for the messages of a rule's alerts. */
+/** CAP 1.2 texts and codes for the rule's alerts. */
 const capSchema = z.strictObject({
   category: z.enum(['Geo', 'Met', 'Safety', 'Fire', 'Env', 'Infra', 'Other']).default('Other'),
   event: z.string().min(1).max(160).optional(),
@@ -29,12 +29,12 @@ const capSchema = z.strictObject({
   description: z.string().max(4000).optional(),
   instruction: z.string().max(4000).optional(),
   expires_after_s: z.number().positive().max(604_800).default(3600),
-  /** Of the area around the alert's position. */
+  /** Radius of the CAP area around the alert's position. */
   radius_m: z.number().positive().max(2_000_000).optional(),
 });
 
-/** What every rule has. */
-export const ofAll = {
+/** Fields of every rule. */
+export const commonRuleFields = {
   id: ruleId,
   version: z.int().positive(),
   enabled: z.boolean().default(true),
@@ -42,16 +42,19 @@ export const ofAll = {
   status: capStatusSchema.default('Actual'),
   headline: z.string().min(1).max(160),
   schedule: scheduleSchema.optional(),
-  mutes: z.array(muteSchema).max(100, 'at most 100: end some with unmute, or name several devices in one').default([]),
+  mutes: z
+    .array(muteSchema)
+    .max(100, 'at most 100: remove some with unmute, or list several devices in one mute')
+    .default([]),
   cap: capSchema.optional(),
 };
 
-/** What rules about one device have. */
-export const ofDevice = {
-  ...ofAll,
-  /** `trigger`: nobody is alerted; what the rule finds is a vote in quorums. */
+/** Fields of every per-device rule. */
+export const deviceRuleFields = {
+  ...commonRuleFields,
+  /** `trigger`: the rule raises no alert; its detections are votes in quorums. */
   emits: z.enum(['alert', 'trigger']).default('alert'),
-  /** While an alert is active people are told of it again whenever this long has passed. */
+  /** Interval at which an active alert is published again. */
   repeat_every_s: z.number().min(1).max(604_800).optional(),
 };
 
@@ -60,64 +63,67 @@ const flappingSchema = z.strictObject({
   within_s: z.number().positive().max(604_800),
 });
 
-/** What rules have whose condition comes and goes with readings. */
-export const holding = {
+/** Fields of the rules whose condition is raised and cleared by readings. */
+export const conditionFields = {
   /** The condition must hold this long before the alert is raised, in event time. */
   duration_s: z.number().nonnegative().default(0),
   /** Every metric that alarmed must stay within the clear limit this long before the alert is cleared, in event time. */
   clear_after_s: z.number().nonnegative().default(0),
-  /** An alert that was raised so many times within this time clears only after as long a quiet. */
+  /**
+   * An alert that was raised `raises` times within `within_s` clears only after staying within the clear limit for
+   * `within_s`.
+   */
   flapping: flappingSchema.optional(),
   /**
-   * Readings wait until the device has sent one that is so much newer, or nothing for as long, and are then evaluated in the
-   * order of their times. 0: each is evaluated as it comes. Above a minute they wait no longer than that, and may be so old when
-   * they come.
+   * Readings are buffered until the device sends one that is this much newer, or nothing for this long, and are then
+   * evaluated in time order. 0 evaluates each on arrival. Above 60, buffering stays at a minute and the value is the
+   * maximum age of a reading on arrival.
    */
   lateness_s: z.number().nonnegative().max(604_800, 'at most 604800, which is a week').default(0),
 };
 
 export const unitSchema = z.string().refine(isKnownUnit, {
   error: ({ input }) => {
-    const meant = meantUnit(String(input));
-    return meant === undefined ? 'no unit that rules know, such as Cel, hPa, ppm or km/h' : `write ${meant}`;
+    const suggestion = meantUnit(String(input));
+    return suggestion === undefined ? 'unknown unit; use one such as Cel, hPa, ppm or km/h' : `write ${suggestion}`;
   },
 });
 
-/** What rules have that look at numbers. */
-export const ofReadings = {
-  ...ofDevice,
-  ...holding,
+/** Fields of the rules that read numeric metrics. */
+export const numericRuleFields = {
+  ...deviceRuleFields,
+  ...conditionFields,
   scope: scopeSchema,
-  /** In which limits are meant and values are told. Without it they are in the primary SenML unit of the metric. */
+  /** Unit of the limits and of reported values. Defaults to the metric's primary SenML unit. */
   unit: unitSchema.optional(),
 };
 
 const levelLimits = {
   limit: z.number(),
-  /** Hysteresis: back on this side of the limit only. */
+  /** Recovery threshold (hysteresis): the alert clears only on the safe side of this value. */
   clear_limit: z.number(),
 };
 
-export const limits = {
+export const limitFields = {
   /** `beyond`: the absolute value is above the limit, for quantities that swing around zero. */
   when: z.enum(['above', 'below', 'beyond']),
   ...levelLimits,
-  /** Other severities, each with limits of its own. The worst that is reached is told. */
+  /** Additional severities, each with its own limits. The alert has the highest one reached. */
   levels: z
     .array(z.strictObject({ severity: severitySchema, ...levelLimits }))
     .max(4)
     .default([]),
 };
 
-interface Limited {
+interface RuleLimits {
   readonly when: string;
   readonly limit: number;
   readonly clear_limit: number;
   readonly levels: readonly { readonly limit: number; readonly clear_limit: number }[];
 }
 
-/** Refines a schema with limits. */
-export function withFittingLimits<T extends z.ZodType<Limited>>(schema: T): T {
+/** Adds the checks that clear limits and level limits are on the correct side of the rule's limit. */
+export function withLimitChecks<T extends z.ZodType<RuleLimits>>(schema: T): T {
   return schema.superRefine((rule, context) => {
     const isFarther = (a: number, b: number): boolean => (rule.when === 'below' ? a < b : a > b);
     if (isFarther(rule.clear_limit, rule.limit)) {
@@ -128,11 +134,12 @@ export function withFittingLimits<T extends z.ZodType<Limited>>(schema: T): T {
       });
     }
     for (const [index, level] of rule.levels.entries()) {
-      const issue = (member: string, message: string): void =>
-        context.addIssue({ code: 'custom', path: ['levels', index, member], message });
+      const issue = (field: string, message: string): void =>
+        context.addIssue({ code: 'custom', path: ['levels', index, field], message });
       if (isFarther(level.clear_limit, level.limit))
         issue('clear_limit', 'the clear limit must not lie beyond the limit');
-      if (isFarther(rule.limit, level.limit)) issue('limit', 'a level begins at the limit of the rule or beyond it');
+      if (isFarther(rule.limit, level.limit))
+        issue('limit', 'the limit of a level must be at or beyond the limit of the rule');
     }
   });
 }

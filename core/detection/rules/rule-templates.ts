@@ -1,12 +1,12 @@
-/** What to begin with: rules that work as they are for devices that have these metrics. */
+/** A set of example rules that work unchanged for devices with the expected metrics. */
 export interface RuleTemplate {
   readonly id: string;
   readonly name: string;
-  /** When to take it. */
+  /** When to use the template. */
   readonly about: string;
-  /** The template to offer instead. This one remains for programs that know its id. */
+  /** Id of the template that replaces this one, which remains for programs that use its id. */
   readonly superseded_by?: string;
-  /** To be applied together, in this order. */
+  /** The rules to apply together, in this order. */
   readonly rules: readonly Readonly<Record<string, unknown>>[];
 }
 
@@ -67,7 +67,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
     id: 'earthquake-sparse',
     superseded_by: 'earthquake',
     name: 'Earthquake, devices far apart',
-    about: 'Accelerometers with tens of kilometres between them: three have to agree.',
+    about: 'Accelerometers tens of kilometres apart: three stations must trigger.',
     rules: [
       shaking({ long_s: 20, highpass_hz: 0.3, noise_floor: 0.00133 }),
       earthquake({
@@ -80,7 +80,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
     id: 'earthquake-dense',
     superseded_by: 'earthquake',
     name: 'Earthquake, devices close together',
-    about: 'Accelerometers with a few kilometres between them, as in one city: four have to agree.',
+    about: 'Accelerometers a few kilometres apart, as in one city: four stations must trigger.',
     rules: [
       shaking({ long_s: 10, highpass_hz: 0.5, noise_floor: 0.0015 }),
       earthquake({
@@ -92,8 +92,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   {
     id: 'flood',
     name: 'Flood',
-    about:
-      'Gauges that send the level of a river or a tank in metres: it is high, or it rises by half a metre an hour.',
+    about: 'River or tank gauges in metres: alerts when the level is high or rises by half a metre an hour.',
     rules: [
       {
         ...{ kind: 'threshold', id: 'water-high', headline: 'The water is high', scope: { metrics: ['level'] } },

@@ -1,43 +1,46 @@
 /**
- * Rules are meant in a unit of their own, and metrics are stored in primary SenML units: a reading is converted where it meets a
- * rule, so that limits, states and evidence are all in the rule's unit.
+ * Metrics are stored in primary SenML units, but a rule may have its own unit. Readings are converted before
+ * evaluation, so that limits, state and evidence are all in the rule's unit.
  */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { NumericReading, RuleTransition, TriggerStrength } from '../engine/reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 
-/** In which unit values are that a rule remembers; undefined for those of the metrics. */
-export interface Meant {
+/** The unit of the values in a rule's state; undefined if they are in the metric's unit. */
+export interface StateUnit {
   readonly unit?: string | undefined;
 }
 
-export function unitOf(rule: DeviceRule): string | undefined {
+export function ruleUnitOf(rule: DeviceRule): string | undefined {
   return 'unit' in rule ? rule.unit : undefined;
 }
 
-/** Undefined when the metric measures something else. One without a unit is taken for what the rule says. */
-export function inUnitOf(rule: DeviceRule, reading: NumericReading): NumericReading | undefined {
-  const unit = unitOf(rule);
+/**
+ * Converts a reading to the rule's unit. Undefined if the units are incompatible. A reading without a unit is assumed
+ * to be in the rule's.
+ */
+export function inRuleUnit(rule: DeviceRule, reading: NumericReading): NumericReading | undefined {
+  const unit = ruleUnitOf(rule);
   if (unit === undefined || reading.unit === undefined || reading.unit === unit) return reading;
   const converter = converterBetween(reading.unit, unit);
   return converter && { ...reading, value: converter.convert(reading.value) };
 }
 
 /**
- * How strong it is in the unit of the metric, which the rules that emit triggers for one quorum have in common.
+ * A trigger's peak in the metric's unit, which is common to all trigger rules of a quorum.
  *
- * @param given as the device sent it
+ * @param given the reading as the device sent it
  */
-export function strengthOf(
+export function triggerStrengthOf(
   rule: DeviceRule,
   given: NumericReading,
   { burst, evidence }: RuleTransition,
 ): TriggerStrength | undefined {
   if (rule.emits !== 'trigger' || given.position !== undefined) return undefined;
   const { unit } = given;
-  const told = { ...(unit !== undefined && { unit }) };
-  if (rule.kind === 'threshold') return { peak: Math.abs(given.value), ...told };
+  const unitField = { ...(unit !== undefined && { unit }) };
+  if (rule.kind === 'threshold') return { peak: Math.abs(given.value), ...unitField };
   const peak = burst?.peak ?? Math.abs(evidence.measure ?? 0);
-  const back = unit === undefined ? undefined : converterBetween(unitOf(rule) ?? unit, unit);
-  return { peak: back?.scale(peak) ?? peak, ...told, isChange: true };
+  const toMetricUnit = unit === undefined ? undefined : converterBetween(ruleUnitOf(rule) ?? unit, unit);
+  return { peak: toMetricUnit?.scale(peak) ?? peak, ...unitField, isChange: true };
 }

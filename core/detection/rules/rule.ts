@@ -2,63 +2,67 @@ import { z } from 'zod';
 import { severitySchema } from '../../alerts/alert.ts';
 import {
   deviceScopeSchema,
-  holding,
-  limits,
-  ofAll,
-  ofDevice,
-  ofReadings,
+  conditionFields,
+  limitFields,
+  commonRuleFields,
+  deviceRuleFields,
+  numericRuleFields,
   ruleId,
   unitSchema,
-  withFittingLimits,
+  withLimitChecks,
   zoneId,
 } from './rule-parts.ts';
 
-/** Limits of the values. */
-const thresholdRuleSchema = withFittingLimits(
-  z.strictObject({ kind: z.literal('threshold'), ...ofReadings, ...limits }),
+/** Compares each value with the limits. */
+const thresholdRuleSchema = withLimitChecks(
+  z.strictObject({ kind: z.literal('threshold'), ...numericRuleFields, ...limitFields }),
 );
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;
 
-/** Limits of the change per second. */
-const rateRuleSchema = withFittingLimits(
+/** Compares the change per second with the limits. */
+const rateRuleSchema = withLimitChecks(
   z.strictObject({
     kind: z.literal('rate'),
-    ...ofReadings,
-    ...limits,
+    ...numericRuleFields,
+    ...limitFields,
     /** The change is measured over at least this long and at most twice as long, in event time. */
     over_s: z.number().min(0.1).max(86_400),
-    /** It only grows, such as a meter: where it falls it has begun anew, and that step has no rate. */
+    /** The metric only increases, like a meter. A decrease is a counter reset and is excluded from the rate. */
     counter: z.boolean().optional(),
   }),
 );
 export type RateRule = z.infer<typeof rateRuleSchema>;
 
 /**
- * Limits of how far a metric, or the magnitude of the vector of several, is from what it was: `sta_lta` compares the mean
- * energy of a short window with that of a long one, `z_score` the value with its moving mean, in standard deviations.
+ * Compares the deviation of a metric, or of the vector magnitude of several, from its baseline with the limits.
+ * `sta_lta` is the ratio of the mean energies of a short and a long window; `z_score` is the distance from the moving
+ * mean in standard deviations.
  */
-const deviationRuleSchema = withFittingLimits(
+const deviationRuleSchema = withLimitChecks(
   z.strictObject({
     kind: z.literal('deviation'),
-    ...ofReadings,
-    ...limits,
-    when: limits.when.default('above'),
+    ...numericRuleFields,
+    ...limitFields,
+    when: limitFields.when.default('above'),
     measure: z.enum(['sta_lta', 'z_score']),
-    /** Time constant of the short window, of `sta_lta` alone. */
+    /** Time constant of the short window. Only for `sta_lta`. */
     short_s: z.number().min(0.01).max(3600).optional(),
-    /** Time constant of what is compared with. As long after the first reading there is no measure. */
+    /** Time constant of the baseline. The rule measures nothing for this long after the first reading. */
     long_s: z.number().min(0.1).max(604_800),
-    /** Slower changes are no part of the input: a high-pass of second order. */
+    /** Cut-off frequency of a second-order high-pass filter on the input. */
     highpass_hz: z.number().positive().max(1000).optional(),
-    /** Noise below it counts as this much, in the unit of the rule: what is very quiet must not be sensitive without end. */
+    /**
+     * Lower bound of the noise level, in the rule's unit, so that a very quiet sensor does not become arbitrarily
+     * sensitive.
+     */
     noise_floor: z.number().positive(),
-    /** A burst that is shorter, such as an electric spike, does not reach the limit, of `sta_lta` alone. */
+    /** Bursts shorter than this, such as electrical spikes, cannot reach the limit. Only for `sta_lta`. */
     spike_s: z.number().nonnegative().max(60).default(0),
   }),
 )
   .refine(({ measure, short_s: shortS }) => (measure === 'sta_lta') === (shortS !== undefined), {
     path: ['short_s'],
-    error: 'sta_lta has a short window, z_score has none',
+    error: 'sta_lta requires short_s, and z_score does not allow it',
   })
   .refine(({ short_s: shortS, long_s: longS }) => shortS === undefined || shortS < longS, {
     path: ['long_s'],
@@ -70,31 +74,31 @@ const deviationRuleSchema = withFittingLimits(
   })
   .refine(({ measure, when }) => measure !== 'sta_lta' || when === 'above', {
     path: ['when'],
-    error: 'a ratio of energies is above its limit or not',
+    error: 'sta_lta supports only above',
   });
 export type DeviationRule = z.infer<typeof deviationRuleSchema>;
 
-/** No reading of any of the metrics has come for a time, by the clock of the platform, from a device that was heard before. */
+/** Alerts when a device that has sent one of the metrics before sends none for `absent_s`, by the server's clock. */
 const absenceRuleSchema = z.strictObject({
   kind: z.literal('absence'),
-  ...ofDevice,
-  scope: ofReadings.scope,
+  ...deviceRuleFields,
+  scope: numericRuleFields.scope,
   absent_s: z.number().min(1).max(2_592_000),
 });
 export type AbsenceRule = z.infer<typeof absenceRuleSchema>;
 
-/** A device reports that it is in a zone, or that it is not. */
+/** Alerts when a device reports a position inside, or outside, a zone. */
 const geofenceRuleSchema = z.strictObject({
   kind: z.literal('geofence'),
-  ...ofDevice,
-  ...holding,
+  ...deviceRuleFields,
+  ...conditionFields,
   scope: deviceScopeSchema.default({}),
   zone: zoneId,
   when: z.enum(['inside', 'outside']),
 });
 export type GeofenceRule = z.infer<typeof geofenceRuleSchema>;
 
-/** Rules about one device, evaluated where its readings are. */
+/** Per-device rules, which are evaluated by the worker that owns the device's shard. */
 export const deviceRuleSchema = z.discriminatedUnion('kind', [
   thresholdRuleSchema,
   rateRuleSchema,
@@ -116,27 +120,27 @@ const waveSchema = z
   });
 
 /**
- * At least k distinct healthy devices trigger within a window, once per site and per owner, and at least a fraction of those that
- * should have heard it.
+ * Alerts when at least `k` healthy devices, one per site and owner, trigger within a window, and they are at least
+ * `fraction` of the devices that should have triggered.
  */
 export const quorumRuleSchema = z.strictObject({
   kind: z.literal('quorum'),
-  ...ofAll,
-  /** Rules that emit triggers. */
+  ...commonRuleFields,
+  /** Ids of the rules whose triggers are votes in this quorum. */
   triggers: z.array(ruleId).min(1).max(16),
   k: z.int().min(2).max(100),
-  /** Of the devices that should have heard it. */
+  /** Minimum share of triggered devices among those that should have triggered. */
   fraction: z.number().min(0).max(1).default(0),
-  /** Votes are at most this far from where it began; without a wave, from the first of them. */
+  /** Maximum distance of a vote from the origin or, without a wave, from the first vote. */
   within_m: z.number().positive().max(2_000_000),
-  /** Between two votes, beside the time that the wave takes from one to the other. */
+  /** Coincidence window: maximum time between two votes, in addition to the wave's travel time between them. */
   window_s: z.number().nonnegative().max(86_400),
   clock_uncertainty_s: z.number().nonnegative().max(60).default(0.1),
-  /** Without one what is looked for is everywhere at once, and has no origin. */
+  /** Without a wave, the event is assumed to occur everywhere at once and has no origin. */
   wave: waveSchema.optional(),
-  /** In which the peaks of levels are meant and told. Without it they are in the primary SenML unit of the metric. */
+  /** Unit of the level peaks and of reported values. Defaults to the metric's primary SenML unit. */
   unit: unitSchema.optional(),
-  /** Other severities, from amplitudes that half of k devices have reached. */
+  /** Additional severities, by the peak amplitude that half of `k` devices have reached. */
   levels: z
     .array(z.strictObject({ severity: severitySchema, peak: z.number().positive() }))
     .max(5)
@@ -149,11 +153,11 @@ export const quorumRuleSchema = z.strictObject({
     .optional(),
   /** Also alerts when independent sites measure sustained ground motion of this intensity (MMI), with or without onsets. */
   strong_motion: z.strictObject({ intensity: z.number().min(3).max(10).default(3) }).optional(),
-  /** Fits `k`, `fraction` and `window_s` to the spacing of the stations: the given values hold where they are far apart. */
+  /** Adapts `k`, `fraction` and `window_s` to the station spacing. The configured values apply to sparse networks. */
   adaptive: z.boolean().optional(),
-  /** The alert clears this long after the last device that triggered. */
+  /** The alert clears this long after the last trigger. */
   clear_after_s: z.number().positive().max(86_400).default(60),
-  /** A device with more triggers that led to no alert within this time has no vote. */
+  /** A device with more than `triggers` false triggers within `within_s` cannot vote. */
   quarantine: z
     .strictObject({ triggers: z.int().min(1).max(100), within_s: z.number().positive().max(604_800) })
     .default({ triggers: 5, within_s: 600 }),

@@ -1,10 +1,12 @@
-/** `Etc/GMT-5` is five hours ahead of UTC, and whoever writes it means five hours behind. */
+/** `Etc/GMT-5` is five hours ahead of UTC, although users who write it usually mean five hours behind. */
 const ETC_OFFSET = /^(?:Etc\/)?GMT([+-])0?(\d{1,2})$/i;
 const UTC_OFFSET = /^(?:UTC)?([+-])0?(\d{1,2})(?::?00)?$/i;
 const REGION_AND_CITY = /^[a-z]+\/[a-z0-9_+/-]+$/i;
 
-/** Where a clock shows what people mean by an abbreviation: without a place it has no summer time, or that of another country. */
-const MEANT: ReadonlyMap<string, string> = new Map(
+/**
+ * The usual IANA zone for each abbreviation. An abbreviation itself has no daylight saving time, or another country's.
+ */
+const ZONE_BY_ABBREVIATION: ReadonlyMap<string, string> = new Map(
   Object.entries({
     'America/New_York': 'EST EDT ET EST5EDT',
     'America/Chicago': 'CST CDT CT CST6CDT',
@@ -24,8 +26,8 @@ const MEANT: ReadonlyMap<string, string> = new Map(
   }).flatMap(([place, names]) => names.split(' ').map((name) => [name, place] as const)),
 );
 
-/** Places without summer time, by hours ahead of UTC. */
-const STEADY: ReadonlyMap<number, string> = new Map([
+/** Zones without daylight saving time, by hours ahead of UTC. */
+const ZONE_BY_OFFSET: ReadonlyMap<number, string> = new Map([
   [-10, 'Pacific/Honolulu'],
   [-7, 'America/Phoenix'],
   [-6, 'America/Mexico_City'],
@@ -45,7 +47,9 @@ const STEADY: ReadonlyMap<number, string> = new Map([
   [10, 'Australia/Brisbane'],
 ]);
 
-/** Why a time zone may not be the one that is meant, and what to write; undefined for `UTC` and for a region with a city. */
+/**
+ * Explains why a time zone name is ambiguous and suggests a replacement. Undefined for `UTC` and for Region/City names.
+ */
 export function explainTimeZone(name: string): string | undefined {
   if (name === 'UTC') return undefined;
   const [, etcSign, etcHours] = ETC_OFFSET.exec(name) ?? [];
@@ -61,11 +65,11 @@ export function explainTimeZone(name: string): string | undefined {
     return `an offset has no summer time: write a region and a city${exampleAt(Number(hours) * (sign === '-' ? -1 : 1))}`;
   }
   if (REGION_AND_CITY.test(name) && !/^(etc|systemv|posix|right)\//i.test(name)) return undefined;
-  const place = MEANT.get(name.replace(/^etc\//i, '').toUpperCase()) ?? 'Europe/Budapest';
+  const place = ZONE_BY_ABBREVIATION.get(name.replace(/^etc\//i, '').toUpperCase()) ?? 'Europe/Budapest';
   return place === 'UTC' ? 'write UTC' : `write a region and a city, such as ${place}, or UTC`;
 }
 
 function exampleAt(hours: number): string {
-  const place = STEADY.get(hours);
+  const place = ZONE_BY_OFFSET.get(hours);
   return place === undefined ? '' : `, such as ${place}`;
 }

@@ -2,7 +2,7 @@ const NUMBER = /^([-−]?\d+(?:[.,]\d+)?)\s*([a-z%°]*)$/iu;
 
 interface Quantity {
   readonly name: string;
-  /** By what people write behind a number, in lower case. */
+  /** Conversion factors by lower-case unit suffix. */
   readonly factors: ReadonlyMap<string, number>;
 }
 
@@ -18,13 +18,16 @@ const SECONDS: Quantity = {
 };
 const METRES: Quantity = { name: 'metres', factors: factorsOf({ 1: 'm', 1000: 'km' }) };
 
-/** What to write in place of a text where a rule has a number: `3600` for "1h" in `lateness_s`. @param member its name, which may end in a unit */
-export function explainWrittenNumber(text: string, member: string): string | undefined {
-  const quantity = /_m_s$/.test(member)
+/**
+ * Suggests the number to use in place of a string, such as `3600` for "1h" in `lateness_s`.
+ * @param field the field's name, whose suffix gives the unit
+ */
+export function explainWrittenNumber(text: string, field: string): string | undefined {
+  const quantity = /_m_s$/.test(field)
     ? undefined
-    : member.endsWith('_s')
+    : field.endsWith('_s')
       ? SECONDS
-      : member.endsWith('_m')
+      : field.endsWith('_m')
         ? METRES
         : undefined;
   const [, digits, unit = ''] = NUMBER.exec(text.trim()) ?? [];

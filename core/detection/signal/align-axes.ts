@@ -10,16 +10,16 @@ import { ownProperty } from '../kinds/hysteresis.ts';
 import { acceptsAge } from '../engine/reading-age.ts';
 import type { DeviationRule, DeviceRule } from '../rules/rule.ts';
 
-/** `origin` is the index of the reading in the current pack; earlier packs have none. */
+/** `origin` is the reading's rank in the current message; readings from earlier messages have none. */
 type Queued = readonly [timeUs: number, value: number, origin?: number];
 
 interface AxisQueue {
   readonly unit?: string | undefined;
-  /** In time order. */
+  /** Sorted by time. */
   readonly samples: readonly Queued[];
 }
 
-/** Readings that wait for the other axes, by metric. */
+/** Readings that are waiting for the other axes, by metric. */
 export type PendingAxes = Readonly<Record<string, AxisQueue>>;
 
 export interface Aligned {
@@ -43,7 +43,7 @@ export interface AlignContext {
 /** An axis may be this many of its messages ahead of the others. */
 const MAX_LEAD = { messages: 5, minSamples: 64, maxSamples: 2000 };
 
-/** With `lateness_s`, readings wait and are sorted before the rule sees them: see deviation.ts. */
+/** With `lateness_s`, the reorder buffer sorts readings instead: see kinds/deviation.ts. */
 export function needsAlignment(rule: DeviceRule): rule is DeviationRule {
   return rule.kind === 'deviation' && rule.scope.metrics.length > 1 && rule.lateness_s === 0;
 }
@@ -74,7 +74,7 @@ export function alignAxes(
   return { readings: aligned, origins, pending: pending.length === 0 ? undefined : Object.fromEntries(pending) };
 }
 
-/** Drops readings without partners until the heads of all queues are one sample. False when a queue is empty. */
+/** Drops unmatched readings until the heads of all queues form one sample. Returns false if a queue is empty. */
 function findSample(axes: readonly Axis[]): boolean {
   for (;;) {
     const latestUs = Math.max(...axes.map((axis) => axis.timeAt(0)));

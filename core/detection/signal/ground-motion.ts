@@ -1,42 +1,42 @@
-/** Runs a motion monitor beside each trigger rule that feeds an earthquake rule, for each device that sends acceleration. */
+/** Runs a ground-motion monitor for each device that sends acceleration to a trigger rule of an earthquake quorum. */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { monitorSamples, startMonitor, type AxisSamples, type MonitorState } from '../../seismology/motion-monitor.ts';
 import type { PickerSettings } from '../../seismology/motion-tracker.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { ArrivedReading } from '../engine/arrived-reading.ts';
-import { isInForce } from '../rules/active-hours.ts';
+import { isRuleActive } from '../rules/active-hours.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { isInScope, type RuleIndex, type RuleTarget } from '../engine/rule-index.ts';
 import type { CausedTransition } from '../engine/rule-states.ts';
 
-/** A report that no transition of the same pack carries. */
-export interface RuleReport {
+/** A motion report that is not attached to a transition of the same message. */
+export interface RuleMotionReport {
   readonly rule: DeviceRule;
   readonly motion: MotionReport;
 }
 
-interface Monitored {
+interface MonitoredRule {
   readonly rule: DeviceRule;
   readonly settings: PickerSettings;
-  /** To m/s², for a metric without a unit; undefined if nothing says that the rule is about acceleration. */
+  /** Factor to m/s² for a metric without a unit; undefined if nothing indicates that the rule reads acceleration. */
   readonly unitlessScale: number | undefined;
 }
 
 export const ACCELERATION_UNIT = 'm/s2';
-/** Metrics without a unit count as acceleration by their name. */
+/** A metric without a unit is treated as acceleration if its name matches. */
 const ACCELERATION_NAME = /^(acc|accel|acceleration)([_.-]?[xyzen])?$/i;
 /** Far beyond any accelerometer's range; keeps the filters finite. */
 const MAX_ACCELERATION_M_S2 = 1e4;
 /** For trigger rules that have no noise floor of their own. */
 const DEFAULT_NOISE_FLOOR_M_S2 = 0.0015;
-const NONE: readonly RuleReport[] = [];
+const NONE: readonly RuleMotionReport[] = [];
 
-export class GroundMotion {
+export class GroundMotionMonitors {
   readonly #monitors: Map<string, MonitorState>;
   readonly #changed = new Set<string>();
   #rules: RuleIndex | undefined;
-  #monitored: readonly Monitored[] = [];
+  #monitored: readonly MonitoredRule[] = [];
 
   /** @param monitors by `<rule>|<device>` */
   constructor(monitors: Iterable<readonly [string, MonitorState]> = []) {
@@ -49,12 +49,12 @@ export class GroundMotion {
    *
    * @param reachedUs later readings are ahead of their envelope
    */
-  follow(
+  observe(
     target: RuleTarget,
     rules: RuleIndex,
     { readings, reachedUs }: { readonly readings: readonly ArrivedReading[]; readonly reachedUs: number },
     transitions: readonly CausedTransition[],
-  ): { readonly caused: readonly CausedTransition[]; readonly reports: readonly RuleReport[] } {
+  ): { readonly caused: readonly CausedTransition[]; readonly reports: readonly RuleMotionReport[] } {
     let [caused, reports] = [transitions, NONE];
     for (const monitored of this.#monitoredBy(rules)) {
       const { rule, settings } = monitored;
@@ -63,7 +63,7 @@ export class GroundMotion {
       const raised = caused.findLast((each) => each.rule === rule && each.transition.kind === 'raised')?.transition;
       const monitor = this.#monitorOf(`${rule.id}|${target.device}`);
       const motion = monitorSamples(monitor, axes, settings, raised && (raised.burst?.onsetUs ?? raised.atUs));
-      if (motion === undefined || !isInForce(rule, target.device, motion.untilUs)) continue;
+      if (motion === undefined || !isRuleActive(rule, target.device, motion.untilUs)) continue;
       const carrier = caused.findIndex((each) => each.rule === rule);
       if (carrier === -1) reports = [...reports, { rule, motion }];
       else caused = caused.map((each, at) => (at === carrier ? withMotion(each, motion) : each));
@@ -85,7 +85,7 @@ export class GroundMotion {
     return monitor;
   }
 
-  #monitoredBy(rules: RuleIndex): readonly Monitored[] {
+  #monitoredBy(rules: RuleIndex): readonly MonitoredRule[] {
     if (rules === this.#rules) return this.#monitored;
     const quorums = rules.quorums.filter((quorum) => quorum.enabled && isEarthquakeRule(quorum));
     const triggers = [...new Set(quorums.flatMap((quorum) => quorum.triggers))].flatMap((id) => rules.find(id) ?? []);
@@ -95,7 +95,10 @@ export class GroundMotion {
   }
 }
 
-/** Whether a monitor of this trigger rule takes a metric that is sent in this unit. @param unit null for none */
+/**
+ * Whether this trigger rule's monitor accepts a metric that is sent in this unit.
+ * @param unit null for none
+ */
 export function isMonitoredUnit(rule: DeviceRule, unit: string | null): boolean {
   return unit === null ? monitoredOf(rule).unitlessScale !== undefined : unit === ACCELERATION_UNIT;
 }
@@ -104,7 +107,7 @@ function withMotion(caused: CausedTransition, motion: MotionReport): CausedTrans
   return { ...caused, transition: { ...caused.transition, motion } };
 }
 
-function monitoredOf(rule: DeviceRule): Monitored {
+function monitoredOf(rule: DeviceRule): MonitoredRule {
   const unit = 'unit' in rule ? rule.unit : undefined;
   const isNamed = metricsOf(rule).every((metric) => ACCELERATION_NAME.test(metric));
   const scale = unit === undefined ? 1 : converterBetween(unit, ACCELERATION_UNIT)?.scale(1);
@@ -124,7 +127,7 @@ const metricsOf = ({ scope }: DeviceRule): readonly string[] => ('metrics' in sc
 
 /** The live acceleration readings of each metric. Late readings never reach a monitor. */
 function axesOf(
-  { rule, unitlessScale }: Monitored,
+  { rule, unitlessScale }: MonitoredRule,
   readings: readonly ArrivedReading[],
   reachedUs: number,
 ): readonly AxisSamples[] {

@@ -8,7 +8,7 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
+import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
@@ -100,7 +100,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
 }
 
 async function measureListening(redis: Redis, shards: number): Promise<number> {
-  const devices = new HeardDevices(redis, shards);
+  const devices = new PresenceCache(redis, shards);
   await devices.read(Date.now() * 1000);
   const [before, beganMs] = [process.cpuUsage(), performance.now()];
   for (let time = 0; time < LISTEN.times; time += 1) {

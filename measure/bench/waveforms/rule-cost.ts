@@ -54,7 +54,7 @@ export function measureRuleCost({ chunks = true } = {}): RuleCost {
   const rounds = Array.from({ length: ROUNDS }, () => {
     const detector = new ShardDetector(
       { position: '0', states: new Map() },
-      { active: new Set(), cancelled: new Set(), emitsTriggers: () => true, heard: new Map() },
+      { active: new Set(), cancelled: new Set(), emitsTriggers: () => true, presence: new Map() },
     );
     evaluateAll(detector, rules, settling);
     const [atRest, inMotion] = [evaluateAll(detector, rules, quiet), evaluateAll(detector, rules, shaking)];

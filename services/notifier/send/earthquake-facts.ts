@@ -7,7 +7,7 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { AlertSnapshot } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { expectedFootprints, intensityBy, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { expectedFootprints, intensityInArea, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import type { ZoneShape } from '../directory/registry-view.ts';
 import type { EarthquakeFacts, AffectedPlace } from '../messages/alert-facts.ts';
 
@@ -49,7 +49,7 @@ export function findEarthquakeFacts(
   const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
   /** An area has the intensity and the arrival time of its nearest point. */
   const ownPlace = (name: string | undefined, distanceToM: (from: Position) => number): AffectedPlace => {
-    const intensity = footprints.length === 0 ? undefined : intensityBy(footprints, distanceToM);
+    const intensity = footprints.length === 0 ? undefined : intensityInArea(footprints, distanceToM);
     // Without a magnitude, the intensity is known only near the sites that measured shaking.
     const isKnown = shaking?.source !== undefined || (intensity ?? 0) >= WARNING_INTENSITY;
     return {
@@ -86,7 +86,7 @@ export function findEarthquakeFacts(
   return {
     raisedMs,
     magnitude: shaking?.magnitude,
-    peakIntensity: shaking?.source && intensityBy(footprints, () => 0),
+    peakIntensity: shaking?.source && intensityInArea(footprints, () => 0),
     isEstimated: shaking !== undefined,
     isLocated: origin !== undefined,
     lastArrivalMs: reachM && arrivalMs(Math.max(0, ...reachM)),

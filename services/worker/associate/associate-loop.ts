@@ -18,26 +18,35 @@ import type { AlertLog, TransitionRequest } from '../../../platform/redis/alert-
 import { causeAt } from '../alerts/cause-at.ts';
 import type { RegistryView } from '../detect/registry-view.ts';
 import { observeTransition, type WorkerMetrics } from '../metrics.ts';
-import { HeardDevices } from './heard-devices.ts';
+import { PresenceCache } from './presence-cache.ts';
 import { ZoneWarner } from './zone-warner.ts';
 
 const READ_COUNT = 256;
 const LEASE = 'triggers';
-/** What only time changes is looked at this often, and what is known is kept this often. */
-const EVERY_MS = 1000;
-/** Who was heard is read this often while triggers are there. */
-const LISTEN_EVERY_MS = 250;
-/** Of so many devices that reading takes long, it is read so much less often that the triggers have this part of the time. */
+/** Interval at which quorums are advanced in time and their state is checkpointed. */
+const TICK_INTERVAL_MS = 1000;
+/** Interval at which device presence is reloaded while triggers are being processed. */
+const PRESENCE_INTERVAL_MS = 250;
+/**
+ * If reloading presence is slow (many devices), it is done less often, so that triggers get at least this share of the
+ * time.
+ */
 const TRIGGERS_SHARE = 0.75;
 /** Retention of consumed entries, for debugging. Each moving station adds one a second. */
-const KEEP_TRIGGERS_MS = 600_000;
-/** Each moving station reports several times within this. */
+const TRIGGER_RETENTION_MS = 600_000;
+/**
+ * How much of the stream before the checkpoint is reread to restore motion. Each moving station reports several times
+ * within it.
+ */
 const RESTORE_MS = 5000;
-/** Of what time alone has decided, behind all that the trigger at the position can have caused. */
-const BY_TIME = 1_000_000;
+/**
+ * Offset of the cause index of timer-driven transitions, so that they sort after all transitions of the current
+ * trigger.
+ */
+const TIMER_CAUSE_OFFSET = 1_000_000;
 
 export interface AssociateOptions {
-  /** Blocks while it reads, so it is shared with nothing. */
+  /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
   readonly redis: Redis;
   readonly shardCount: number;
@@ -47,50 +56,55 @@ export interface AssociateOptions {
   readonly log: Logger;
 }
 
-interface Association {
+interface AssociationState {
   readonly token: number;
   readonly quorums: Quorums;
   position: string;
-  /** Of the alerts, when it began. */
+  /** Value of `AlertLog.losses` when this state was loaded. */
   readonly losses: number;
-  /** Every active alert is known. */
+  /** Whether active alerts without a restored state have been cancelled. */
   isSettled: boolean;
 }
 
-/** The one of all workers that turns triggers into alerts which several devices agree on. */
+/**
+ * Reads the trigger stream and raises the alerts on which several devices agree. Only the worker that holds the lease
+ * runs it.
+ */
 export class AssociateLoop {
   readonly #options: AssociateOptions;
-  readonly #keep: Script;
-  readonly #heard: HeardDevices;
+  readonly #saveCheckpoint: Script;
+  readonly #presence: PresenceCache;
   readonly #zoneWarner: ZoneWarner;
-  #association: Association | undefined;
-  #heardDueMs = 0;
+  #association: AssociationState | undefined;
+  #presenceDueMs = 0;
   #advanceDueMs = 0;
-  #keepDueMs = 0;
-  /** When the triggers had last been read to their end, by the monotonic clock. */
+  #checkpointDueMs = 0;
+  /** Monotonic time at which the trigger stream was last read to its end. */
   #caughtUpAtMs = 0;
 
   constructor(options: AssociateOptions) {
     this.#options = options;
-    this.#keep = defineScript(options.redis, 'ttKeepCheckpoint', '../detect/checkpoint.lua', import.meta.url);
-    this.#heard = new HeardDevices(options.redis, options.shardCount);
+    this.#saveCheckpoint = defineScript(options.redis, 'ttKeepCheckpoint', '../detect/checkpoint.lua', import.meta.url);
+    this.#presence = new PresenceCache(options.redis, options.shardCount);
     this.#zoneWarner = new ZoneWarner(options.redis, options.registry, options.log);
   }
 
-  /** Since all triggers had been seen; undefined for a worker that does not lead. */
+  /** Seconds since the stream was last read to its end; undefined if this worker does not hold the lease. */
   get lagSeconds(): number | undefined {
     return this.#association === undefined ? undefined : (performance.now() - this.#caughtUpAtMs) / 1000;
   }
 
   /**
-   * @param token fencing token by which this worker has the triggers
-   * @param stop  leaves the triggers that have not begun to the next pass
+   * Reads and processes one batch of triggers.
+   *
+   * @param token fencing token of this worker's lease
+   * @param stop leaves unprocessed triggers to the next pass
    */
   async pass(token: number, stop?: AbortSignal): Promise<void> {
     try {
-      const association = await this.#follow(token);
+      const association = await this.#loadState(token);
       const { reader, registry } = this.#options;
-      const askedAtMs = performance.now();
+      const readAtMs = performance.now();
       const streams = await readStreams(
         { reader, count: READ_COUNT, field: TRIGGER_FIELD },
         new Map([[redisKeys.triggers, association.position]]),
@@ -98,54 +112,55 @@ export class AssociateLoop {
       const entries = streams.get(redisKeys.triggers) ?? [];
       const { quorums: rules } = await registry.rules();
       if (rules.some(({ wave }) => wave !== undefined)) void this.#zoneWarner.refresh();
-      if (entries.length > 0 || association.quorums.isBusy) await this.#listen(association);
+      if (entries.length > 0 || association.quorums.isBusy) await this.#refreshPresence(association);
       for (const entry of entries) {
         if (stop?.aborted === true) return;
-        await this.#take(association, rules, entry);
+        await this.#processEntry(association, rules, entry);
       }
-      // What is unread may be the triggers of those who seem to be silent.
+      // Advance time only when caught up: unread entries may be triggers of stations that appear quiet.
       if (entries.length < READ_COUNT) {
-        this.#caughtUpAtMs = askedAtMs;
+        this.#caughtUpAtMs = readAtMs;
         await this.#advance(association, rules);
       }
-      if (performance.now() >= this.#keepDueMs) await this.checkpoint();
+      if (performance.now() >= this.#checkpointDueMs) await this.checkpoint();
     } catch (error) {
-      // Memory may be ahead of what went out; the checkpoint is not.
+      // The in-memory state may be ahead of what was published, so reload it from the checkpoint.
       this.#association = undefined;
       throw error;
     }
   }
 
-  /** Not while a pass is under way. */
+  /** Must not be called during a pass. */
   async checkpoint(): Promise<void> {
     const association = this.#association;
     if (association === undefined) return;
     const { alerts, redis } = this.#options;
     if (!(await alerts.confirm())) return;
-    if (association.losses !== alerts.losses) throw new Error('alerts were lost since the triggers were taken up');
+    if (association.losses !== alerts.losses)
+      throw new Error('alerts were lost since the association state was loaded');
     const { token, position, quorums } = association;
-    const kept = await this.#keep(
+    const saved = await this.#saveCheckpoint(
       [redisKeys.associate, redisKeys.lease(LEASE)],
       [token, ASSOCIATE_POSITION_FIELD, position, ...Object.entries(formatQuorumStates(quorums.takeChanged())).flat()],
     );
-    this.#keepDueMs = performance.now() + EVERY_MS;
-    if (kept === 0) {
+    this.#checkpointDueMs = performance.now() + TICK_INTERVAL_MS;
+    if (saved === 0) {
       this.#association = undefined;
       return;
     }
     const { entryMs } = causeAt(position, 0);
-    await redis.xtrim(redisKeys.triggers, 'MINID', '~', Math.max(0, entryMs - KEEP_TRIGGERS_MS));
+    await redis.xtrim(redisKeys.triggers, 'MINID', '~', Math.max(0, entryMs - TRIGGER_RETENTION_MS));
   }
 
-  async #follow(token: number): Promise<Association> {
+  async #loadState(token: number): Promise<AssociationState> {
     const { alerts, log, redis } = this.#options;
     const known = this.#association;
     if (known?.token === token && known.losses === alerts.losses) return known;
-    // First of all the worker before us is silenced, or it could speak after we have read.
+    // Fence the previous owner first, or it could still publish after the checkpoint has been read.
     await alerts.takeOver({ lease: LEASE, token });
     const { position, states, unreadable } = parseQuorumCheckpoint(await redis.hgetall(redisKeys.associate));
-    for (const rule of unreadable) log.error({ rule }, 'what this quorum rule knew cannot be read; it begins anew');
-    this.#heardDueMs = 0;
+    for (const rule of unreadable) log.error({ rule }, 'the state of this quorum rule cannot be parsed; resetting it');
+    this.#presenceDueMs = 0;
     this.#caughtUpAtMs = performance.now();
     const quorums = new Quorums(states);
     await this.#restoreMotion(quorums, position);
@@ -165,65 +180,72 @@ export class AssociateLoop {
     }
   }
 
-  async #listen({ quorums }: Association): Promise<void> {
-    const beganMs = performance.now();
-    if (beganMs < this.#heardDueMs) return;
-    quorums.listenTo(await this.#heard.read(Date.now() * 1000), this.#heard.isMoved);
-    const tookMs = performance.now() - beganMs;
-    this.#heardDueMs = beganMs + Math.max(LISTEN_EVERY_MS, tookMs / (1 - TRIGGERS_SHARE));
+  async #refreshPresence({ quorums }: AssociationState): Promise<void> {
+    const startedMs = performance.now();
+    if (startedMs < this.#presenceDueMs) return;
+    quorums.setPresence(await this.#presence.read(Date.now() * 1000), this.#presence.isMoved);
+    const tookMs = performance.now() - startedMs;
+    this.#presenceDueMs = startedMs + Math.max(PRESENCE_INTERVAL_MS, tookMs / (1 - TRIGGERS_SHARE));
   }
 
-  async #take(association: Association, rules: readonly QuorumRule[], { id, value }: StreamEntry): Promise<void> {
+  async #processEntry(
+    association: AssociationState,
+    rules: readonly QuorumRule[],
+    { id, value }: StreamEntry,
+  ): Promise<void> {
     const logged = parseTrigger(id, value ?? '');
-    if (logged === undefined) this.#options.log.error({ entry: id }, 'a trigger cannot be read; it is passed over');
+    if (logged === undefined) this.#options.log.error({ entry: id }, 'a trigger cannot be parsed; skipping it');
     else {
-      const decisions = association.quorums.take(rules, logged.news, Date.now() * 1000);
-      await this.#tell(association, decisions, (index) => causeAt(id, index), logged.receivedUs);
+      const decisions = association.quorums.apply(rules, logged.news, Date.now() * 1000);
+      await this.#publish(association, decisions, (index) => causeAt(id, index), logged.receivedUs);
     }
     association.position = id;
   }
 
-  async #advance(association: Association, rules: readonly QuorumRule[]): Promise<void> {
+  async #advance(association: AssociationState, rules: readonly QuorumRule[]): Promise<void> {
     if (performance.now() < this.#advanceDueMs) return;
-    this.#advanceDueMs = performance.now() + EVERY_MS;
-    const causeOf = (index: number): TransitionCause => causeAt(association.position, BY_TIME + index);
-    if (!association.isSettled) await this.#takeBackOrphans(association, rules);
-    await this.#tell(association, association.quorums.advance(rules, Date.now() * 1000), causeOf, undefined);
+    this.#advanceDueMs = performance.now() + TICK_INTERVAL_MS;
+    const causeOf = (index: number): TransitionCause => causeAt(association.position, TIMER_CAUSE_OFFSET + index);
+    if (!association.isSettled) await this.#cancelOrphans(association, rules);
+    await this.#publish(association, association.quorums.advance(rules, Date.now() * 1000), causeOf, undefined);
   }
 
-  /** Alerts that went out and that no checkpoint knows: a worker died in between, and decided otherwise when it came back. */
-  async #takeBackOrphans(association: Association, rules: readonly QuorumRule[]): Promise<void> {
+  /**
+   * Cancels active alerts that are in no checkpoint: a worker published them and died, and the replay decided
+   * differently.
+   */
+  async #cancelOrphans(association: AssociationState, rules: readonly QuorumRule[]): Promise<void> {
     const { alerts, metrics } = this.#options;
-    // The trigger that raised it may be lost with all before it, and the position with it.
-    const cause = { entryMs: Date.now(), entrySeq: 0, index: BY_TIME };
+    // Use the current time as the cause: the trigger that raised the alert may be lost, along with the stream position.
+    const cause = { entryMs: Date.now(), entrySeq: 0, index: TIMER_CAUSE_OFFSET };
     const known = association.quorums.active;
     for (const alert of await alerts.readActive()) {
       const rule = rules.find(({ id }) => alert.startsWith(`${id}|`));
       if (rule === undefined || known.has(alert)) continue;
       const subject = alert.slice(rule.id.length + 1);
       const fence = { lease: LEASE, token: association.token } as const;
-      const transition = await alerts.append({ cause, transition: takenBack(rule, subject) }, fence);
+      const transition = await alerts.append({ cause, transition: cancellationOf(rule, subject) }, fence);
       if (transition !== undefined) observeTransition(metrics, transition, undefined);
     }
     association.isSettled = true;
   }
 
-  async #tell(
-    { token }: Association,
+  async #publish(
+    { token }: AssociationState,
     decisions: readonly QuorumDecision[],
     causeOf: (index: number) => TransitionCause,
     receivedUs: number | undefined,
   ): Promise<void> {
     for (const [index, decision] of decisions.entries()) {
       const evidence = await this.#zoneWarner.addWarnedZones(decision.transition.evidence);
-      const request = { cause: causeOf(index), transition: { ...describe(decision), evidence } };
+      const request = { cause: causeOf(index), transition: { ...toAlertTransition(decision), evidence } };
       const transition = await this.#options.alerts.append(request, { lease: LEASE, token });
       if (transition !== undefined) observeTransition(this.#options.metrics, transition, receivedUs);
     }
   }
 }
 
-function describe({ rule, transition }: QuorumDecision): TransitionRequest['transition'] {
+function toAlertTransition({ rule, transition }: QuorumDecision): TransitionRequest['transition'] {
   const { kind, subject, severity, status, atUs, position, zones, evidence } = transition;
   return {
     rule: rule.id,
@@ -241,7 +263,7 @@ function describe({ rule, transition }: QuorumDecision): TransitionRequest['tran
   };
 }
 
-function takenBack(rule: QuorumRule, subject: string): TransitionRequest['transition'] {
+function cancellationOf(rule: QuorumRule, subject: string): TransitionRequest['transition'] {
   return {
     rule: rule.id,
     rule_kind: rule.kind,

@@ -13,11 +13,11 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { RegistryView } from '../detect/registry-view.ts';
 
-/** Small pages: shapes can be large, and alerts use the same connection and event loop. */
+/** Small pages, because shapes can be large and alerts share the connection and the event loop. */
 const SCAN_COUNT = 20;
 /** How long an alert waits for the first load after a start or takeover. */
 const FIRST_LOAD_WAIT_MS = 100;
-/** Every device change bumps the registry, so reloading gets at most this share of the time. */
+/** Every device change bumps the registry version, so reloading is limited to this share of the time. */
 const RELOAD_SHARE = 0.1;
 const MAX_CACHED_FOOTPRINTS = 256;
 
@@ -36,7 +36,7 @@ export class ZoneWarner {
   #loading: Promise<void> | undefined;
   #reloadDueMs = 0;
   #hasWaited = false;
-  /** Successive versions of an alert share most footprints. */
+  /** Cache of the zones that a footprint reaches. Successive versions of an alert share most footprints. */
   readonly #byFootprint = new Map<string, WarnedZones>();
 
   constructor(redis: Redis, registry: Pick<RegistryView, 'changes'>, log: Logger) {
@@ -104,7 +104,7 @@ export class ZoneWarner {
       cursor = next;
     } while (cursor !== '0');
     this.#loadedChanges = changes;
-    // A lost projection is empty until it is rebuilt, which counts as another change.
+    // A lost projection is empty until it is rebuilt, so keep the old zones. The rebuild triggers another load.
     if (zones.size === 0 && this.#zones !== undefined && (await this.#redis.exists(redisKeys.registryVersion)) === 0) {
       return;
     }

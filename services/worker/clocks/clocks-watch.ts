@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { loadClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
 
-/** Looks how many devices have clocks that operators should set. */
+/** Counts the devices whose clocks are off by enough to need an operator's attention. */
 export class ClocksWatch {
   readonly #database: Pool;
   #off = 0;
@@ -10,7 +10,7 @@ export class ClocksWatch {
     this.#database = database;
   }
 
-  /** As last seen. */
+  /** The count at the last refresh. */
   get off(): number {
     return this.#off;
   }

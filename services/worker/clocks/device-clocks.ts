@@ -3,7 +3,7 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { addClockSample, estimateClockOffset, sampleClockOffset } from '../../../core/telemetry/clock-offset.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
-/** What the envelopes of one device have said since the last flush. */
+/** Clock samples of one device, aggregated since the last flush. */
 interface Interval {
   readonly sampleMs: number;
   readonly envelopes: number;
@@ -11,9 +11,9 @@ interface Interval {
 }
 
 /**
- * Keeps the offset of each device's clock. Envelopes are gathered in memory, and the smallest sample of an interval is what
- * counts of it: what delays an envelope only makes its sample larger. A crash loses one interval, and an envelope that is
- * delivered again is counted again with the same sample; neither moves the offset by more than what one sample may.
+ * Estimates and stores each device's clock offset. Samples are aggregated in memory, and only the smallest of each
+ * interval is used, because delays can only make a sample larger. A crash loses one interval and a redelivered envelope
+ * is counted twice; neither moves the offset by more than one sample can.
  */
 export class DeviceClocks {
   readonly #database: Pool;
@@ -32,7 +32,7 @@ export class DeviceClocks {
     }
   }
 
-  /** Ends the interval. While the database is away it goes on. */
+  /** Writes the current interval. If the database is down, the interval continues. */
   async flush(): Promise<void> {
     if (this.#intervals.size === 0) return;
     const ended = this.#intervals;
@@ -56,7 +56,7 @@ export class DeviceClocks {
 
   async #store(intervals: ReadonlyMap<string, Interval>): Promise<void> {
     await inTransaction(this.#database, async (client) => {
-      // In one order, because two workers may have heard the same devices.
+      // Lock in a fixed order to avoid deadlocks: two workers may have seen the same devices.
       const { rows } = await client.query<{ device: string; samples: number[] }>(
         `SELECT device_id AS device, samples_ms AS samples FROM device_clocks WHERE device_id = ANY($1)
          ORDER BY device_id FOR UPDATE`,
@@ -84,7 +84,7 @@ export class DeviceClocks {
           clocks.map(({ offsetMs }) => offsetMs),
           clocks.map(({ lowestMs }) => lowestMs),
           clocks.map(({ highestMs }) => highestMs),
-          // An array of arrays would be unnested to its elements.
+          // Passed as text, because `unnest` would flatten an array of arrays.
           clocks.map(({ samples }) => `{${samples.join(',')}}`),
           clocks.map(({ envelopes }) => envelopes),
           clocks.map(({ receivedUs }) => receivedUs),

@@ -11,155 +11,159 @@ import { causeAt } from '../alerts/cause-at.ts';
 import { PastAlertLog } from '../alerts/past-alert-log.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import { DowntimeWatch } from './downtime-watch.ts';
-import { HeldDetections, type DetectCollaborators, type Detection } from './held-detections.ts';
-import type { DetectPlace } from './lag-reports.ts';
+import { OwnedShards, type DetectDependencies, type OwnedShard } from './owned-shards.ts';
+import type { DetectPosition } from './lag-reports.ts';
 import { readLogTime } from './log-time.ts';
 import { TimeSlicer } from '../time-slicer.ts';
 import { toPastAlertEntry } from './past-alerts.ts';
 import { readPacks, type LoggedPack } from './read-packs.ts';
 import type { RegistryView } from './registry-view.ts';
 import type { RuleTimes } from './rule-times.ts';
-import { isWatched, NOTHING_CAUSED, type ShardDetector } from './shard-detector.ts';
-import { allOrFirstFailure, Telling, type Told } from './telling.ts';
+import { isEnabledDevice, NO_OUTPUT, type ShardDetector } from './shard-detector.ts';
+import { allOrFirstFailure, TransitionPublisher, type PublisherOutputs } from './transition-publisher.ts';
 
 const READ_COUNT = 128;
-/** What takes rules long in one shard keeps those of others waiting no longer than this, or than one entry takes. */
-const TURN_MS = 50;
-/** State younger than this is made again from the log after a crash. */
-const CHECKPOINT_EVERY_MS = 1000;
-/** A part of the shards at a time: to write down all of them keeps rules waiting for a tenth of a second. */
-const KEEP_EVERY_MS = 100;
-const PROOF_KEPT_S = 3600;
+/** Maximum rule time per shard and pass (plus one entry), so that an expensive shard cannot starve the others. */
+const MAX_SHARD_WORK_MS = 50;
+/** Each shard is checkpointed at this interval. After a crash, newer state is rebuilt from the log. */
+const CHECKPOINT_INTERVAL_MS = 1000;
+/** Shards are checkpointed a few at a time at this interval: serialising all at once would stall rules for 100 ms. */
+const CHECKPOINT_STEP_MS = 100;
+const PROBE_TTL_S = 3600;
 
 export interface DetectConnections {
-  /** Blocks while it reads, so it is shared with nothing. */
+  /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
   readonly redis: Redis;
 }
 
-interface Evaluated {
-  /** Of the device. */
-  readonly zones: readonly string[];
-  /** Rules alone. */
+interface EntryResult {
+  readonly deviceZones: readonly string[];
+  /** Time spent in rules only. */
   readonly tookMs: number;
 }
 
-interface Read {
-  readonly askedAtUs: number | undefined;
+interface LogBatch {
+  readonly readAtUs: number | undefined;
   readonly streams: ReadonlyMap<string, readonly StreamEntry[]>;
 }
 
-/** One of the shards in a pass. */
+/** The context of one shard during a pass. */
 interface ShardWork {
   readonly shard: number;
-  readonly detection: Detection;
-  readonly telling: Telling;
+  readonly detection: OwnedShard;
+  readonly publisher: TransitionPublisher;
 }
 
-/** Reads the log beside persistence, not behind it, and turns readings into transitions: an alert does not wait for the database. */
+/**
+ * Reads the log and turns readings into transitions. It runs independently of persistence, so alerts never wait for the
+ * database.
+ */
 export class DetectLoop {
   readonly #connections: DetectConnections;
-  readonly #prove: Script;
+  readonly #ackProbeScript: Script;
   readonly #registry: RegistryView;
-  readonly #told: Told;
+  readonly #outputs: PublisherOutputs;
   readonly #times: RuleTimes;
   readonly #metrics: WorkerMetrics;
-  readonly #held: HeldDetections;
+  readonly #shards: OwnedShards;
   readonly #downtime: DowntimeWatch;
   readonly #pastAlerts: PastAlertLog;
-  /** When the logs of the shards had last been read to their end, by the monotonic clock. A pass that fails leaves it as it is. */
+  /** Monotonic time at which each shard's log was last read to its end. A failed pass does not update it. */
   readonly #caughtUpAtMs = new Map<number, number>();
-  /** Since when this worker has them, by the same clock. */
-  readonly #heldSinceMs = new Map<number, number>();
-  #keptAtMs = performance.now();
+  /** Monotonic time at which each shard's lease was acquired. */
+  readonly #ownedSinceMs = new Map<number, number>();
+  #checkpointedAtMs = performance.now();
 
   constructor(
     connections: DetectConnections,
     shardCount: number,
-    collaborators: DetectCollaborators & { readonly metrics: WorkerMetrics },
+    collaborators: DetectDependencies & { readonly metrics: WorkerMetrics },
   ) {
     this.#connections = connections;
-    this.#prove = defineScript(connections.redis, 'ttPassProof', 'pass-proof.lua', import.meta.url);
-    this.#held = new HeldDetections(connections.redis, shardCount, collaborators);
+    this.#ackProbeScript = defineScript(connections.redis, 'ttAckProbe', 'ack-probe.lua', import.meta.url);
+    this.#shards = new OwnedShards(connections.redis, shardCount, collaborators);
     this.#downtime = new DowntimeWatch(connections.redis);
     this.#pastAlerts = new PastAlertLog(connections.redis);
     this.#registry = collaborators.registry;
-    this.#told = collaborators;
+    this.#outputs = collaborators;
     this.#times = collaborators.times;
     this.#metrics = collaborators.metrics;
   }
 
-  /** Since all of the log had been seen, of each shard. */
+  /** Seconds since each shard's log was last read to its end. */
   get lagSeconds(): Samples<'shard'> {
     const nowMs = performance.now();
     return [...this.#caughtUpAtMs].map(([shard, atMs]) => [{ shard: String(shard) }, (nowMs - atMs) / 1000]);
   }
 
-  get places(): readonly DetectPlace[] {
-    return [...this.#held.all].flatMap(([shard, { detector }]) => {
-      const sinceMs = this.#heldSinceMs.get(shard);
+  get positions(): readonly DetectPosition[] {
+    return [...this.#shards.all].flatMap(([shard, { detector }]) => {
+      const sinceMs = this.#ownedSinceMs.get(shard);
       return sinceMs === undefined ? [] : [{ shard, position: detector.position, sinceMs }];
     });
   }
 
   /**
-   * @param shards to their fencing tokens: those that this worker has; at least one
-   * @param stop   leaves the entries that have not begun to the next pass, of whoever has the shards then
+   * Reads and evaluates one batch of entries from each shard.
+   *
+   * @param shards fencing token of each shard that this worker owns; not empty
+   * @param stop leaves unprocessed entries to the next pass or the next owner
    */
   async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<void> {
     try {
-      await this.#follow(shards);
+      await this.#syncShards(shards);
       await this.#downtime.refresh();
-      const askedAtMs = performance.now();
-      const { askedAtUs, streams } = await this.#read();
-      const telling = new Telling(this.#told);
-      let seen: readonly (readonly [shard: number, isWhole: boolean])[];
+      const readAtMs = performance.now();
+      const { readAtUs, streams } = await this.#read();
+      const publisher = new TransitionPublisher(this.#outputs);
+      let results: readonly (readonly [shard: number, isWhole: boolean])[];
       try {
-        // Shards beside each other: one that has to look a device up keeps no other waiting.
-        seen = await allOrFirstFailure(
-          [...this.#held.all].map(async ([shard, detection]) => {
+        // Shards run concurrently, so that a device lookup in one does not delay the others.
+        results = await allOrFirstFailure(
+          [...this.#shards.all].map(async ([shard, detection]) => {
             const entries = streams.get(redisKeys.readings(shard)) ?? [];
-            return [shard, await this.#evaluateAll({ shard, detection, telling }, entries, askedAtUs, stop)] as const;
+            return [shard, await this.#evaluateAll({ shard, detection, publisher }, entries, readAtUs, stop)] as const;
           }),
         );
       } finally {
-        await telling.settle();
+        await publisher.settle();
       }
       await this.#appendPastAlerts();
-      for (const [shard, isWhole] of seen) if (isWhole) this.#caughtUpAtMs.set(shard, askedAtMs);
-      this.#keepWhatIsDue();
+      for (const [shard, isCaughtUp] of results) if (isCaughtUp) this.#caughtUpAtMs.set(shard, readAtMs);
+      this.#checkpointDueShards();
     } catch (error) {
-      // Memory may be ahead of what went out; the checkpoints are not.
-      await this.#held.clear();
+      // The in-memory state may be ahead of what was published, so reload it from the checkpoints.
+      await this.#shards.clear();
       throw error;
     }
   }
 
-  /** Once the passes have ended. */
+  /** Checkpoints all shards. Call only after the last pass has ended. */
   async checkpoint(): Promise<void> {
-    await this.#held.keep();
+    await this.#shards.checkpoint();
   }
 
-  /** What passes have left to be written beside the next ones. */
+  /** Waits for the background checkpoint writes. */
   async untilWritten(): Promise<void> {
-    await this.#held.untilWritten();
+    await this.#shards.untilWritten();
   }
 
-  async #follow(shards: ReadonlyMap<number, number>): Promise<void> {
-    for (const times of [this.#caughtUpAtMs, this.#heldSinceMs]) {
+  async #syncShards(shards: ReadonlyMap<number, number>): Promise<void> {
+    for (const times of [this.#caughtUpAtMs, this.#ownedSinceMs]) {
       for (const shard of times.keys()) if (!shards.has(shard)) times.delete(shard);
     }
     for (const shard of shards.keys()) {
-      if (this.#heldSinceMs.has(shard)) continue;
-      this.#heldSinceMs.set(shard, performance.now());
+      if (this.#ownedSinceMs.has(shard)) continue;
+      this.#ownedSinceMs.set(shard, performance.now());
       this.#caughtUpAtMs.set(shard, performance.now());
     }
-    await this.#held.follow(shards);
+    await this.#shards.sync(shards);
   }
 
-  /** After the live alerts of the pass, and before its checkpoint. */
+  /** Runs after the pass has published its live alerts, and before its checkpoint. */
   async #appendPastAlerts(): Promise<void> {
-    const found = [...this.#held.all.values()].flatMap(({ detector }) => detector.states.takePastAlerts());
+    const found = [...this.#shards.all.values()].flatMap(({ detector }) => detector.states.takePastAlerts());
     if (found.length === 0) return;
     const devices = await Promise.all(found.map(async ({ device }) => await this.#registry.device(device)));
     const nowUs = Date.now() * 1000;
@@ -170,129 +174,130 @@ export class DetectLoop {
     );
   }
 
-  #keepWhatIsDue(): void {
+  #checkpointDueShards(): void {
     const nowMs = performance.now();
-    const sinceMs = nowMs - this.#keptAtMs;
-    if (sinceMs < KEEP_EVERY_MS || this.#held.isWriting) return;
-    this.#keptAtMs = nowMs;
-    this.#held.keepBeside(sinceMs / CHECKPOINT_EVERY_MS);
+    const sinceMs = nowMs - this.#checkpointedAtMs;
+    if (sinceMs < CHECKPOINT_STEP_MS || this.#shards.isWriting) return;
+    this.#checkpointedAtMs = nowMs;
+    this.#shards.checkpointInBackground(sinceMs / CHECKPOINT_INTERVAL_MS);
   }
 
-  /** New entries, and the time up to which there are no others: by the clock that gives entries their ids, Unix microseconds. */
-  async #read(): Promise<Read> {
+  /** Reads new entries, and the log time (Unix microseconds) up to which they are complete. */
+  async #read(): Promise<LogBatch> {
     const rules = await this.#registry.rules();
-    // An alert should not wait for the time that nobody needs.
-    const isNeeded = ({ detector, lookedUpAt }: Detection): boolean =>
-      detector.mayChange(rules) || lookedUpAt !== this.#registry.changes;
+    // Read the log time only if a timer or a registry change needs it, because it delays the entries.
+    const isNeeded = ({ detector, checkedRegistryVersion: lookedUpAt }: OwnedShard): boolean =>
+      detector.hasPendingWork(rules) || lookedUpAt !== this.#registry.changes;
     const { reader } = this.#connections;
-    // All shards of this loop lie on one node, which answers in order: first the time, then the entries.
-    const [shard = 0] = this.#held.all.keys();
-    const [askedAtUs, streams] = await Promise.all([
-      [...this.#held.all.values()].some(isNeeded) ? readLogTime(reader, shard) : undefined,
+    // All shards of this loop are on one node, which replies in order: first the time, then the entries.
+    const [shard = 0] = this.#shards.all.keys();
+    const [readAtUs, streams] = await Promise.all([
+      [...this.#shards.all.values()].some(isNeeded) ? readLogTime(reader, shard) : undefined,
       readStreams(
         { reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD },
-        new Map([...this.#held.all].map(([shard, { detector }]) => [redisKeys.readings(shard), detector.position])),
+        new Map([...this.#shards.all].map(([shard, { detector }]) => [redisKeys.readings(shard), detector.position])),
       ),
     ]);
-    return { askedAtUs, streams };
+    return { readAtUs, streams };
   }
 
-  /** Whether the log was read to its end. */
+  /** Returns whether the shard's log was read to its end. */
   async #evaluateAll(
     work: ShardWork,
     entries: readonly StreamEntry[],
-    askedAtUs: number | undefined,
+    readAtUs: number | undefined,
     stop: AbortSignal | undefined,
   ): Promise<boolean> {
     const { detector } = work.detection;
     const packs = new Map<string, number>();
     const turns = new TimeSlicer();
-    let isWhole = entries.length < READ_COUNT;
+    let isCaughtUp = entries.length < READ_COUNT;
     let workedMs = 0;
     for (const logged of readPacks(entries, this.#registry)) {
-      // By its own work, not by the clock: where there is little to do all of it is done, however long others take.
-      if (stop?.aborted === true || workedMs > TURN_MS) {
-        isWhole = false;
+      // The budget counts this shard's own rule time, not wall time, so a cheap shard always finishes however long
+      // others take.
+      if (stop?.aborted === true || workedMs > MAX_SHARD_WORK_MS) {
+        isCaughtUp = false;
         break;
       }
       const turn = turns.next();
       if (turn !== undefined) await turn;
-      const { zones, tookMs } = await this.#evaluate(work, logged);
+      const { deviceZones: zones, tookMs } = await this.#evaluate(work, logged);
       workedMs += tookMs;
       for (const zone of zones) packs.set(zone, (packs.get(zone) ?? 0) + 1);
     }
     for (const [zone, count] of packs) this.#metrics.zonePacks.inc({ zone }, count);
-    if (!isWhole || stop?.aborted === true) return false;
-    // Who has not been heard of by then was silent.
-    if (askedAtUs === undefined) return true;
-    await this.#advanceTime(work, askedAtUs);
+    if (!isCaughtUp || stop?.aborted === true) return false;
+    // The log is complete up to `readAtUs`, so timers up to that time can fire.
+    if (readAtUs === undefined) return true;
+    await this.#advanceTime(work, readAtUs);
     detector.catchUp(await this.#registry.rules());
-    await this.#dismissUnwatched(work, askedAtUs);
+    await this.#cancelForDisabledDevices(work, readAtUs);
     return true;
   }
 
-  /** Awaits nothing that is there already: that would take a turn each time, thousands of times a second. */
-  async #evaluate(work: ShardWork, { id, pack }: LoggedPack): Promise<Evaluated> {
-    const { shard, telling } = work;
+  /** Hot path: skips `await` on cache hits to avoid a microtask per message. */
+  async #evaluate(work: ShardWork, { id, pack }: LoggedPack): Promise<EntryResult> {
+    const { shard, publisher } = work;
     const { detector, intake, token } = work.detection;
     const found = pack && this.#registry.device(pack.device);
     const device = found instanceof Promise ? await found : found;
     const entryUs = causeAt(id, 0).entryMs * 1000;
-    this.#downtime.noteArrival(entryUs);
+    this.#downtime.recordArrival(entryUs);
     detector.states.downtime = this.#downtime.at(entryUs);
-    // Whatever the entry is: what time changes has its place behind the one before.
-    if (this.#mayChange(detector)) await this.#advanceTime(work, entryUs);
+    // Fire due timers before any entry, so that their causes sort after the previous entry.
+    if (this.#hasPendingWork(detector)) await this.#advanceTime(work, entryUs);
     if (pack?.device === PROBE_DEVICE_ID) {
-      const proof = String(pack.nonce);
-      telling.send(PROBE_DEVICE_ID, () => this.#passOn(proof));
+      const nonce = String(pack.nonce);
+      publisher.enqueue(PROBE_DEVICE_ID, () => this.#ackProbe(nonce));
       detector.advance(id);
-      return { zones: [], tookMs: 0 };
+      return { deviceZones: [], tookMs: 0 };
     }
     let tookMs = 0;
-    if (pack !== undefined && isWatched(device)) {
+    if (pack !== undefined && isEnabledDevice(device)) {
       const known = this.#registry.rules();
       const rules = known instanceof Promise ? await known : known;
       const startedMs = performance.now();
       const caused = detector.evaluate(id, pack, device, rules, Date.now() * 1000);
       tookMs = performance.now() - startedMs;
-      this.#times.note(shard, pack.device, tookMs);
-      if (caused !== NOTHING_CAUSED) telling.tell({ lease: shard, token }, caused, pack.received_us);
+      this.#times.record(shard, pack.device, tookMs);
+      if (caused !== NO_OUTPUT) publisher.publish({ lease: shard, token }, caused, pack.received_us);
     }
     if (pack !== undefined) {
       intake.count(pack, device?.zones ?? [], Date.now(), detector.sensors.find(pack.device)?.intervalUs);
     }
     detector.advance(id);
-    return { zones: device?.zones ?? [], tookMs };
+    return { deviceZones: device?.zones ?? [], tookMs };
   }
 
-  /** As an alert would go, and beside them. */
-  async #passOn(proof: string): Promise<void> {
+  /** Acknowledges a health probe. It goes through the same publisher as alerts. */
+  async #ackProbe(nonce: string): Promise<void> {
     const channel = channelIn(this.#connections.redis, redisChannels.probes);
-    await this.#prove([redisKeys.lastProbeNonce], [proof, PROOF_KEPT_S, channel]);
+    await this.#ackProbeScript([redisKeys.lastProbeNonce], [nonce, PROBE_TTL_S, channel]);
   }
 
-  async #dismissUnwatched({ shard, detection, telling }: ShardWork, nowUs: number): Promise<void> {
+  async #cancelForDisabledDevices({ shard, detection, publisher }: ShardWork, nowUs: number): Promise<void> {
     const { changes } = this.#registry;
-    if (detection.lookedUpAt === changes) return;
+    if (detection.checkedRegistryVersion === changes) return;
     const { detector, token } = detection;
     const rules = await this.#registry.rules();
-    const caused = await detector.dismissUnwatched(nowUs, rules, (id) => this.#registry.device(id));
-    telling.tell({ lease: shard, token }, caused, undefined);
-    detection.lookedUpAt = changes;
+    const caused = await detector.cancelForDisabledDevices(nowUs, rules, (id) => this.#registry.device(id));
+    publisher.publish({ lease: shard, token }, caused, undefined);
+    detection.checkedRegistryVersion = changes;
   }
 
-  /** Whether time or other rules can change anything. */
-  #mayChange(detector: ShardDetector): boolean {
+  /** Whether any timer is pending or the rules have changed. */
+  #hasPendingWork(detector: ShardDetector): boolean {
     const rules = this.#registry.rules();
-    return rules instanceof Promise || detector.mayChange(rules);
+    return rules instanceof Promise || detector.hasPendingWork(rules);
   }
 
-  async #advanceTime({ shard, detection, telling }: ShardWork, heardUpToUs: number): Promise<void> {
+  async #advanceTime({ shard, detection, publisher }: ShardWork, completeUpToUs: number): Promise<void> {
     const { detector, token } = detection;
     const rules = await this.#registry.rules();
-    if (!detector.mayChange(rules)) return;
-    detector.states.downtime = this.#downtime.at(heardUpToUs);
-    const caused = await detector.advanceTime(heardUpToUs, rules, (id) => this.#registry.device(id));
-    telling.tell({ lease: shard, token }, caused, undefined);
+    if (!detector.hasPendingWork(rules)) return;
+    detector.states.downtime = this.#downtime.at(completeUpToUs);
+    const caused = await detector.advanceTime(completeUpToUs, rules, (id) => this.#registry.device(id));
+    publisher.publish({ lease: shard, token }, caused, undefined);
   }
 }

@@ -6,54 +6,57 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineScript, type Script } from '../../../platform/redis/script.ts';
 import type { RuleTimes } from './rule-times.ts';
 
-/** Where detection stands in a shard. */
-export interface DetectPlace {
+/** Detection's position in one shard's log. */
+export interface DetectPosition {
   readonly shard: number;
-  /** The last entry evaluated. */
+  /** Id of the last evaluated entry. */
   readonly position: string;
-  /** Since when this worker has the shard, by the monotonic clock. */
+  /** Monotonic time at which the shard's lease was acquired. */
   readonly sinceMs: number;
 }
 
-/** What was left behind by a worker that died has to be caught up with first: that is no reason to refuse devices. */
-const SILENT_MS = 10_000;
-/** A worker that stops reporting is not there. Its event loop may stand still for a moment. */
-const HOLDS_MS = 2000;
+/** No lag is reported for this long after a takeover: a dead worker's backlog is no reason to reject devices. */
+const TAKEOVER_GRACE_MS = 10_000;
+/** Reports expire, so that a dead worker's report disappears. The TTL allows for a brief event-loop stall. */
+const REPORT_TTL_MS = 2000;
 
 const lagsSchema = z.array(z.number());
 
-/** Tells ingest how far detection is behind, so that it promises no more than can be watched. */
+/** Reports detection lag to ingest, so that ingest accepts no more than the rules can evaluate. */
 export class LagReports {
   readonly #redis: Redis;
   readonly #report: Script;
-  readonly #places: () => Iterable<DetectPlace>;
+  readonly #positions: () => Iterable<DetectPosition>;
   readonly #times: Pick<RuleTimes, 'look' | 'of'>;
-  #longestMs = 0;
+  #maxLagMs = 0;
 
-  constructor(redis: Redis, places: () => Iterable<DetectPlace>, times: Pick<RuleTimes, 'look' | 'of'>) {
+  constructor(redis: Redis, positions: () => Iterable<DetectPosition>, times: Pick<RuleTimes, 'look' | 'of'>) {
     this.#redis = redis;
     this.#report = defineScript(redis, 'ttReportLag', 'report-lag.lua', import.meta.url);
-    this.#places = places;
+    this.#positions = positions;
     this.#times = times;
   }
 
-  /** Of all shards of this worker at the last report, milliseconds. */
-  get longestMs(): number {
-    return this.#longestMs;
+  /** Largest lag among this worker's shards at the last report, in milliseconds. */
+  get maxLagMs(): number {
+    return this.#maxLagMs;
   }
 
   async send(): Promise<void> {
-    const heldSinceMs = performance.now() - SILENT_MS;
+    const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
     this.#times.look();
-    const places = [...this.#places()].filter(({ sinceMs }) => sinceMs <= heldSinceMs);
-    const lags = await Promise.all(askedTogether(this.#redis, places).map((part) => this.#tell(part)));
-    this.#longestMs = Math.max(0, ...lags.flat());
+    const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
+    const lags = await Promise.all(askedTogether(this.#redis, positions).map((part) => this.#reportBatch(part)));
+    this.#maxLagMs = Math.max(0, ...lags.flat());
   }
 
-  async #tell(places: readonly DetectPlace[]): Promise<readonly number[]> {
+  async #reportBatch(positions: readonly DetectPosition[]): Promise<readonly number[]> {
     const reply = await this.#report(
-      places.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
-      [HOLDS_MS, ...places.flatMap(({ shard, position }) => [position, formatRuleEngineLoad(this.#times.of(shard))])],
+      positions.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
+      [
+        REPORT_TTL_MS,
+        ...positions.flatMap(({ shard, position }) => [position, formatRuleEngineLoad(this.#times.of(shard))]),
+      ],
     );
     return lagsSchema.parse(reply);
   }

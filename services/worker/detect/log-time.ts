@@ -7,8 +7,8 @@ const SCRIPT = readScript('log-time.lua', import.meta.url);
 const replySchema = z.tuple([z.coerce.number(), z.coerce.number()]);
 
 /**
- * By the clock that gives the entries of a shard their ids, Unix microseconds. It is sent as it is, not by its hash: a server that
- * did not know it would answer after what was asked next.
+ * Reads the clock that assigns a shard's entry ids, Unix microseconds. Uses EVAL, not EVALSHA: a NOSCRIPT retry would
+ * be answered after the next command.
  */
 export async function readLogTime(redis: Redis, shard: number): Promise<number> {
   const [seconds, microseconds] = replySchema.parse(await redis.eval(SCRIPT, 1, redisKeys.detect(shard)));

@@ -3,17 +3,17 @@ import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { RegistryView } from './registry-view.ts';
 
 export interface LoggedPack {
-  /** Of the entry. */
+  /** Id of the stream entry. */
   readonly id: string;
-  /** Undefined for one that this version cannot read. */
+  /** Undefined if this release cannot parse the entry. */
   readonly pack: AdmittedPack | undefined;
 }
 
 const parse = ({ id, fields }: StreamEntry): LoggedPack => ({ id, pack: parseLogEntry(fields) });
 
 /**
- * Parses each entry when its turn has come, as long as devices are known. After a change of the registry none is: with the first
- * one all that follow are asked for, or rules would wait for Redis once for each.
+ * Parses entries lazily while their devices are cached. At the first cache miss (as after a registry change),
+ * prefetches the devices of all remaining entries, to avoid one Redis round trip each.
  */
 export function* readPacks(
   entries: readonly StreamEntry[],
@@ -21,7 +21,7 @@ export function* readPacks(
 ): Generator<LoggedPack> {
   for (const [index, entry] of entries.entries()) {
     const logged = parse(entry);
-    if (logged.pack === undefined || registry.expect(logged.pack.device) === 'known') {
+    if (logged.pack === undefined || registry.expect(logged.pack.device) === 'cached') {
       yield logged;
       continue;
     }

@@ -15,18 +15,18 @@ import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';
 import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
 const MAX_DEVICES = 100_000;
-/** Records in one question. Larger ones hold Redis up. */
+/** Maximum device records per HMGET. Larger batches block Redis. */
 const MAX_BATCH = 64;
 
-/** Devices and rules as detection sees them: from the projection in Redis, never from the database. */
+/** Cached view of devices and rules for detection. It reads the projection in Redis, never the database. */
 export class RegistryView {
   readonly #redis: Redis;
   readonly #log: Logger;
   readonly #devices: ProjectionCache<DeviceRecord>;
   #rules: RuleIndex | undefined;
-  /** What was read last. */
+  /** The last loaded rules, with their source text for comparison. */
   #newest: { readonly text: string; readonly rules: RuleIndex } | undefined;
-  /** Grows with each change: what was read before one is of yesterday. */
+  /** Incremented on every registry change. A load that started before a change is not cached. */
   #changes = 0;
 
   constructor(redis: Redis, log: Logger) {
@@ -44,7 +44,7 @@ export class RegistryView {
     this.#devices = new ProjectionCache({ read, maxKnown: MAX_DEVICES });
   }
 
-  /** Another number when something may have changed since. */
+  /** A counter that changes whenever the registry may have changed. */
   get changes(): number {
     return this.#changes;
   }
@@ -53,15 +53,17 @@ export class RegistryView {
     return this.#devices.find(id);
   }
 
-  /** It is needed soon: devices that are asked for together cost one question to Redis. Whoever needs it then meets a failure. */
-  expect(id: string): 'known' | 'asked' {
+  /**
+   * Starts loading a device. Concurrent prefetches share one Redis call. A failure surfaces in the later `device` call.
+   */
+  expect(id: string): 'cached' | 'loading' {
     const found = this.#devices.find(id);
-    if (!(found instanceof Promise)) return 'known';
+    if (!(found instanceof Promise)) return 'cached';
     found.catch(() => undefined);
-    return 'asked';
+    return 'loading';
   }
 
-  /** Answers at once when they are known. */
+  /** Returns synchronously when the rules are cached. */
   rules(): RuleIndex | Promise<RuleIndex> {
     return this.#rules ?? this.#readRules();
   }
@@ -73,7 +75,8 @@ export class RegistryView {
     const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
     const areas = fenced.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...fenced);
     const text = JSON.stringify([records, fenced, areas]);
-    // Devices change more often than rules do, and who follows rules looks at all states.
+    // Reuse the index if the rules are unchanged: devices change far more often, and a new index makes detection scan
+    // all states.
     const rules = this.#newest?.text === text ? this.#newest.rules : new RuleIndex(read, readZones(fenced, areas));
     this.#newest = { text, rules };
     if (changes === this.#changes) this.#rules = rules;
@@ -90,7 +93,7 @@ export class RegistryView {
     this.#rules = undefined;
   }
 
-  /** One that this version cannot read, as after going back to it, keeps no other from being evaluated. */
+  /** A rule that this release cannot parse, as after a rollback, must not stop the others from being evaluated. */
   #readRule(id: string, json: string): Rule | undefined {
     try {
       return parseRuleRecord(json);
@@ -108,7 +111,7 @@ export class RegistryView {
     return await read();
   }
 
-  /** Where the projection is lost, every device is unknown: its readings have to wait, and its alerts have to stay. */
+  /** If the projection is lost, every device looks deleted. Throw, so that readings wait and alerts stay active. */
   async #requireProjection(): Promise<void> {
     if ((await this.#redis.exists(redisKeys.registryVersion)) === 0) {
       throw new Error('the registry is not projected yet: detection waits for it');

@@ -1,64 +1,67 @@
 import type { RuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
 
-/** A pack that takes rules less than this is judged by its size. */
-const MUCH_US = 1000;
-/** Of a shard; the most expensive ones. */
-const MOST_DEVICES = 16;
-/** Part that the newest pack of a device has in what is said of it. */
-const NEWEST = 0.3;
-/** Over which it is measured how busy rules are. */
-const MEMORY_MS = 500;
+/** Messages that take less rule time than this are not tracked; ingest estimates their cost from their size. */
+const MIN_TRACKED_US = 1000;
+/** Only this many of the most expensive devices are reported per shard. */
+const MAX_DEVICES = 16;
+/** Weight of the newest message in a device's moving average. */
+const SMOOTHING = 0.3;
+/** Time constant of the moving average of rule utilisation. */
+const UTILISATION_WINDOW_MS = 500;
 
 interface Cost {
-  /** Undefined after the first pack. */
+  /** Moving average of the rule time; undefined until the second message. */
   readonly us: number | undefined;
   readonly newestUs: number;
 }
 
-/** What packs take rules: with 60 rules for a metric, a small pack takes longer than a large one that no rule looks at. */
+/**
+ * Measures rule time per device. Size alone is a poor estimate: with 60 rules on a metric, a small message costs more
+ * than a large one that no rule reads.
+ */
 export class RuleTimes {
   readonly #costs = new Map<number, Map<string, Cost>>();
   #workedMs = 0;
   #busy = 0;
-  #lookedAtMs = performance.now();
+  #sampledAtMs = performance.now();
 
-  note(shard: number, device: string, ms: number): void {
+  record(shard: number, device: string, ms: number): void {
     this.#workedMs += ms;
     const costs = this.#costs.get(shard) ?? new Map<string, Cost>();
     this.#costs.set(shard, costs);
     const newestUs = ms * 1000;
-    if (newestUs < MUCH_US) {
+    if (newestUs < MIN_TRACKED_US) {
       costs.delete(device);
       return;
     }
     const before = costs.get(device);
-    // One alone may have waited for a processor.
+    // Use the smaller of two consecutive measurements, because one may include waiting for a CPU.
     const us = before && Math.min(before.newestUs, newestUs);
     costs.set(device, {
-      us: before?.us === undefined || us === undefined ? us : before.us + NEWEST * (us - before.us),
+      us: before?.us === undefined || us === undefined ? us : before.us + SMOOTHING * (us - before.us),
       newestUs,
     });
   }
 
-  /** Before the shards are asked for one after the other. */
+  /** Updates the utilisation. Call once before reading the shards with `of`. */
   look(nowMs = performance.now()): void {
-    const passedMs = nowMs - this.#lookedAtMs;
+    const passedMs = nowMs - this.#sampledAtMs;
     if (passedMs <= 0) return;
-    const kept = Math.exp(-passedMs / MEMORY_MS);
-    this.#busy = kept * this.#busy + (1 - kept) * Math.min(1, this.#workedMs / passedMs);
+    const decay = Math.exp(-passedMs / UTILISATION_WINDOW_MS);
+    this.#busy = decay * this.#busy + (1 - decay) * Math.min(1, this.#workedMs / passedMs);
     this.#workedMs = 0;
-    this.#lookedAtMs = nowMs;
+    this.#sampledAtMs = nowMs;
   }
 
   of(shard: number): RuleEngineLoad {
     const known = [...(this.#costs.get(shard) ?? [])].flatMap(([device, { us }]) =>
       us === undefined ? [] : [[device, us] as const],
     );
-    return { busy: this.#busy, packUs: new Map(known.sort(([, a], [, b]) => b - a).slice(0, MOST_DEVICES)) };
+    return { busy: this.#busy, packUs: new Map(known.sort(([, a], [, b]) => b - a).slice(0, MAX_DEVICES)) };
   }
 
-  /** Somebody else has it. */
-  leave(shard: number): void {
+  /** Drops the costs of a shard that another worker now owns. */
+  dropShard(shard: number): void {
     this.#costs.delete(shard);
   }
 }

@@ -17,10 +17,14 @@ import {
   updatedPresence,
   type ArrivedPack,
 } from '../../../core/detection/engine/detector.ts';
-import type { RuleReport } from '../../../core/detection/signal/ground-motion.ts';
+import type { RuleMotionReport } from '../../../core/detection/signal/ground-motion.ts';
 import { withoutRetainedReadings } from '../../../core/detection/engine/clock-correction.ts';
-import type { Heard, PlacedDevice } from '../../../core/detection/quorum/heard.ts';
-import { motionNewsOf, triggerNewsOf, type VotingDevice } from '../../../core/detection/quorum/trigger-of.ts';
+import type { Presence, LocatedDevice } from '../../../core/detection/quorum/presence.ts';
+import {
+  motionMessageOf,
+  triggerMessageOf,
+  type VotingDevice,
+} from '../../../core/detection/quorum/trigger-messages.ts';
 import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/evaluate.ts';
@@ -39,63 +43,65 @@ import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-
 import { causeAt } from '../alerts/cause-at.ts';
 import type { TriggerRequest } from '../triggers/trigger-log.ts';
 
-/** Of one rule and device at one reading. */
-const PLACES = 4096;
-/** Causes that are none of readings, behind all that an entry can have. */
-const BY_TIME = 1e12;
-/** So that they stay behind those of readings. */
-const LONGEST_BEFORE_MS = 200_000_000;
+/** Cause indexes reserved for the transitions of one rule and device at one reading. */
+const CAUSES_PER_READING = 4096;
+/** Offset of the cause index of timer-driven transitions, so that they sort after all readings of an entry. */
+const TIMER_CAUSE_OFFSET = 1e12;
+/** Bounds how far a timer's due time may precede the entry, so that its cause index stays above those of readings. */
+const MAX_TIMER_LEAD_MS = 200_000_000;
 
-/** What one entry causes, each in order. */
-export interface Caused {
+/** The transitions and triggers to publish, each in order. */
+export interface DetectionOutput {
   readonly transitions: readonly TransitionRequest[];
   readonly triggers: readonly TriggerRequest[];
 }
 
-/** What was known when this detector began. */
-export interface KnownBefore {
-  /** Alerts of the shard, as `<rule>|<device>`, also those that went out after the checkpoint. */
+/** State read from Redis on takeover, in addition to the checkpoint. */
+export interface TakeoverState {
+  /** The shard's active alerts as `<rule>|<device>`, including those raised after the checkpoint. */
   readonly active: ReadonlySet<string>;
-  /** Those that were taken back: what they were about may go on. */
+  /** Alerts that were cancelled. Their condition may still hold. */
   readonly cancelled: ReadonlySet<string>;
-  /** Nobody but the checkpoint knows whether such a rule is raised. */
+  /** Trigger rules have no alerts, so only the checkpoint says whether they are raised. */
   readonly emitsTriggers: (rule: string) => boolean;
-  /** By contracts/redis/presence.ts. */
-  readonly heard: ReadonlyMap<string, Heard>;
-  /** By device. */
+  /** Presence records, keyed as in contracts/redis/presence.ts. */
+  readonly presence: ReadonlyMap<string, Presence>;
+  /** Sensor health states, by device. */
   readonly sensors?: ReadonlyMap<string, SensorState> | undefined;
 }
 
-export const NOTHING_CAUSED: Caused = { transitions: [], triggers: [] };
+export const NO_OUTPUT: DetectionOutput = { transitions: [], triggers: [] };
 
 type DeviceLookup = (id: string) => Promise<DeviceRecord | undefined> | DeviceRecord | undefined;
 
-/** Nothing begins about a device that is disabled, and what is raised about it is taken back. */
-export function isWatched(device: DeviceRecord | undefined): device is DeviceRecord {
+/** Rules run only for devices that exist and are enabled. Alerts of other devices are cancelled. */
+export function isEnabledDevice(device: DeviceRecord | undefined): device is DeviceRecord {
   return device?.disabled === false;
 }
 
-/** Evaluates the readings of one shard in the order of its log. Holds the state of every rule and device of the shard. */
+/** Evaluates the readings of one shard in log order. Holds the state of every rule and device of the shard. */
 export class ShardDetector {
   readonly #detector: Detector;
-  readonly #heard: Map<string, Heard>;
-  readonly #heardAnew = new Set<string>();
-  /** Active alerts of which nothing has been said since this detector began. */
-  readonly #unexplained: Set<string>;
+  readonly #presence: Map<string, Presence>;
+  readonly #changedPresence = new Set<string>();
+  /** Active alerts for which this detector has not produced a transition since the takeover. */
+  readonly #unconfirmedAlerts: Set<string>;
   #position: string;
-  /** Up to here nothing has come that is not evaluated, Unix microseconds by the clock of the log. */
-  #passedUs = -Infinity;
+  /** Log time (Unix microseconds) up to which every entry has been evaluated. */
+  #evaluatedUpToUs = -Infinity;
 
-  constructor(checkpoint: DetectCheckpoint, { active, cancelled, emitsTriggers, heard, sensors }: KnownBefore) {
-    this.#heard = new Map(heard);
+  constructor(checkpoint: DetectCheckpoint, { active, cancelled, emitsTriggers, presence, sensors }: TakeoverState) {
+    this.#presence = new Map(presence);
     this.#position = checkpoint.position;
     const states = new RuleStates(
       [...checkpoint.states].map(([key, state]) => [
         key,
-        emitsTriggers(key.slice(0, key.indexOf('|'))) || active.has(key) ? state : asOver(state, cancelled.has(key)),
+        emitsTriggers(key.slice(0, key.indexOf('|'))) || active.has(key)
+          ? state
+          : asNotRaised(state, cancelled.has(key)),
       ]),
     );
-    this.#unexplained = new Set(active);
+    this.#unconfirmedAlerts = new Set(active);
     this.#detector = new Detector(states, checkpoint.clocks, new SensorMonitors(sensors), checkpoint.monitors);
   }
 
@@ -107,17 +113,23 @@ export class ShardDetector {
     return this.#detector.sensors;
   }
 
-  /** The last entry evaluated. */
+  /** Id of the last evaluated entry. */
   get position(): string {
     return this.#position;
   }
 
   /**
-   * What the entry causes.
+   * Evaluates one log entry.
    *
-   * @param nowUs when it is evaluated: only rules that emit triggers pass over what has become old since it came
+   * @param nowUs evaluation time. Only trigger rules skip readings that have become old since they arrived.
    */
-  evaluate(entryId: string, pack: AdmittedPack, device: DeviceRecord, rules: RuleIndex, nowUs: number): Caused {
+  evaluate(
+    entryId: string,
+    pack: AdmittedPack,
+    device: DeviceRecord,
+    rules: RuleIndex,
+    nowUs: number,
+  ): DetectionOutput {
     const target = targetOf(device);
     const readings = inTimeOrder(numericReadingsOf(pack));
     const positions = inTimeOrder(positionReadingsOf(pack));
@@ -133,90 +145,91 @@ export class ShardDetector {
       isMobile: device.class === 'mobile',
     };
     const { timed, caused, reports } = this.#detector.receive(target, rules, arrived);
-    this.#hear(device, arrived, rules);
-    if (timed.length + caused.length + reports.length === 0) return NOTHING_CAUSED;
-    const told = caused.map(({ rule, transition, index, place }) => {
-      // Positions are behind all readings, because the places of those in the pack are causes already.
+    this.#recordPresence(device, arrived, rules);
+    if (timed.length + caused.length + reports.length === 0) return NO_OUTPUT;
+    const transitionsWithCause = caused.map(({ rule, transition, index, place }) => {
+      // Positions rank after all readings, so that they do not shift the ranks that existing causes use.
       const rank = index < readings.length ? index : pack.metric.length + index - readings.length;
-      return { rule, transition, device, cause: causeAt(entryId, rank * PLACES + place) };
+      return { rule, transition, device, cause: causeAt(entryId, rank * CAUSES_PER_READING + place) };
     });
-    const { transitions, triggers } = this.#tell(
-      [...timed.map((each) => ({ ...each, device, cause: this.#causeByTime(each) })), ...told],
+    const { transitions, triggers } = this.#output(
+      [...timed.map((each) => ({ ...each, device, cause: this.#timerCause(each) })), ...transitionsWithCause],
       pack.received_us,
     );
     return { transitions, triggers: [...triggers, ...motionRequests(entryId, device, reports, pack.received_us)] };
   }
 
   /**
-   * The log has been read to its end, and time has passed: all that the worker before this one had evaluated was evaluated again,
-   * and has explained its alerts. Of those that are left all that is known is that they are active.
+   * Call once the log has been read to its end. The replay has by then reproduced the previous owner's transitions; the
+   * remaining active alerts are adopted as raised.
    */
   catchUp(rules: RuleIndex): void {
-    for (const key of this.#unexplained) this.#detector.states.assumeRaised(key, rules);
-    this.#unexplained.clear();
+    for (const key of this.#unconfirmedAlerts) this.#detector.states.assumeRaised(key, rules);
+    this.#unconfirmedAlerts.clear();
   }
 
-  /** Whether time or these rules can change anything. */
-  mayChange(rules: RuleIndex): boolean {
+  /** Whether any timer is pending or the rules have changed. */
+  hasPendingWork(rules: RuleIndex): boolean {
     return this.#detector.states.hasPendingWork(rules);
   }
 
   /**
-   * What time alone causes at the devices that have not been heard of since; nobody knows more of them before the next entry.
+   * Applies rule changes and fires the timers that are due.
    *
-   * @param logUs by the clock of the log: all that was appended by then has been evaluated
+   * @param logUs log time up to which every entry has been evaluated
    */
-  async advanceTime(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<Caused> {
-    this.#passedUs = Math.max(this.#passedUs, logUs - ARRIVAL_GRACE_US);
-    const passing = this.#detector.advanceTime(rules, this.#passedUs);
+  async advanceTime(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<DetectionOutput> {
+    this.#evaluatedUpToUs = Math.max(this.#evaluatedUpToUs, logUs - ARRIVAL_GRACE_US);
+    const passing = this.#detector.advanceTime(rules, this.#evaluatedUpToUs);
     let step = passing.next();
     while (step.done !== true) {
       const device = await deviceOf(step.value);
-      step = passing.next(isWatched(device) ? targetOf(device) : undefined);
+      step = passing.next(isEnabledDevice(device) ? targetOf(device) : undefined);
     }
-    const told: ToldCause[] = [];
+    const transitionsWithCause: TransitionWithCause[] = [];
     for (const each of step.value) {
       const device = (await deviceOf(each.device)) ?? unknownDevice(each.device);
-      told.push({ ...each, device, cause: this.#causeByTime(each) });
+      transitionsWithCause.push({ ...each, device, cause: this.#timerCause(each) });
     }
-    return this.#tell(told, undefined);
+    return this.#output(transitionsWithCause, undefined);
   }
 
-  /** The registry has changed: what is raised about devices that nobody watches any more is taken back. */
-  async dismissUnwatched(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<Caused> {
+  /** Cancels the alerts of devices that have been disabled or deleted. Call after a registry change. */
+  async cancelForDisabledDevices(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<DetectionOutput> {
     const { states } = this.#detector;
     const found = await Promise.all(
       states.raisedDevices.map(async (id) => ({ id, device: (await deviceOf(id)) ?? unknownDevice(id) })),
     );
-    const told = found.flatMap(({ id, device }) =>
-      isWatched(device)
+    const transitionsWithCause = found.flatMap(({ id, device }) =>
+      isEnabledDevice(device)
         ? []
-        : states.removeDevice(id, rules, logUs).map((each) => ({ ...each, device, cause: this.#causeByTime(each) })),
+        : states.removeDevice(id, rules, logUs).map((each) => ({ ...each, device, cause: this.#timerCause(each) })),
     );
-    return this.#tell(told, undefined);
+    return this.#output(transitionsWithCause, undefined);
   }
 
-  #tell(caused: readonly ToldCause[], receivedUs: number | undefined): Caused {
-    if (this.#unexplained.size > 0) {
-      for (const { rule, device } of caused) this.#unexplained.delete(`${rule.id}|${device.id}`);
+  #output(caused: readonly TransitionWithCause[], receivedUs: number | undefined): DetectionOutput {
+    if (this.#unconfirmedAlerts.size > 0) {
+      for (const { rule, device } of caused) this.#unconfirmedAlerts.delete(`${rule.id}|${device.id}`);
     }
-    return tell(caused, receivedUs);
+    return toOutput(caused, receivedUs);
   }
 
-  /** Behind all that the entry at the position can have caused. */
-  #causeByTime({ place, dueUs }: TimedTransition): TransitionCause {
+  /** The cause of a timer-driven transition, which sorts after everything that the last evaluated entry caused. */
+  #timerCause({ place, dueUs }: TimedTransition): TransitionCause {
     const { entryMs, entrySeq } = causeAt(this.#position, 0);
-    // The entry may be up to a second newer, and more where a rule has changed: each has a place of its own all the same.
-    const sinceMs = Math.max(-LONGEST_BEFORE_MS, dueUs / 1000 - entryMs);
-    return { entryMs, entrySeq, index: BY_TIME + Math.floor(sinceMs * PLACES) + place };
+    // The entry may be up to a second newer than the due time, or more after a rule change. Each due time still gets
+    // its own index.
+    const sinceMs = Math.max(-MAX_TIMER_LEAD_MS, dueUs / 1000 - entryMs);
+    return { entryMs, entrySeq, index: TIMER_CAUSE_OFFSET + Math.floor(sinceMs * CAUSES_PER_READING) + place };
   }
 
-  /** Called when the entry is evaluated. What it caused has gone out before a checkpoint is kept. */
+  /** Call after an entry has been evaluated. Its transitions must be published before the next checkpoint. */
   advance(entryId: string): void {
     this.#position = entryId;
   }
 
-  /** What has changed since the last call, to be written. */
+  /** Returns the checkpoint fields that have changed since the last call. */
   takeCheckpoint(): Record<string, string> {
     return formatDetectCheckpoint({
       position: this.#position,
@@ -226,64 +239,64 @@ export class ShardDetector {
     });
   }
 
-  /** Fields of who has been heard since the last call, by contracts/redis/presence.ts. */
-  takeHeard(): Record<string, string> {
+  /** Returns the presence fields that have changed since the last call: see contracts/redis/presence.ts. */
+  takeChangedPresence(): Record<string, string> {
     const fields: Record<string, string> = {};
-    for (const field of this.#heardAnew) {
-      const heard = this.#heard.get(field);
-      if (heard !== undefined) fields[field] = formatPresence(heard);
+    for (const field of this.#changedPresence) {
+      const presence = this.#presence.get(field);
+      if (presence !== undefined) fields[field] = formatPresence(presence);
     }
-    this.#heardAnew.clear();
+    this.#changedPresence.clear();
     return fields;
   }
 
-  #hear(device: DeviceRecord, pack: ArrivedPack, rules: RuleIndex): void {
-    // A stuck sensor would count as a witness that felt nothing.
+  #recordPresence(device: DeviceRecord, pack: ArrivedPack, rules: RuleIndex): void {
+    // A stuck sensor would count as an online station that did not trigger.
     if (this.sensors.of(device.id).isStuck) return;
-    const hearing = triggerActivityOf(targetOf(device), rules, pack);
-    const before = (rule: string): Heard | undefined => this.#heard.get(presenceField(rule, device.id));
-    for (const [rule, heard] of updatedPresence(placedDeviceOf(device), hearing, pack.seenUs, before)) {
+    const activity = triggerActivityOf(targetOf(device), rules, pack);
+    const before = (rule: string): Presence | undefined => this.#presence.get(presenceField(rule, device.id));
+    for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
       const field = presenceField(rule, device.id);
-      this.#heard.set(field, heard);
-      this.#heardAnew.add(field);
+      this.#presence.set(field, presence);
+      this.#changedPresence.add(field);
     }
   }
 }
 
-/** One that is not in the registry any more. */
+/** Placeholder for a device that has been deleted from the registry. */
 function unknownDevice(id: string): DeviceRecord {
-  const nowhere = { site: null, owner: null, position: null, zones: [], tags: [] };
-  return { id, class: '', disabled: true, ...nowhere, status: 'Actual', keys: new Map(), metrics: new Map() };
+  const unassigned = { site: null, owner: null, position: null, zones: [], tags: [] };
+  return { id, class: '', disabled: true, ...unassigned, status: 'Actual', keys: new Map(), metrics: new Map() };
 }
 
-/** A device without a position has no vote. */
-function placedDeviceOf({ id, site, owner, position }: DeviceRecord): PlacedDevice | undefined {
+/** A device without a position cannot take part in a quorum. */
+function locatedDeviceOf({ id, site, owner, position }: DeviceRecord): LocatedDevice | undefined {
   return position === null
     ? undefined
     : { device: id, site, owner, position: { lat: position.lat, lon: position.lon } };
 }
 
 function votingDeviceOf(device: DeviceRecord): VotingDevice | undefined {
-  const placed = placedDeviceOf(device);
-  return placed && { ...placed, zones: device.zones, status: device.status, isMobile: device.class === 'mobile' };
+  const located = locatedDeviceOf(device);
+  return located && { ...located, zones: device.zones, status: device.status, isMobile: device.class === 'mobile' };
 }
 
-/** A rule that reports this way has no transition in the entry, so the entry's first cause is free. */
+/** A rule with a standalone motion report has no transition in the entry, so cause index 0 is free. */
 function motionRequests(
   entryId: string,
   device: DeviceRecord,
-  reports: readonly RuleReport[],
+  reports: readonly RuleMotionReport[],
   receivedUs: number,
 ): readonly TriggerRequest[] {
   const voter = votingDeviceOf(device);
   if (voter === undefined) return [];
   return reports.map(({ rule, motion }) => ({
     cause: causeAt(entryId, 0),
-    logged: { news: motionNewsOf('', rule, voter, motion), receivedUs },
+    logged: { news: motionMessageOf('', rule, voter, motion), receivedUs },
   }));
 }
 
-/** A part of the thumbprint tells one key of a device from another. */
+/** A prefix of the thumbprint is enough to tell a device's keys apart. */
 function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClock {
   return { key: key.slice(0, 8), nonce, createdUs };
 }
@@ -292,38 +305,44 @@ function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTarget {
   return { device: id, zones, tags, status };
 }
 
-interface ToldCause extends Pick<CausedTransition, 'rule' | 'transition'> {
+interface TransitionWithCause extends Pick<CausedTransition, 'rule' | 'transition'> {
   readonly device: DeviceRecord;
   readonly cause: TransitionCause;
 }
 
-/** @param receivedUs of the pack that caused them, Unix microseconds */
-function tell(caused: readonly ToldCause[], receivedUs: number | undefined): Caused {
-  if (caused.length === 0) return NOTHING_CAUSED;
+/** @param receivedUs when the causing message was received, Unix microseconds */
+function toOutput(caused: readonly TransitionWithCause[], receivedUs: number | undefined): DetectionOutput {
+  if (caused.length === 0) return NO_OUTPUT;
   return {
     transitions: caused
       .filter(({ rule }) => rule.emits === 'alert')
-      .map(({ rule, transition, device, cause }) => ({ cause, transition: describe(rule, device, transition) })),
+      .map(({ rule, transition, device, cause }) => ({
+        cause,
+        transition: toAlertTransition(rule, device, transition),
+      })),
     triggers: caused
       .filter(({ rule }) => rule.emits === 'trigger')
       .flatMap(({ rule, transition, device, cause }) => {
         const voter = votingDeviceOf(device);
         if (voter === undefined) return [];
-        const news = triggerNewsOf('', rule.id, voter, transition);
+        const news = triggerMessageOf('', rule.id, voter, transition);
         const logged = { news, receivedUs: receivedUs ?? transition.atUs };
         return [{ cause, logged }];
       }),
   };
 }
 
-/** Its alert is not active: it may be raised by the next reading, unless nobody was to be told, or somebody took it back. */
-function asOver(state: SavedRuleState, isCancelled: boolean): SavedRuleState {
+/**
+ * Resets a restored state whose alert is not active, so that the next reading can raise it. Suppressed, withheld and
+ * cancelled alerts stay as they are.
+ */
+function asNotRaised(state: SavedRuleState, isCancelled: boolean): SavedRuleState {
   const isWithheld = state.late?.catchUp?.excursion !== undefined;
   if (!state.raised || state.held === true || isWithheld || isCancelled) return state;
   return { ...(state.kind === 'absence' ? state : withoutRetainedReadings(state)), raised: false };
 }
 
-export function describe(
+export function toAlertTransition(
   rule: DeviceRule,
   device: DeviceRecord,
   transition: RuleTransition,

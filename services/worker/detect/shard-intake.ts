@@ -8,35 +8,37 @@ import {
 } from '../../../contracts/redis/ingest-counts.ts';
 import { updateLastSeen, type LastSeen } from '../../../core/telemetry/last-seen.ts';
 
-/** What waited longer is counted as if it had come then: older quarters are closed. */
-const LONGEST_WAIT_MS = 5 * 3_600_000;
-/** In which nothing is counted any more. */
-const FORGET_AFTER_S = 6 * 3600;
+/**
+ * A message that waited longer is counted as if it had arrived this long ago, because older quarter-hours are closed.
+ */
+const MAX_BACKDATING_MS = 5 * 3_600_000;
+/** Quarter-hours older than this are dropped from memory. */
+const RETENTION_S = 6 * 3600;
 
-/** Fields to their values. */
+/** Changed Redis hash fields with their values. */
 export interface ChangedIntake {
   readonly contacts: ReadonlyMap<string, string>;
-  readonly figures: ReadonlyMap<string, string>;
+  readonly statistics: ReadonlyMap<string, string>;
 }
 
 /**
- * Counts what has come in a shard, and when each device was heard. It is kept together with the place in the log up to which it was
- * counted: what is read again after a crash is not counted twice.
+ * Counts a shard's messages and readings, and records when each device was last seen. It is checkpointed together with
+ * the log position, so entries that are replayed after a crash are not counted twice.
  */
 export class ShardIntake {
   readonly #contacts: Map<string, LastSeen>;
-  readonly #figures: Map<string, IngestCounts>;
-  readonly #heard = new Set<string>();
-  readonly #counted = new Set<string>();
+  readonly #statistics: Map<string, IngestCounts>;
+  readonly #changedContacts = new Set<string>();
+  readonly #changedStatistics = new Set<string>();
 
-  constructor(contacts: Map<string, LastSeen>, figures: Map<string, IngestCounts>) {
+  constructor(contacts: Map<string, LastSeen>, statistics: Map<string, IngestCounts>) {
     this.#contacts = contacts;
-    this.#figures = figures;
+    this.#statistics = statistics;
   }
 
   /**
-   * @param zones    of the device that sent it
-   * @param periodUs its learned reporting interval
+   * @param zones the sending device's zones
+   * @param periodUs the device's learned reporting interval
    */
   count(pack: AdmittedPack, zones: readonly string[], nowMs: number, periodUs: number | undefined): void {
     const { device, received_us: receivedUs, time_us: times } = pack;
@@ -46,39 +48,39 @@ export class ShardIntake {
       device,
       updateLastSeen(this.#contacts.get(device), { receivedUs, newestUs, readings: times.length, periodUs }),
     );
-    this.#heard.add(device);
+    this.#changedContacts.add(device);
 
-    const fromS = quarterHourStartS(Math.max(receivedUs / 1000, nowMs - LONGEST_WAIT_MS));
+    const fromS = quarterHourStartS(Math.max(receivedUs / 1000, nowMs - MAX_BACKDATING_MS));
     const field = ingestCountsField(fromS, zones);
-    const before = this.#figures.get(field);
-    if (before === undefined) this.#forgetClosed(fromS);
-    this.#figures.set(field, {
+    const before = this.#statistics.get(field);
+    if (before === undefined) this.#dropClosed(fromS);
+    this.#statistics.set(field, {
       fromS,
       zones,
       packs: (before?.packs ?? 0) + 1,
       readings: (before?.readings ?? 0) + times.length,
     });
-    this.#counted.add(field);
+    this.#changedStatistics.add(field);
   }
 
-  /** Since the last call. */
+  /** Returns the fields that have changed since the last call. */
   takeChanged(): ChangedIntake {
     const contacts = new Map<string, string>();
-    for (const device of this.#heard) {
+    for (const device of this.#changedContacts) {
       const contact = this.#contacts.get(device);
       if (contact !== undefined) contacts.set(device, formatContact(contact));
     }
-    const figures = new Map<string, string>();
-    for (const field of this.#counted) {
-      const intake = this.#figures.get(field);
-      if (intake !== undefined) figures.set(field, formatIngestCounts(intake));
+    const statistics = new Map<string, string>();
+    for (const field of this.#changedStatistics) {
+      const intake = this.#statistics.get(field);
+      if (intake !== undefined) statistics.set(field, formatIngestCounts(intake));
     }
-    this.#heard.clear();
-    this.#counted.clear();
-    return { contacts, figures };
+    this.#changedContacts.clear();
+    this.#changedStatistics.clear();
+    return { contacts, statistics };
   }
 
-  #forgetClosed(nowS: number): void {
-    for (const [field, { fromS }] of this.#figures) if (fromS < nowS - FORGET_AFTER_S) this.#figures.delete(field);
+  #dropClosed(nowS: number): void {
+    for (const [field, { fromS }] of this.#statistics) if (fromS < nowS - RETENTION_S) this.#statistics.delete(field);
   }
 }

@@ -1,6 +1,6 @@
 import type { StationEvidence } from '../../../contracts/api/alerts.ts';
-import { findCostOfSilence, type CostOfSilence } from '../../../core/detection/quorum/cost-of-silence.ts';
-import { explainNoVote, type NoVote, type Voted } from '../../../core/detection/quorum/no-vote.ts';
+import { estimateOfflineDelay, type OfflineDelay } from '../../../core/detection/quorum/offline-delay.ts';
+import { explainNoVote, type NoVoteReason, type QuorumOutcome } from '../../../core/detection/quorum/no-vote.ts';
 import type { FalseTriggers } from '../../../core/detection/quorum/quarantine.ts';
 import type { NearbyDevice } from './nearby-devices.ts';
 import type { QuorumAlertEvent } from './quorum-event.ts';
@@ -14,7 +14,7 @@ const MAX_TRIGGER_AGE_S = 60;
 export interface MissingTriggers {
   /** Why each station did not trigger, by device id. Triggered stations have no entry. */
   readonly noVotes: ReadonlyMap<string, NonNullable<StationEvidence['no_vote']>>;
-  readonly delay: CostOfSilence | undefined;
+  readonly delay: OfflineDelay | undefined;
 }
 
 /** Determines why nearby stations did not trigger, and how much offline stations delayed the alert. */
@@ -35,14 +35,14 @@ export async function explainMissingTriggers(
 ): Promise<MissingTriggers> {
   const onsets = new Map(event.votes.map(({ device, ms }) => [device, ms]));
   const voters = devices.filter(({ device }) => onsets.has(device));
-  const voted: Voted = {
+  const voted: QuorumOutcome = {
     raisedUs: raisedMs * 1000,
     sites: new Set(voters.flatMap(({ site }) => site ?? [])),
     owners: new Set(voters.flatMap(({ owner }) => owner ?? [])),
     falseTriggers,
   };
   const span = spanOfVotes(event);
-  const reasons = new Map<NearbyDevice, NoVote>();
+  const reasons = new Map<NearbyDevice, NoVoteReason>();
   for (const device of devices.filter((each) => !onsets.has(each.device))) {
     const presence = await reader.readPresence(device.device, metrics, span, MAX_TRIGGER_AGE_S);
     const wasSeenSince = device.heard_ms !== null && device.heard_ms >= span.fromMs;
@@ -81,15 +81,15 @@ function spanOfVotes({ votes, origin, span }: QuorumAlertEvent): TimeSpanMs {
 
 function offlineDelayOf(
   { rule, origin }: QuorumAlertEvent,
-  votes: Parameters<typeof findCostOfSilence>[0]['votes'],
-  offline: Parameters<typeof findCostOfSilence>[1],
-): CostOfSilence | undefined {
+  votes: Parameters<typeof estimateOfflineDelay>[0]['votes'],
+  offline: Parameters<typeof estimateOfflineDelay>[1],
+): OfflineDelay | undefined {
   if (origin === undefined || rule.wave === undefined) return undefined;
   const began = { position: origin, depthM: origin.depth_m, timeUs: origin.time_us };
-  return findCostOfSilence({ needed: rule.k, wave: rule.wave, origin: began, votes }, offline);
+  return estimateOfflineDelay({ needed: rule.k, wave: rule.wave, origin: began, votes }, offline);
 }
 
-function describe({ reason, sinceUs, behindMs }: NoVote): NonNullable<StationEvidence['no_vote']> {
+function describe({ reason, sinceUs, behindMs }: NoVoteReason): NonNullable<StationEvidence['no_vote']> {
   return {
     reason,
     since: sinceUs === undefined ? null : new Date(sinceUs / 1000).toISOString(),

@@ -10,7 +10,7 @@ export interface TriggerRequest {
   readonly logged: LoggedTrigger;
 }
 
-/** The stream of triggers: each cause gives one, however often the log is evaluated. */
+/** Appends to the trigger stream. Each cause is appended once, however often the log is replayed. */
 export class TriggerLog {
   readonly #append: Script;
   readonly #raiseFence: Script;
@@ -20,13 +20,13 @@ export class TriggerLog {
     this.#raiseFence = defineScript(redis, 'ttRaiseFence', '../../../platform/redis/raise-fence.lua', import.meta.url);
   }
 
-  /** From now on nobody with an older token can append. Rejects with a FencedError when somebody with a newer one has done that. */
+  /** Fences writers with older tokens. Rejects with a FencedError if a newer token has already taken over. */
   async takeOver(fence: Fence): Promise<void> {
     if ((await this.#raiseFence([redisKeys.triggerFence], [fence.lease, fence.token])) !== 1)
       throw new FencedError(fence);
   }
 
-  /** @returns whether it is new. Rejects with a FencedError when somebody with a newer token has taken over. */
+  /** Returns whether the trigger was new. Rejects with a FencedError if a newer token has taken over. */
   async append({ cause, logged }: TriggerRequest, fence: Fence): Promise<boolean> {
     const { rule, device } = logged.news.trigger;
     const reply = await this.#append(

@@ -108,7 +108,7 @@ async function detect(
     await appends.exec();
     from = Math.max(from, at);
     // A pass leaves to the next one what would keep other shards waiting.
-    const isBehind = () => loop.places.some(({ shard, position }) => position !== (last.get(shard) ?? position));
+    const isBehind = () => loop.positions.some(({ shard, position }) => position !== (last.get(shard) ?? position));
     if (segment.length > 0)
       do await loop.pass(EVERY_SHARD);
       while (isBehind());

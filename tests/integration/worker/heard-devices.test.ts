@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatPresence, presenceField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Heard } from '../../../core/detection/quorum/heard.ts';
-import { HeardDevices } from '../../../services/worker/associate/heard-devices.ts';
+import type { Presence } from '../../../core/detection/quorum/presence.ts';
+import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -23,9 +23,9 @@ function createNumbers(seed: number): (bound: number) => number {
 test('what is read again and again is what is there, and another place or device is told of', async () => {
   await using stores = await openWorkerStores();
   const { redis } = stores;
-  const devices = new HeardDevices(redis, SHARD_COUNT);
+  const devices = new PresenceCache(redis, SHARD_COUNT);
   const below = createNumbers(7);
-  const written = new Map<string, Heard>();
+  const written = new Map<string, Presence>();
   let told = 0;
   for (let round = 0; round < 60; round += 1) {
     const placesBefore = new Map([...written].map(([key, { position }]) => [key, position]));
@@ -42,7 +42,7 @@ test('what is read again and again is what is there, and another place or device
       const atUs = below(8) === 0 ? NOW_US - 2 * DAY_US : NOW_US - below(1000);
       const position =
         before !== undefined && below(3) > 0 ? before.position : { lat: 40 + below(5), lon: 19 + below(5) };
-      const heard: Heard = { device, site: null, owner: null, position, untilUs: atUs, atUs };
+      const heard: Presence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
       await redis.hset(redisKeys.presence(shard), key, formatPresence(heard));
       if (atUs < NOW_US - DAY_US) written.delete(key);
       else written.set(key, heard);
@@ -73,10 +73,10 @@ test('what is read again and again is what is there, and another place or device
 test('a record that does not change is read once', async () => {
   await using stores = await openWorkerStores();
   const { redis } = stores;
-  const devices = new HeardDevices(redis, SHARD_COUNT);
+  const devices = new PresenceCache(redis, SHARD_COUNT);
   const position = { lat: 47.5, lon: 19 };
   const hear = async (device: string, atUs: number) => {
-    const heard: Heard = { device, site: null, owner: null, position, untilUs: atUs, atUs };
+    const heard: Presence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
     await redis.hset(redisKeys.presence(1), presenceField('shaken', device), formatPresence(heard));
   };
   await hear('dev-1', NOW_US);
@@ -94,10 +94,10 @@ test('a shard whose version stays is not read again at once, and one without a v
   await using stores = await openWorkerStores();
   using clock = new ManualClock('performance.now');
   const { redis } = stores;
-  const devices = new HeardDevices(redis, SHARD_COUNT);
+  const devices = new PresenceCache(redis, SHARD_COUNT);
   const hear = async (device: string, shard: number) => {
     const position = { lat: 47.5, lon: 19 };
-    const heard: Heard = { device, site: null, owner: null, position, untilUs: NOW_US, atUs: NOW_US };
+    const heard: Presence = { device, site: null, owner: null, position, untilUs: NOW_US, atUs: NOW_US };
     await redis.hset(redisKeys.presence(shard), presenceField('shaken', device), formatPresence(heard));
   };
   const read = async () => [...((await devices.read(NOW_US)).get('shaken')?.keys() ?? [])].sort();

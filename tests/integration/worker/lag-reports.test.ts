@@ -4,7 +4,7 @@ import { parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { LagReports, type DetectPlace } from '../../../services/worker/detect/lag-reports.ts';
+import { LagReports, type DetectPosition } from '../../../services/worker/detect/lag-reports.ts';
 import { RuleTimes } from '../../../services/worker/detect/rule-times.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -35,15 +35,15 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   }
   using _frozen = new ManualClock('performance.now');
   const long = performance.now() - 11_000;
-  let places: DetectPlace[] = [
+  let places: DetectPosition[] = [
     { shard: 0, position: `${nowMs - 9000}-0`, sinceMs: long },
     { shard: 1, position: '0', sinceMs: performance.now() - 5000 },
     { shard: 2, position: '0', sinceMs: long },
   ];
   const times = new RuleTimes();
-  for (const ms of [40, 40]) times.note(0, 'much', ms);
-  times.note(0, 'once', 40);
-  times.note(0, 'little', 0.4);
+  for (const ms of [40, 40]) times.record(0, 'much', ms);
+  times.record(0, 'once', 40);
+  times.record(0, 'little', 0.4);
   times.look(performance.now() + 500);
   const reports = new LagReports(redis, () => places, times);
   await reports.send();
@@ -52,7 +52,7 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   assert.ok(busy > 0, 'rules have worked');
   const lagMs = (await lagOf(0)) ?? 0;
   assert.ok(lagMs >= 3000 && lagMs <= 3001 + Date.now() - nowMs, `${lagMs} ms`);
-  assert.equal(reports.longestMs, lagMs);
+  assert.equal(reports.maxLagMs, lagMs);
   assert.equal(await lagOf(1), undefined);
   assert.equal(await lagOf(2), 0);
   // Who dies says nothing any more, and what was said ends.
@@ -62,5 +62,5 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   places = [{ shard: 0, position: `${nowMs - 3000}-0`, sinceMs: long }];
   await reports.send();
   assert.equal(await lagOf(0), 0);
-  assert.equal(reports.longestMs, 0);
+  assert.equal(reports.maxLagMs, 0);
 });

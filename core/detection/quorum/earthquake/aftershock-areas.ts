@@ -1,6 +1,6 @@
-/** Around a recent earthquake, stations trigger often and alone on small aftershocks. That is no sign of a fault. */
+/** Around a recent earthquake, single stations often trigger on small aftershocks. That must not quarantine them. */
 import { distanceM, type Position } from '../../../geo/position.ts';
-import { centreOf, type QuorumEvent } from '../quorum-event.ts';
+import { eventCentreOf, type QuorumEvent } from '../quorum-event.ts';
 import { magnitudeOf } from './wavefield.ts';
 
 export interface AftershockArea {
@@ -8,16 +8,16 @@ export interface AftershockArea {
   readonly untilUs: number;
 }
 
-/** Farther off, an aftershock that triggers one station triggers a quorum. */
+/** Beyond this distance, an aftershock large enough to trigger one station also triggers a quorum. */
 const RADIUS_M = 150_000;
 /** Frequent aftershocks last about ten times as long for each unit of magnitude: an hour after M4, 30 days at most. */
 const DURATION_AT_M4_US = 3600e6;
 const MAX_DURATION_US = 30 * 86_400e6;
-/** Areas this near are merged, so that a long sequence stays a few records. */
+/** Areas within this distance are merged, so that a long sequence needs only a few records. */
 const SAME_AREA_M = 30_000;
 
 export function withAftershocksOf(areas: readonly AftershockArea[], event: QuorumEvent): readonly AftershockArea[] {
-  const position = centreOf(event);
+  const position = eventCentreOf(event);
   const durationUs = Math.min(MAX_DURATION_US, DURATION_AT_M4_US * 10 ** (magnitudeOf(event) - 4));
   const same = areas.filter((area) => distanceM(area.position, position) <= SAME_AREA_M);
   const untilUs = Math.round(event.raisedUs + durationUs);
@@ -32,6 +32,6 @@ export function expectsAftershocks(
   }: { events: readonly QuorumEvent[]; aftershockAreas?: readonly AftershockArea[] | undefined },
   place: Position,
 ): boolean {
-  const centres = [...events.map(centreOf), ...aftershockAreas.map(({ position }) => position)];
+  const centres = [...events.map(eventCentreOf), ...aftershockAreas.map(({ position }) => position)];
   return centres.some((centre) => distanceM(centre, place) <= RADIUS_M);
 }

@@ -3,26 +3,26 @@ import { leastSeriousStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { largestPeaks } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
-import { centreOf, statusOf, type Measurement, type QuorumEvent } from '../quorum-event.ts';
+import { eventCentreOf, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
 import type { MovingStation, Trigger } from '../trigger.ts';
 import {
   eventsExplaining,
-  expectedAt,
-  isPassing,
+  expectedIntensityAt,
+  areWavesPassing,
   isPhaseOf,
-  isSinceFirstWave,
+  hasPWaveArrived,
   isTooStrongFor,
   couldCauseOnset,
 } from './wavefield.ts';
 
-/** The nearest decide the magnitude; the limit bounds the state in a network of thousands. */
+/** Bounds the state in a network of thousands. The nearest stations are retained, because they decide the magnitude. */
 const MAX_MEASUREMENTS = 100;
-/** Of one site or owner. One counts; the others stand in if it tips over. */
-const MAX_OF_ONE_VOTE = 3;
-/** An onset counts if the motion after it is this much above that before it. */
+/** Measurements per site or owner. Only one counts; the others are fallbacks in case that sensor tips over. */
+const MAX_PER_SITE_OR_OWNER = 3;
+/** An emergent onset counts if the motion after it is this many times the background. */
 const MIN_ONSET_GAIN = 2;
 
-/** The event whose waves are passing the station; of several, the one that shakes it most. */
+/** The event whose waves are passing the station. If there are several, the one with the highest expected intensity. */
 export function eventOfMotion(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
@@ -30,14 +30,16 @@ export function eventOfMotion(
 ): QuorumEvent | undefined {
   const passing = eventsExplaining(rule, events, status).filter(
     (event) =>
-      isPassing(rule, event, position, untilUs) &&
+      areWavesPassing(rule, event, position, untilUs) &&
       !isTooStrongFor(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),
   );
-  return passing.length < 2 ? passing[0] : passing.sort((a, b) => expectedAt(b, position) - expectedAt(a, position))[0];
+  return passing.length < 2
+    ? passing[0]
+    : passing.sort((a, b) => expectedIntensityAt(b, position) - expectedIntensityAt(a, position))[0];
 }
 
 /** @param earlier the active events that were raised before this one */
-export function withMotion(
+export function withStationMotion(
   rule: QuorumRule,
   event: QuorumEvent,
   earlier: readonly QuorumEvent[],
@@ -50,34 +52,34 @@ export function withMotion(
   if (known === undefined && !hasRoomFor(rule, event, station.trigger)) return event;
   const all = [...others, measure(rule, event, earlier, known, station)];
   if (all.length <= MAX_MEASUREMENTS) return { ...event, measurements: all };
-  const awayM = ({ position }: Measurement): number => distanceM(centreOf(event), position);
-  const farthest = all.reduce((most, measurement) => (awayM(measurement) > awayM(most) ? measurement : most));
+  const awayM = ({ position }: StationMeasurement): number => distanceM(eventCentreOf(event), position);
+  const farthest = all.reduce((best, measurement) => (awayM(measurement) > awayM(best) ? measurement : best));
   return { ...event, measurements: all.filter((measurement) => measurement !== farthest) };
 }
 
-/** Devices that cannot influence the estimate must not push out those that do. */
+/** Devices that cannot influence the estimate must not evict those that can. */
 function hasRoomFor(rule: QuorumRule, event: QuorumEvent, { site, owner, status }: Trigger): boolean {
   const alike = event.measurements?.filter(
     (other) => (site !== null && other.site === site) || (owner !== null && other.owner === owner),
   );
-  const ofEvent = event.told.status ?? statusOf(rule, event);
-  return (alike?.length ?? 0) < MAX_OF_ONE_VOTE && leastSeriousStatus(ofEvent, status) === ofEvent;
+  const eventStatus = event.told.status ?? eventStatusOf(rule, event);
+  return (alike?.length ?? 0) < MAX_PER_SITE_OR_OWNER && leastSeriousStatus(eventStatus, status) === eventStatus;
 }
 
 function measure(
   rule: QuorumRule,
   event: QuorumEvent,
   earlier: readonly QuorumEvent[],
-  known: Measurement | undefined,
+  known: StationMeasurement | undefined,
   station: MovingStation,
-): Measurement {
+): StationMeasurement {
   const { trigger, isFixed, untilUs, recent, whole, strong } = station;
   const { device, site, owner, position, status } = trigger;
-  // An onset that an earlier earthquake may have caused is this one's only if it fits one of its waves.
+  // An onset that an earlier earthquake may have caused is attributed to this one only if it fits its P or S wave.
   const fits = (timeUs: number): boolean =>
     event.origin !== undefined && isPhaseOf(rule, event, { ...trigger, onsetUs: timeUs, isInCoda: true });
   const isOwn = (timeUs: number): boolean =>
-    isSinceFirstWave(rule, event, position, timeUs) &&
+    hasPWaveArrived(rule, event, position, timeUs) &&
     (fits(timeUs) || !earlier.some((other) => couldCauseOnset(rule, other, position, timeUs)));
   const isOwnWhole = isOwn(whole.onsetUs);
   const isOwnLatest = isOwnWhole || (isOwn(station.onsetUs) && isPhaseOf(rule, event, trigger));

@@ -6,15 +6,17 @@ import { LocalPlane } from '../../../geo/local-plane.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { Trigger } from '../trigger.ts';
 
-/** Only near stations see an earthquake through a coda. */
+/** Only stations within this distance can see an earthquake through the coda of another. */
 const REACH_M = 60_000;
 const STEP_M = 4000;
-/** Of an onset from its wave. Tight, because chance fits grow quickly with it. */
+/** Maximum residual of an onset, in seconds. Tight, because chance fits grow quickly with it. */
 export const CODA_TOLERANCE_S = 1;
-/** What a source at the edge of the search has to outweigh, in onsets. */
+/** Score penalty for a source at the edge of the search area, in units of fitting onsets. */
 const DISTANCE_PENALTY = 1.5;
 
-/** The triggers that one source explains together with the newest, which is among them. */
+/**
+ * Grid search for the source that explains the newest trigger and most others. Returns the triggers that it explains.
+ */
 export function onsetsOfOneSource(
   { wave }: QuorumRule,
   triggers: readonly Trigger[],

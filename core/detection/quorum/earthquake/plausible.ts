@@ -1,21 +1,24 @@
-/** Reasons to doubt that a group of triggers which fits one origin is a new, local earthquake. */
+/** Plausibility checks: a group of triggers may fit one origin and still not be a new, local earthquake. */
 import { distanceM } from '../../../geo/position.ts';
 import { ruptureDurationS } from '../../../seismology/magnitude.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
 import type { Origin } from '../origin.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
-import type { Network, Trigger } from '../trigger.ts';
+import type { StationNetwork, Trigger } from '../trigger.ts';
 import { magnitudeOf } from './wavefield.ts';
 
-/** Origins this near in time and place, plus the extent of the rupture, are one earthquake. */
+/** Origins this close in time and space, plus the extent of the rupture, are the same earthquake. */
 const SAME_RUPTURE_S = 3;
 const SAME_RUPTURE_M = 20_000;
 const RUPTURE_SPEED_M_S = 3000;
-/** Thousands of kilometres of rock leave only low frequencies, too weak to be felt. */
+/** Teleseismic waves have only low frequencies and are too weak to be felt. */
 const TELESEISM_HZ = 1.5;
 const TELESEISM_M_S2 = 0.02;
 
-/** A large rupture sends out stronger waves for many seconds, which make stations trigger again. */
+/**
+ * Whether the origin is part of a known rupture. A large one radiates for many seconds and makes stations trigger
+ * again.
+ */
 export function isSameRupture(events: readonly QuorumEvent[], origin: Origin): boolean {
   return events.some((event) => {
     const durationS = ruptureDurationS(magnitudeOf(event));
@@ -27,8 +30,11 @@ export function isSameRupture(events: readonly QuorumEvent[], origin: Origin): b
   });
 }
 
-/** The P wave of a great earthquake on another continent rises steeply under a dense network, like a local one's. */
-export function isTeleseism(voters: readonly Trigger[], { moving }: Network): boolean {
+/**
+ * Whether the triggers come from a distant great earthquake. Its P wave arrives steeply under a dense network, like a
+ * local one's.
+ */
+export function isTeleseism(voters: readonly Trigger[], { moving }: StationNetwork): boolean {
   const peaks = voters.flatMap(({ device }) => moving?.get(device)?.peak ?? []);
   const low = peaks.filter((peak) => predominantFrequencyHz(peak) < TELESEISM_HZ);
   return low.length >= voters.length / 2 && peaks.every(({ acceleration }) => acceleration < TELESEISM_M_S2);

@@ -9,39 +9,48 @@ import { leastSeriousStatus, quorumStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
 import { STRONG_SITES, SUSTAINED_S } from '../../../seismology/strong-motion.ts';
-import { isInForce } from '../../rules/active-hours.ts';
+import { isRuleActive } from '../../rules/active-hours.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
-import { inOrder, Votes, votersAmong, type MovingStation, type Network, type Trigger } from '../trigger.ts';
+import {
+  sortedByOnset,
+  Votes,
+  independentVoters,
+  type MovingStation,
+  type StationNetwork,
+  type Trigger,
+} from '../trigger.ts';
 import {
   eventsExplaining,
-  expectedAt,
-  isPassing,
-  isSinceFirstWave,
+  expectedIntensityAt,
+  areWavesPassing,
+  hasPWaveArrived,
   isTooStrongFor,
   mayStillGrow,
 } from './wavefield.ts';
 
-/** Farther apart, two strong sites are taken for a coincidence. */
+/** Strong motion at two sites farther apart than this is treated as a coincidence. */
 const MAX_PAIR_M = 200_000;
-/** Nearer, one train or building site can shake both. */
+/** One train or building site can shake two sites that are closer than this. */
 const MIN_LONE_PAIR_M = 5000;
-/** An earthquake of intensity III at one site is measurable this far from it. */
-const WITNESS_M = 100_000;
+/** An earthquake of intensity III at one site is measurable up to this distance from it. */
+const MEASURABLE_RADIUS_M = 100_000;
 const NEIGHBOURS = 4;
-/** Older reports are stale. It allows for devices that send a message every 10 s. */
+/** Maximum age of a report. Allows for devices that send a message every 10 s. */
 const FRESH_US = 12e6;
-/** An onset longer before the strong motion is of something else. */
+/** An onset that precedes the strong motion by more than this belongs to another signal. */
 const MAX_LEAD_US = 30e6;
 /** During a known earthquake, both sites must exceed what it explains (MMI), and one by three standard deviations. */
 const MIN_EXCESS = 0.3;
 const CLEAR_EXCESS = 2;
 const WELL_WARNED_MMI = 5;
-/** Noise peaks above this mean that a sensor reports in the wrong unit. It cannot overrule a known earthquake. */
+/**
+ * A background above this suggests that the sensor reports in the wrong unit, so it cannot overrule a known earthquake.
+ */
 const MAX_NOISE_M_S2 = 0.08;
-/** Below this, late strong motion may be the known earthquake's surface waves, amplified in a basin. */
+/** Below this frequency, late strong motion may be the known earthquake's surface waves, amplified in a basin. */
 const BASIN_HZ = 1.5;
-/** Strong motion that begins this soon after such an alert is the same earthquake's. */
+/** Strong motion that begins this soon after a strong-motion alert belongs to the same earthquake. */
 const COVERED_US = 15e6;
 /** How much weaker than a strong site its neighbour may be (MMI), and the distance that allows one unit more. */
 const NEIGHBOUR_DEFICIT = 2.5;
@@ -49,12 +58,12 @@ const DEFICIT_PER_M = 1 / 40_000;
 /** A neighbour's motion above this frequency is traffic or weather. */
 const MAX_NEIGHBOUR_HZ = 7;
 
-/** The new event, without measurements; undefined if this report and the others make none. */
+/** Returns a new event (without measurements) if this report completes a strong-motion quorum. */
 export function findStrongMotion(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
   newest: MovingStation,
-  network: Network,
+  network: StationNetwork,
 ): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
   const leastExcess = (station: MovingStation, over: keyof Excess): number =>
     Math.min(
@@ -72,7 +81,7 @@ export function findStrongMotion(
     (station.strong?.intensity ?? 0) >= (rule.strong_motion?.intensity ?? Infinity) &&
     Math.abs(station.untilUs - newest.untilUs) <= FRESH_US &&
     leastExcess(station, 'overPeak') >= MIN_EXCESS;
-  if (!isCandidate(newest) || !isInForce(rule, undefined, newest.untilUs)) return undefined;
+  if (!isCandidate(newest) || !isRuleActive(rule, undefined, newest.untilUs)) return undefined;
   const partners = [...(network.moving?.values() ?? [])]
     .filter(
       (station) => apartM(station, newest) <= MAX_PAIR_M && areIndependent(station, newest) && isCandidate(station),
@@ -83,40 +92,40 @@ export function findStrongMotion(
     if (!pair.some(clearlyExceedsEstimate) || !areAlike(newest, partner) || !isConfirmed(rule, pair, network)) continue;
     const statuses = [newest.trigger.status, partner.trigger.status];
     return {
-      // The same entry may carry a vote that becomes the subject of another event.
+      // The suffix keeps the subject unique: the same stream entry may carry a vote that starts another event.
       subject: `${newest.trigger.id}-m`,
-      members: inOrder(pair.map((station) => voteOf(station, events.length === 0))),
+      members: sortedByOnset(pair.map((station) => voteOf(station, events.length === 0))),
       strongMotionStatus: quorumStatus(statuses, STRONG_SITES),
     };
   }
   return undefined;
 }
 
-/** Strong motion at two sites is not undone by missing onsets. */
+/** Whether two sites measured strong motion. Such an event is never cancelled for missing onsets. */
 export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: QuorumEvent): boolean {
   const strong = measurements.filter(({ isStrong, isFixed }) => isStrong && isFixed);
-  return strongMotionStatus !== undefined || votersAmong(strong).length >= STRONG_SITES;
+  return strongMotionStatus !== undefined || independentVoters(strong).length >= STRONG_SITES;
 }
 
 /**
- * By how much the site's sustained intensity exceeds the event's estimate there, and once its waves have passed, the peak
- * that the site measured of it. Infinite if the event has no part in the motion.
+ * By how much the site's sustained intensity exceeds the event's estimate there and, once its waves have passed, the
+ * site's measured peak. Infinite if the event cannot have caused the motion.
  */
 function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, recent, strong }: MovingStation): Excess {
-  // However badly it is located, an alert that strong motion raised covers that motion: no second one may follow at once.
+  // A strong-motion alert covers the motion that raised it, however badly it is located, so that no duplicate follows.
   const isCovered =
     event.strongMotionStatus !== undefined &&
     (strong?.sinceUs ?? 0) - event.raisedUs < COVERED_US &&
     event.members.some(({ position }) => distanceM(position, trigger.position) <= MAX_PAIR_M);
   if (isCovered) return { overEstimate: 0, overPeak: 0 };
-  if (!isSinceFirstWave(rule, event, trigger.position, untilUs)) return { overEstimate: Infinity, overPeak: Infinity };
-  const isInWaves = isPassing(rule, event, trigger.position, untilUs);
+  if (!hasPWaveArrived(rule, event, trigger.position, untilUs)) return { overEstimate: Infinity, overPeak: Infinity };
+  const isInWaves = areWavesPassing(rule, event, trigger.position, untilUs);
   if (event.origin === undefined) {
     const isOwn = isInWaves && !isTooStrongFor(rule, event, { ...trigger, peak: recent.acceleration });
     return isOwn ? { overEstimate: 0, overPeak: 0 } : { overEstimate: Infinity, overPeak: Infinity };
   }
   const intensity = strong?.intensity ?? 0;
-  const expected = expectedAt(event, trigger.position);
+  const expected = expectedIntensityAt(event, trigger.position);
   // Near a large rupture the model is least reliable, and people are already warned.
   if (isInWaves && (expected >= WELL_WARNED_MMI || mayStillGrow(rule, event, untilUs)))
     return { overEstimate: 0, overPeak: 0 };
@@ -133,24 +142,29 @@ interface Excess {
   readonly overPeak: number;
 }
 
-/** One earthquake cannot shake two sites too differently. */
+/** Whether the two sites' intensities are close enough to come from one earthquake. */
 function areAlike(a: MovingStation, b: MovingStation): boolean {
   const difference = Math.abs((a.strong?.intensity ?? 0) - (b.strong?.intensity ?? 0));
   return difference <= NEIGHBOUR_DEFICIT + DEFICIT_PER_M * apartM(a, b);
 }
 
-function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStation], network: Network): boolean {
+function isConfirmed(
+  rule: QuorumRule,
+  pair: readonly [MovingStation, MovingStation],
+  network: StationNetwork,
+): boolean {
   const [a, b] = pair;
   const status = leastSeriousStatus(a.trigger.status, b.trigger.status);
-  // A station that moves but cannot confirm does not contradict either.
-  const isWitness = (device: string): boolean => {
+  // A moving station that cannot confirm the event (mobile, faulty or an exercise device) does not contradict it
+  // either.
+  const canConfirm = (device: string): boolean => {
     const station = network.moving?.get(device);
     return (
       station === undefined ||
       (station.isFixed && station.fault === undefined && leastSeriousStatus(station.trigger.status, status) === status)
     );
   };
-  const neighbourhoods = pair.map((site) => neighboursOf(site, pair, network, isWitness));
+  const neighbourhoods = pair.map((site) => neighboursOf(site, pair, network, canConfirm));
   const isMoving = (device: string): boolean => {
     const station = network.moving?.get(device);
     return (
@@ -163,14 +177,14 @@ function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStat
     const neighbours = neighbourhoods[index] ?? [];
     const quiet = neighbours.filter(({ device, awayM, heardUntilUs }) => {
       const dueUs = (site.strong?.sinceUs ?? 0) + (awayM / (rule.wave?.fast_m_s ?? Infinity) - SUSTAINED_S / 2) * 1e6;
-      return awayM <= WITNESS_M && heardUntilUs >= dueUs && !isMoving(device);
+      return awayM <= MEASURABLE_RADIUS_M && heardUntilUs >= dueUs && !isMoving(device);
     });
     return quiet.length > neighbours.filter(({ device }) => isMoving(device)).length + 1;
   });
   if (isContradicted) return false;
   const others = neighbourhoods.flat();
   if (others.some(({ device }) => isMoving(device))) return true;
-  const isAlone = others.every(({ awayM }) => awayM > WITNESS_M);
+  const isAlone = others.every(({ awayM }) => awayM > MEASURABLE_RADIUS_M);
   return isAlone && apartM(a, b) >= MIN_LONE_PAIR_M && pair.every(({ strong }) => strong?.hasGrown === true);
 }
 
@@ -178,19 +192,22 @@ function isConfirmed(rule: QuorumRule, pair: readonly [MovingStation, MovingStat
 function neighboursOf(
   { trigger }: MovingStation,
   pair: readonly MovingStation[],
-  network: Network,
-  isWitness: (device: string) => boolean,
+  network: StationNetwork,
+  canConfirm: (device: string) => boolean,
 ) {
   const votes = new Votes();
-  for (const site of pair) votes.take(site.trigger);
-  return [...network.listeners(trigger.position, MAX_PAIR_M)]
-    .map((listener) => ({ ...listener, awayM: distanceM(trigger.position, listener.position) }))
+  for (const site of pair) votes.add(site.trigger);
+  return [...network.onlineStations(trigger.position, MAX_PAIR_M)]
+    .map((station) => ({ ...station, awayM: distanceM(trigger.position, station.position) }))
     .sort((a, b) => a.awayM - b.awayM)
-    .filter((listener) => isWitness(listener.device) && votes.take(listener))
+    .filter((station) => canConfirm(station.device) && votes.add(station))
     .slice(0, NEIGHBOURS);
 }
 
-/** @param isFirst no other earthquake can have begun the station's motion */
+/**
+ * Converts a station's strong motion into a vote.
+ * @param isFirst no other earthquake can have started the motion
+ */
 function voteOf(station: MovingStation, isFirst: boolean): Trigger {
   const { trigger, whole, strong } = station;
   const beganUs = (strong?.sinceUs ?? trigger.onsetUs) - SUSTAINED_S * 1e6;
@@ -203,4 +220,4 @@ function voteOf(station: MovingStation, isFirst: boolean): Trigger {
 const apartM = (a: MovingStation, b: MovingStation): number => distanceM(a.trigger.position, b.trigger.position);
 
 const areIndependent = (a: MovingStation, b: MovingStation): boolean =>
-  votersAmong([a.trigger, b.trigger]).length === 2;
+  independentVoters([a.trigger, b.trigger]).length === 2;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isOpen, mutesAt, scheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
+import { isScheduleOpen, mutesAt, scheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
 import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { NotificationWorld, ORIGIN, OUTAGE, type Attempted } from '../../../support/notification-world.ts';
@@ -143,7 +143,10 @@ function assertMaySend(world: NotificationWorld, next: Attempted): void {
   if (next.kind === 'cancelled' || (isEnd(next) && MACHINES.includes(next.channel))) return;
   const route = world.routes.get(next.route ?? '');
   assert.equal(route?.disabled, false, 'a removed or disabled route sends');
-  assert.ok(route.route.schedule === undefined || isOpen(SCHEDULE, world.nowMs), 'it is sent outside the schedule');
+  assert.ok(
+    route.route.schedule === undefined || isScheduleOpen(SCHEDULE, world.nowMs),
+    'it is sent outside the schedule',
+  );
   assert.deepEqual(mutesAt(world.mutes, alert.subject, world.nowMs), [], 'it is sent during a mute');
   if (next.purpose !== 'escalation' && next.purpose !== 'reminder') return;
   const acknowledgedUntilUs = alert.acknowledged_by === undefined ? 0 : (alert.acknowledged_until_us ?? Infinity);

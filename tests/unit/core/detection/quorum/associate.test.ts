@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { advance, associate } from '../../../../../core/detection/quorum/associate.ts';
+import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
 import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
-import type { Network, TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
+import type { StationNetwork, TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
 import type { QuorumRule } from '../../../../../core/detection/rules/rule.ts';
 import {
@@ -23,7 +23,7 @@ const DEVICES = square(8, 7);
 const QUAKE: Source = { lat: 47.2, lon: 19.3, timeUs: START_US };
 
 interface Step {
-  readonly news: TriggerNews;
+  readonly news: TriggerMessage;
   readonly nowUs: number;
 }
 
@@ -41,17 +41,17 @@ function run(
   let state = EMPTY_QUORUM;
   let tickUs = steps[0]?.nowUs ?? START_US;
   const transitions: QuorumTransition[] = [];
-  const networkAt = (nowUs: number): Network => networkOf(devices, nowUs - 0.5e6);
+  const networkAt = (nowUs: number): StationNetwork => networkOf(devices, nowUs - 0.5e6);
   const tick = (toUs: number): void => {
     for (; tickUs <= toUs; tickUs += 1e6) {
-      const passed = advance(rule, state, networkAt(tickUs), tickUs);
+      const passed = advanceQuorum(rule, state, networkAt(tickUs), tickUs);
       state = keep(passed.state);
       transitions.push(...passed.transitions);
     }
   };
   for (const { news, nowUs } of steps) {
     tick(nowUs);
-    const result = associate(rule, state, news, networkAt(nowUs), nowUs);
+    const result = associateTrigger(rule, state, news, networkAt(nowUs), nowUs);
     state = keep(result.state);
     transitions.push(...result.transitions);
   }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { advance, associate } from '../../../../../core/detection/quorum/associate.ts';
+import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
 import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
-import type { TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
+import type { TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
 import type { QuorumRule } from '../../../../../core/detection/rules/rule.ts';
 import { networkOf, quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
 
@@ -26,7 +26,7 @@ const gauge = (km: number, changes: Partial<TestDevice> = {}): TestDevice => ({
 });
 
 /** The news of a gauge at a second, which comes at once. */
-type Vote = readonly [km: number, timeS: number, peak?: number, kind?: TriggerNews['kind']];
+type Vote = readonly [km: number, timeS: number, peak?: number, kind?: TriggerMessage['kind']];
 
 /** What is told of votes, as `kind votes`, and what is known then. */
 function follow(rule: QuorumRule, votes: readonly Vote[], known: QuorumState = EMPTY_QUORUM) {
@@ -35,7 +35,7 @@ function follow(rule: QuorumRule, votes: readonly Vote[], known: QuorumState = E
   for (const [km, timeS, peak = 1, kind = 'raised'] of votes) {
     const nowUs = START_US + timeS * 1e6;
     const { trigger } = raised(gauge(km), nowUs, peak);
-    const after = associate(rule, state, { kind, trigger }, networkOf([], nowUs), nowUs);
+    const after = associateTrigger(rule, state, { kind, trigger }, networkOf([], nowUs), nowUs);
     state = after.state;
     transitions.push(...after.transitions);
   }
@@ -179,7 +179,7 @@ test('a vote finds the nearest others, however many wait that have one vote toge
   let state = EMPTY_QUORUM;
   const told = [...many, gauge(5)].map((device, index) => {
     const nowUs = START_US + index;
-    const after = associate(rule, state, raised(device, nowUs), networkOf([], nowUs), nowUs);
+    const after = associateTrigger(rule, state, raised(device, nowUs), networkOf([], nowUs), nowUs);
     state = after.state;
     return after.transitions.length;
   });
@@ -197,7 +197,7 @@ test('who triggers all the time and is silent now does not speak against an aler
     return TWO.flatMap(([km, timeS]) => {
       const nowUs = START_US + timeS * 1e6;
       const around = networkOf([gauge(1), gauge(2)], nowUs + 5e6);
-      const after = associate(rule, state, raised(gauge(km), nowUs), around, nowUs);
+      const after = associateTrigger(rule, state, raised(gauge(km), nowUs), around, nowUs);
       state = after.state;
       return after.transitions;
     }).length;
@@ -215,7 +215,8 @@ test('the end of a trigger takes no vote back, and the same again changes nothin
 test('what comes a minute after the longest window is past', () => {
   const rule = flood();
   const late = (afterS: number) =>
-    associate(rule, EMPTY_QUORUM, raised(gauge(0), START_US), networkOf([], START_US), START_US + afterS * 1e6).state;
+    associateTrigger(rule, EMPTY_QUORUM, raised(gauge(0), START_US), networkOf([], START_US), START_US + afterS * 1e6)
+      .state;
   assert.equal(late(70).open.length, 1);
   assert.equal(late(70.1), EMPTY_QUORUM);
 });
@@ -233,7 +234,7 @@ test('time forgets votes that stay alone, and ends an alert that nobody keeps go
   const rule = flood();
   const pass = (state: QuorumState, timeS: number) => {
     const nowUs = START_US + timeS * 1e6;
-    return advance(rule, state, networkOf([], nowUs), nowUs);
+    return advanceQuorum(rule, state, networkOf([], nowUs), nowUs);
   };
   const alone = follow(rule, TWO.slice(0, 1)).state;
   assert.equal(pass(alone, 70).state.open.length, 1);
@@ -249,7 +250,7 @@ test('an alert is taken back when too few of those around have heard it, and its
   const { state } = follow(rule, TWO);
   const among = (silent: number) => {
     const devices = Array.from({ length: silent }, (_, index) => gauge(0.1 + index / 100));
-    return advance(rule, state, networkOf(devices, START_US + 3e6), START_US + 3e6);
+    return advanceQuorum(rule, state, networkOf(devices, START_US + 3e6), START_US + 3e6);
   };
   assert.deepEqual(among(6).transitions, [], 'a quarter has');
   const taken = among(7);
@@ -264,7 +265,7 @@ test('of one owner no more than eight votes wait, the newest', () => {
   let state = EMPTY_QUORUM;
   for (let km = 0; km < 20; km += 1) {
     const news = raised(gauge(km * 100, { owner: km < 10 ? 'many' : null }), START_US + km);
-    state = associate(flood(), state, news, networkOf([], START_US), START_US + km).state;
+    state = associateTrigger(flood(), state, news, networkOf([], START_US), START_US + km).state;
   }
   const names = state.open.map(({ device }) => device);
   assert.deepEqual([names.length, names[0]], [18, 'at-200']);
@@ -281,7 +282,7 @@ test('a device that goes into quarantine loses its waiting vote, and the others 
 test('an alert clears by its last vote, not by the one that raised it', () => {
   const { state } = follow(flood(), [...TWO, [5, 30]]);
   const endsAt = (timeS: number) =>
-    advance(flood(), state, networkOf([], 0), START_US + timeS * 1e6).transitions.length;
+    advanceQuorum(flood(), state, networkOf([], 0), START_US + timeS * 1e6).transitions.length;
   assert.deepEqual([endsAt(89), endsAt(90)], [0, 1]);
 });
 
@@ -292,8 +293,8 @@ test('a vote of an alert that comes again changes nothing', () => {
 
 test('time forgets false triggers also while nothing else happens', () => {
   const state = { ...EMPTY_QUORUM, falseTriggers: { 'at-0': [START_US] } };
-  assert.deepEqual(advance(flood(), state, networkOf([], 0), START_US + 601e6).state, EMPTY_QUORUM);
-  assert.equal(advance(flood(), state, networkOf([], 0), START_US + 1e6).state, state);
+  assert.deepEqual(advanceQuorum(flood(), state, networkOf([], 0), START_US + 601e6).state, EMPTY_QUORUM);
+  assert.equal(advanceQuorum(flood(), state, networkOf([], 0), START_US + 1e6).state, state);
 });
 
 test('many devices with one vote together do not hide the votes behind them', () => {
@@ -307,7 +308,7 @@ test('many devices with one vote together do not hide the votes behind them', ()
     for (const [index, device] of [...crowd, gauge(5), gauge(-5)].entries()) {
       assert.equal(state.events.length, 0);
       const nowUs = START_US + index * 1000;
-      ({ state } = associate(flood({ k }), state, raised(device, nowUs), networkOf([], nowUs), nowUs));
+      ({ state } = associateTrigger(flood({ k }), state, raised(device, nowUs), networkOf([], nowUs), nowUs));
     }
     assert.equal(state.events.length, 1, `k = ${k}`);
   }
@@ -324,7 +325,7 @@ test('nor does one that is near enough, but among silent devices', () => {
   for (const [second, km] of [-9, 0, 0.5].entries()) {
     const nowUs = START_US + second * 1e6;
     const network = networkOf(silent, nowUs + 60e6);
-    ({ state } = associate(flood({ fraction: 0.6 }), state, raised(gauge(km), nowUs), network, nowUs));
+    ({ state } = associateTrigger(flood({ fraction: 0.6 }), state, raised(gauge(km), nowUs), network, nowUs));
   }
   assert.deepEqual(
     state.events.map(({ members }) => members.map(({ device }) => device)),

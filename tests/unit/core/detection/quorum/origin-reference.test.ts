@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateOrigin, type Arrival, type Silence } from '../../../../../core/detection/quorum/origin.ts';
+import { estimateOrigin, type Arrival, type UntriggeredStation } from '../../../../../core/detection/quorum/origin.ts';
 import { START_US } from './wave-triggers.ts';
 
 const WAVE = { fast_m_s: 6000, slow_m_s: 3500, depths_m: [5000, 12_000] };
@@ -17,7 +17,7 @@ const ARRIVALS: readonly Arrival[] = (
 ).map(([lat, lon, timeS]) => ({ position: { lat, lon }, timeUs: START_US + timeS * 1e6 }));
 
 /** Heard until the wave would have come, until the slow one would have, and long before. */
-const SILENCES: readonly Silence[] = (
+const SILENCES: readonly UntriggeredStation[] = (
   [
     [47.45, 19.6, 9],
     [46.95, 18.9, 14],
@@ -26,7 +26,7 @@ const SILENCES: readonly Silence[] = (
 ).map(([lat, lon, timeS]) => ({ position: { lat, lon }, heardUntilUs: START_US + timeS * 1e6 }));
 
 /** Position in 0.001 degrees, time in ms, depth and error in m. */
-function estimate(arrivals: readonly Arrival[], silences: readonly Silence[]): readonly number[] {
+function estimate(arrivals: readonly Arrival[], silences: readonly UntriggeredStation[]): readonly number[] {
   const options = { wave: WAVE, arrivalErrorS: 0.4, reachM: 60_000 };
   const { position, timeUs, depthM, errorM } = estimateOrigin(arrivals, silences, options);
   return [position.lat * 1000, position.lon * 1000, (timeUs - START_US) / 1000, depthM, errorM].map(Math.round);

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hear, type Heard } from '../../../../../core/detection/quorum/heard.ts';
+import { updatePresence, type Presence } from '../../../../../core/detection/quorum/presence.ts';
 import {
-  forgetOld,
+  expireFalseTriggers,
   isQuarantined,
-  withoutNewest,
-  withTrigger,
+  withoutNewestFalseTrigger,
+  withFalseTrigger,
   type FalseTriggers,
 } from '../../../../../core/detection/quorum/quarantine.ts';
 import {
-  delaysS,
-  describe,
-  heardBy,
-  isOnTime,
-  severityOf,
-  toleranceS,
+  phaseDelaysS,
+  buildQuorumTransition,
+  triggeredFraction,
+  matchesArrival,
+  severityOfPeaks,
+  arrivalToleranceS,
 } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { newsOf, triggerOf as voteOf } from '../../../../../core/detection/quorum/trigger-of.ts';
-import { inOrder, votersAmong } from '../../../../../core/detection/quorum/trigger.ts';
-import { longestWindowS, windowS } from '../../../../../core/detection/quorum/window.ts';
+import { messageKindOf, triggerOf as voteOf } from '../../../../../core/detection/quorum/trigger-messages.ts';
+import { sortedByOnset, independentVoters } from '../../../../../core/detection/quorum/trigger.ts';
+import { triggerRetentionS, coincidenceWindowS } from '../../../../../core/detection/quorum/window.ts';
 import { networkOf, quakeRule, START_US, triggerOf, type TestDevice } from './wave-triggers.ts';
 
 const device = (name: string, lon = 19, changes: Partial<TestDevice> = {}): TestDevice => ({
@@ -34,7 +34,7 @@ test('a device has one more false trigger than it may have before it is in quara
   let known: FalseTriggers = {};
   const isOut: boolean[] = [];
   for (const timeS of [0, 1, 2, 3]) {
-    known = withTrigger(rule, known, 'constructor', timeS * 1e6);
+    known = withFalseTrigger(rule, known, 'constructor', timeS * 1e6);
     isOut.push(isQuarantined(rule, known, 'constructor', timeS * 1e6));
   }
   assert.deepEqual(isOut, [false, false, true, true]);
@@ -51,23 +51,23 @@ test('a device has one more false trigger than it may have before it is in quara
 
 test('what became part of an alert was not false, and devices are forgotten with their last trigger', () => {
   const known = { a: [1e6, 2e6], b: [1e6] };
-  assert.deepEqual(withoutNewest(known, new Set(['a'])), { a: [1e6], b: [1e6] });
+  assert.deepEqual(withoutNewestFalseTrigger(known, new Set(['a'])), { a: [1e6], b: [1e6] });
   const rule = { triggers: 2, within_s: 10 };
-  assert.equal(forgetOld(rule, known, 11e6), known);
-  assert.deepEqual(forgetOld(rule, known, 11e6 + 1), { a: [1e6, 2e6] });
-  assert.deepEqual(forgetOld(rule, known, 12e6 + 1), {});
+  assert.equal(expireFalseTriggers(rule, known, 11e6), known);
+  assert.deepEqual(expireFalseTriggers(rule, known, 11e6 + 1), { a: [1e6, 2e6] });
+  assert.deepEqual(expireFalseTriggers(rule, known, 12e6 + 1), {});
 });
 
 test('the time between two packs is a mean in which a new gap counts an eighth', () => {
   const placed = device('a');
-  let heard: Heard | undefined;
+  let heard: Presence | undefined;
   const periods = [0, 8, 8, 24, 20].map((untilS, index) => {
-    heard = hear(heard, placed, untilS * 1e6, index);
+    heard = updatePresence(heard, placed, untilS * 1e6, index);
     return heard.periodUs;
   });
   assert.deepEqual(periods, [undefined, 8e6, 8e6, 9e6, 9e6]);
   assert.deepEqual(heard, { ...placed, untilUs: 24e6, atUs: 4, periodUs: 9e6 });
-  assert.equal(hear(heard, placed, 0, 1).atUs, 4);
+  assert.equal(updatePresence(heard, placed, 0, 1).atUs, 4);
 });
 
 test('the earliest of a site and of an owner has the vote; devices without either have one each', () => {
@@ -81,7 +81,7 @@ test('the earliest of a site and of an owner has the vote; devices without eithe
     vote('b', 5),
     vote('e', 6, { owner: 'p' }),
   ];
-  const names = votersAmong(inOrder(triggers)).map(({ device: name, onsetUs }) => `${name}${onsetUs}`);
+  const names = independentVoters(sortedByOnset(triggers)).map(({ device: name, onsetUs }) => `${name}${onsetUs}`);
   assert.deepEqual(names, ['a1', 'b2', 'e6']);
 });
 
@@ -101,16 +101,16 @@ test('the vote of a transition has its onset and its peak, as well as the rule c
   assert.deepEqual(voted({ evidence: { rule_version: 1, readings: [] } }), ['', 9, 0]);
   assert.deepEqual(voted({ burst: { onsetUs: 5, peak: 6 } }), ['y', 5, 6]);
   assert.deepEqual(
-    (['raised', 'updated', 'cleared', 'cancelled'] as const).map((kind) => newsOf({ ...transition, kind })),
+    (['raised', 'updated', 'cleared', 'cancelled'] as const).map((kind) => messageKindOf({ ...transition, kind })),
     ['raised', 'updated', 'cleared', 'cleared'],
   );
 });
 
 test('two votes lie as far apart as the window, the clocks and the slow wave allow', () => {
   const rule = quakeRule({ clock_uncertainty_s: 0.25 });
-  assert.equal(windowS(rule, 35_000), 0.5 + 0.25 + 10);
-  assert.equal(windowS({ ...rule, wave: undefined }, 35_000), 0.75);
-  assert.equal(Math.round(longestWindowS(rule) * 1000), Math.round((0.75 + 80 / 3.5 + 60) * 1000));
+  assert.equal(coincidenceWindowS(rule, 35_000), 0.5 + 0.25 + 10);
+  assert.equal(coincidenceWindowS({ ...rule, wave: undefined }, 35_000), 0.75);
+  assert.equal(Math.round(triggerRetentionS(rule) * 1000), Math.round((0.75 + 80 / 3.5 + 60) * 1000));
 });
 
 const ORIGIN = { position: { lat: 0, lon: 19 }, timeUs: START_US, depthM: 6000, errorM: 600 };
@@ -119,19 +119,19 @@ test('a trigger is on time with either wave, to its tolerance', () => {
   const rule = quakeRule({ clock_uncertainty_s: 0.25 });
   const above = { ...ORIGIN, errorM: 0 };
   const at = (seconds: number) => triggerOf(device('a'), START_US + seconds * 1e6);
-  assert.equal(toleranceS(rule), 0.75);
-  assert.equal(toleranceS(rule, ORIGIN), 0.85);
+  assert.equal(arrivalToleranceS(rule), 0.75);
+  assert.equal(arrivalToleranceS(rule, ORIGIN), 0.85);
   // 6 km at 6 km/s and at 3.5 km/s.
-  const delays = delaysS(rule, above, at(3));
+  const delays = phaseDelaysS(rule, above, at(3));
   assert.deepEqual([delays.fastS, Math.round(delays.slowS * 1e6)], [2, 1_285_714]);
-  assert.deepEqual(delaysS({ ...rule, wave: undefined }, above, at(3)), { fastS: 3, slowS: 3 });
-  const onTime = [0.24, 0.25, 1.75, 2.4, 2.47].map((seconds) => isOnTime(rule, above, at(seconds)));
+  assert.deepEqual(phaseDelaysS({ ...rule, wave: undefined }, above, at(3)), { fastS: 3, slowS: 3 });
+  const onTime = [0.24, 0.25, 1.75, 2.4, 2.47].map((seconds) => matchesArrival(rule, above, at(seconds)));
   assert.deepEqual(onTime, [false, true, true, true, false]);
 });
 
 test('severity is what half of k have reached, two at least', () => {
   const severity = (k: number, peaks: readonly number[]) =>
-    severityOf(
+    severityOfPeaks(
       quakeRule({ k }),
       peaks.map((peak, index) => triggerOf(device(`d${index}`), START_US, peak)),
     );
@@ -146,12 +146,13 @@ test('of the devices within the circle of most voters those count that were ther
   const rule = quakeRule({ wave: undefined });
   const voters = [0, 0.3, 0.03, 0.01, 0.02].map((lon, index) => triggerOf(device(`v${index}`, 19 + lon), START_US));
   const silent = [device('s1', 19.025), device('s2', 19.03), device('s3', 19.031), device('v3', 19.01)];
-  const fraction = (heardUntilUs: number) => heardBy(rule, voters, undefined, networkOf(silent, heardUntilUs));
+  const fraction = (heardUntilUs: number) =>
+    triggeredFraction(rule, voters, undefined, networkOf(silent, heardUntilUs));
   assert.equal(fraction(START_US + 1e6), 4 / 6);
   assert.equal(fraction(START_US + 1e6 - 1), 1);
-  assert.equal(heardBy(rule, [], undefined, networkOf(silent, START_US)), 0);
+  assert.equal(triggeredFraction(rule, [], undefined, networkOf(silent, START_US)), 0);
   const late = triggerOf(device('v'), START_US + 60e6);
-  assert.equal(heardBy(quakeRule(), [late], ORIGIN, networkOf([], START_US)), 0, 'nobody on time');
+  assert.equal(triggeredFraction(quakeRule(), [late], ORIGIN, networkOf([], START_US)), 0, 'nobody on time');
 });
 
 test('an alert tells what convinced it: who, where, when, and how sure that is', () => {
@@ -159,7 +160,7 @@ test('an alert tells what convinced it: who, where, when, and how sure that is',
     (trigger, index) => ({ ...trigger, zones: index === 0 ? ['hill', 'city'] : ['city'] }),
   );
   const rule = quakeRule({ k: 2 });
-  const told = describe(
+  const told = buildQuorumTransition(
     rule,
     { subject: '1-0', members, origin: { ...ORIGIN, depthM: 6000.4, errorM: 599.6 } },
     'updated',
@@ -186,14 +187,14 @@ test('an alert tells what convinced it: who, where, when, and how sure that is',
       { device: 'b', metric: 'z', time_us: START_US + 1, value: 0.7 },
     ],
   });
-  const nowhere = describe(rule, { subject: '1-0', members: members.slice(1) }, 'raised', 1);
+  const nowhere = buildQuorumTransition(rule, { subject: '1-0', members: members.slice(1) }, 'raised', 1);
   assert.deepEqual([nowhere.atUs, nowhere.position, nowhere.status], [START_US + 1, { lat: 0, lon: 19.1 }, 'Test']);
   assert.equal('origin' in nowhere.evidence, false);
 });
 
 test('an alert counts all of its votes, and lists the first 64', () => {
   const members = Array.from({ length: 70 }, (_, index) => triggerOf(device(`dev-${index}`), START_US));
-  const { evidence } = describe(quakeRule(), { subject: '1-0', members }, 'raised', 1);
+  const { evidence } = buildQuorumTransition(quakeRule(), { subject: '1-0', members }, 'raised', 1);
   assert.deepEqual([evidence.measure, evidence.readings.length], [70, 64]);
 });
 

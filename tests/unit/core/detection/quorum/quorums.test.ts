@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Heard } from '../../../../../core/detection/quorum/heard.ts';
+import type { Presence } from '../../../../../core/detection/quorum/presence.ts';
 import { EMPTY_QUORUM } from '../../../../../core/detection/quorum/quorum-state.ts';
 import { Quorums } from '../../../../../core/detection/quorum/quorums.ts';
-import type { TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
+import type { TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
 import { quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
 
 /** Two devices within 10 km and a second, wherever it began. */
@@ -16,11 +16,13 @@ const at = (name: string, lon: number): TestDevice => ({
 });
 const A = at('a', 19);
 const B = at('b', 19.01);
-const news = (device: TestDevice, timeS: number): TriggerNews => raised(device, START_US + timeS * 1e6);
+const news = (device: TestDevice, timeS: number): TriggerMessage => raised(device, START_US + timeS * 1e6);
 
 /** Two votes, a second apart. */
 function quorumsWith(rules = [rule()], quorums = new Quorums()) {
-  const told = [0, 1].flatMap((timeS) => quorums.take(rules, news(timeS === 0 ? A : B, timeS), START_US + timeS * 1e6));
+  const told = [0, 1].flatMap((timeS) =>
+    quorums.apply(rules, news(timeS === 0 ? A : B, timeS), START_US + timeS * 1e6),
+  );
   return { quorums, told };
 }
 
@@ -41,7 +43,7 @@ test('what a quorum decides is told with its rule, and its alert is active until
 test('one vote waits for others, as long as they can come', () => {
   const quorums = new Quorums();
   assert.equal(quorums.isBusy, false);
-  quorums.take([rule()], news(A, 0), START_US);
+  quorums.apply([rule()], news(A, 0), START_US);
   assert.equal(quorums.isBusy, true);
   quorums.advance([rule()], START_US + 100e6);
   assert.equal(quorums.isBusy, false);
@@ -65,7 +67,7 @@ test('an alert whose rule is switched off is taken back, and what waited is forg
   assert.deepEqual([...quorums.takeChanged()], [['earthquake', EMPTY_QUORUM]]);
   assert.deepEqual(quorums.advance([off], START_US + 3e6), []);
   assert.equal(quorums.takeChanged().size, 0);
-  quorums.take([rule()], news(A, 4), START_US + 4e6);
+  quorums.apply([rule()], news(A, 4), START_US + 4e6);
   quorums.advance([off], START_US + 4e6);
   assert.equal(quorums.isBusy, false);
 });
@@ -80,7 +82,7 @@ test('what has changed is given away once, and another one goes on from it', () 
 });
 
 test('devices that are there and silent count from when they are known', () => {
-  const heard = (device: TestDevice): [string, Heard] => [
+  const heard = (device: TestDevice): [string, Presence] => [
     device.device,
     { ...device, untilUs: START_US + 5e6, atUs: START_US },
   ];
@@ -88,21 +90,21 @@ test('devices that are there and silent count from when they are known', () => {
   const half = [rule({ fraction: 0.5 })];
   const all = new Map([['shaking', new Map([A, B, ...silent].map(heard))]]);
   const knowing = new Quorums();
-  knowing.listenTo(all);
+  knowing.setPresence(all);
   assert.deepEqual(quorumsWith(half, knowing).told, []);
   const elsewhere = new Quorums();
-  elsewhere.listenTo(new Map([['flood', new Map(silent.map(heard))]]));
+  elsewhere.setPresence(new Map([['flood', new Map(silent.map(heard))]]));
   assert.equal(quorumsWith(half, elsewhere).told.length, 1, 'heard by another rule');
-  knowing.listenTo(new Map([['shaking', new Map([A, B].map(heard))]]));
-  assert.equal(knowing.take(half, news(at('f', 19.005), 1), START_US + 1e6).length, 1);
+  knowing.setPresence(new Map([['shaking', new Map([A, B].map(heard))]]));
+  assert.equal(knowing.apply(half, news(at('f', 19.005), 1), START_US + 1e6).length, 1);
 });
 
 test('a device that is added to the known ones counts from then on', () => {
-  const [quorums, all, heard] = [new Quorums(), [rule({ fraction: 1 })], new Map<string, Heard>()];
+  const [quorums, all, heard] = [new Quorums(), [rule({ fraction: 1 })], new Map<string, Presence>()];
   const byRule = new Map([['shaking', heard]]);
-  quorums.listenTo(byRule);
+  quorums.setPresence(byRule);
   quorums.advance(all, START_US);
   heard.set('c', { ...at('c', 19.005), untilUs: START_US + 5e6, atUs: START_US });
-  quorums.listenTo(byRule);
+  quorums.setPresence(byRule);
   assert.deepEqual(quorumsWith(all, quorums).told, []);
 });

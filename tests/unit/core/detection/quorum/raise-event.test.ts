@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { heardBy, type QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { raise } from '../../../../../core/detection/quorum/raise-event.ts';
+import { triggeredFraction, type QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
+import { raiseEvent } from '../../../../../core/detection/quorum/raise-event.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
 import { arrivalUs, DEPTH_M, networkOf, quakeRule, square, START_US, triggerOf } from './wave-triggers.ts';
@@ -18,7 +18,7 @@ const votes = (from: number, until: number, lateS = 0): readonly Trigger[] =>
 function raiseFrom(open: readonly Trigger[], rule = quakeRule(), events: readonly QuorumEvent[] = []) {
   const newest = open.at(-1);
   assert.ok(newest !== undefined);
-  return raise(rule, { open, events, falseTriggers: {} }, newest, networkOf([], START_US), newest.onsetUs);
+  return raiseEvent(rule, { open, events, falseTriggers: {} }, newest, networkOf([], START_US), newest.onsetUs);
 }
 
 test('a muted quorum raises nothing', () => {
@@ -62,6 +62,6 @@ test('a silent device counts a second after the wave has passed it, or without a
   const voters = votes(1, 20);
   const origin = { position: CENTRE, timeUs: START_US, depthM: DEPTH_M, errorM: 0 };
   const network = networkOf(DEVICES.slice(0, 1), START_US + 3.5e6);
-  assert.ok(heardBy(quakeRule(), voters, origin, network) < 1);
-  assert.equal(heardBy(quakeRule({ wave: undefined }), voters, undefined, network), 1);
+  assert.ok(triggeredFraction(quakeRule(), voters, origin, network) < 1);
+  assert.equal(triggeredFraction(quakeRule({ wave: undefined }), voters, undefined, network), 1);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { advance, associate } from '../../../../../core/detection/quorum/associate.ts';
+import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { EMPTY_QUORUM } from '../../../../../core/detection/quorum/quorum-state.ts';
 import { networkOf, quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
@@ -24,8 +24,8 @@ function told(
   let state = EMPTY_QUORUM;
   for (const [second, device] of gauges.entries()) {
     const nowUs = START_US + second * 1e6;
-    const voted = associate(rule, state, raised(device, nowUs - (device.lateS ?? 0) * 1e6), network, nowUs);
-    const passed = advance(rule, voted.state, network, nowUs);
+    const voted = associateTrigger(rule, state, raised(device, nowUs - (device.lateS ?? 0) * 1e6), network, nowUs);
+    const passed = advanceQuorum(rule, voted.state, network, nowUs);
     transitions.push(...voted.transitions, ...passed.transitions);
     state = passed.state;
   }

@@ -1,5 +1,10 @@
 import { quorumRuleSchema, type QuorumRule } from '../../../../../core/detection/rules/rule.ts';
-import type { Listener, Network, Trigger, TriggerNews } from '../../../../../core/detection/quorum/trigger.ts';
+import type {
+  OnlineStation,
+  StationNetwork,
+  Trigger,
+  TriggerMessage,
+} from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM, type Position } from '../../../../../core/geo/position.ts';
 
 export const FAST_M_S = 6000;
@@ -74,14 +79,14 @@ export function triggerOf(device: TestDevice, onsetUs: number, peak = 0.1): Trig
   };
 }
 
-export function raised(device: TestDevice, onsetUs: number, peak = 0.1): TriggerNews {
+export function raised(device: TestDevice, onsetUs: number, peak = 0.1): TriggerMessage {
   return { kind: 'raised', trigger: triggerOf(device, onsetUs, peak) };
 }
 
 /** All devices are online and have been heard until a time. */
-export function networkOf(devices: readonly TestDevice[], heardUntilUs: number): Network {
+export function networkOf(devices: readonly TestDevice[], heardUntilUs: number): StationNetwork {
   return {
-    *listeners(around, radiusM): Generator<Listener> {
+    *onlineStations(around, radiusM): Generator<OnlineStation> {
       for (const device of devices) {
         if (distanceM(around, device.position) <= radiusM) yield { ...device, heardUntilUs };
       }

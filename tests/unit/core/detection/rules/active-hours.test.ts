@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isInForce, muteSchema, scheduleSchema } from '../../../../../core/detection/rules/active-hours.ts';
+import { isRuleActive, muteSchema, scheduleSchema } from '../../../../../core/detection/rules/active-hours.ts';
 
 const NIGHTS = scheduleSchema.parse({
   time_zone: 'Europe/Budapest',
@@ -30,14 +30,14 @@ for (const [schedule, time, expected] of [
   [ALL_DAY, '2026-11-23T00:00:00Z', false],
 ] as const) {
   test(`a schedule of ${schedule.time_zone} ${expected ? 'holds' : 'does not hold'} at ${time}`, () => {
-    assert.equal(isInForce({ schedule, mutes: [] }, 'dev-1', Date.parse(time) * 1000), expected);
+    assert.equal(isRuleActive({ schedule, mutes: [] }, 'dev-1', Date.parse(time) * 1000), expected);
   });
 }
 
 test('a mute begins and ends to the microsecond, of the devices that it names', () => {
   const mutes = [muteSchema.parse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T11:00:00Z', devices: ['dev-1'] })];
   const from = Date.parse('2026-11-22T10:00:00Z') * 1000;
-  const told = (device: string | undefined, timeUs: number): boolean => isInForce({ mutes }, device, timeUs);
+  const told = (device: string | undefined, timeUs: number): boolean => isRuleActive({ mutes }, device, timeUs);
   assert.ok(told('dev-1', from - 1));
   assert.ok(!told('dev-1', from));
   assert.ok(!told('dev-1', from + 3_599_999_999));
@@ -69,7 +69,7 @@ test('each window of a schedule holds, until the minute at which it ends', () =>
     { days: ['sun'], from: '13:00', to: '17:00' },
   ];
   const times = { schedule: scheduleSchema.parse({ time_zone: 'UTC', windows }), mutes: [] };
-  const holds = (time: string) => isInForce(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
+  const holds = (time: string) => isRuleActive(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
   assert.deepEqual(['11:59', '12:00', '13:00', '18:00'].map(holds), [true, false, true, false]);
 });
 

@@ -41,7 +41,7 @@ const cases: readonly (readonly [changes: Record<string, unknown>, expected: str
   [{ clear_limt: 3 }, '"clear_limt": there is no such member; write clear_limit'],
   [{ scope: { metrics: 'temperature' } }, 'scope.metrics is "temperature": write ["temperature"]'],
   [{ scope: { metrics: ['temperature'], device: ['a'] } }, '"device": there is no such member of scope; write devices'],
-  [{ unit: 'km\\h' }, 'unit is "km\\\\h": no unit that rules know, such as Cel, hPa, ppm or km/h'],
+  [{ unit: 'km\\h' }, 'unit is "km\\\\h": unknown unit; use one such as Cel, hPa, ppm or km/h'],
   [{ unit: '°C' }, 'unit is "°C": write Cel'],
   [{ duration_s: -1 }, 'duration_s is -1: it must be at least 0'],
   [{ headline: '' }, 'headline is "": it must not be empty'],
@@ -53,7 +53,7 @@ const cases: readonly (readonly [changes: Record<string, unknown>, expected: str
   [{ limit: true }, 'limit is true: it must be a number'],
   [{ limit: 'high' }, 'limit is "high": it must be a number'],
   [{ version: 1.5 }, 'version is 1.5: it must be a whole number'],
-  [{ headline: 7 }, 'headline is 7: it must be a text, in double quotes'],
+  [{ headline: 7 }, 'headline is 7: it must be a string, in double quotes'],
   [{ enabled: 'yes' }, 'enabled is "yes": it must be true or false, without quotes'],
   [{ scope: 7 }, 'scope is 7: it must be an object, in curly brackets'],
   [{ levels: 7 }, 'levels is 7: it must be a list, in square brackets'],
@@ -101,31 +101,28 @@ test('what a rule needs beside types is said in words', () => {
     [told({ lateness_s: 604_801 }), 'it must be at most 604800'],
     [
       told({ levels: [{ severity: 'Severe', limit: 20, clear_limit: 19 }] }),
-      'a level begins at the limit of the rule or beyond it',
+      'the limit of a level must be at or beyond the limit of the rule',
     ],
     [
       told({ levels: [{ severity: 'Severe', limit: 40, clear_limit: 41 }] }),
       'the clear limit must not lie beyond the limit',
     ],
-    [told({ ...deviation, short_s: undefined }), 'sta_lta has a short window, z_score has none'],
-    [told({ ...deviation, measure: 'z_score' }), 'sta_lta has a short window, z_score has none'],
+    [told({ ...deviation, short_s: undefined }), 'sta_lta requires short_s, and z_score does not allow it'],
+    [told({ ...deviation, measure: 'z_score' }), 'sta_lta requires short_s, and z_score does not allow it'],
     [told({ ...deviation, short_s: 20 }), 'the long window must be longer than the short one'],
     [told({ ...deviation, spike_s: 1 }), 'a spike must be shorter than the short window'],
-    [told({ ...deviation, when: 'beyond' }), 'a ratio of energies is above its limit or not'],
+    [told({ ...deviation, when: 'beyond' }), 'sta_lta supports only above'],
     [
       told({ ...quorum, wave: { fast_m_s: 1, slow_m_s: 2 } }, bare),
       'the slow wave must not be faster than the fast one',
     ],
     [told(schedule({ from: '8:00' })), 'a time of day, such as 07:30'],
-    [told(schedule({ from: '17:00' })), 'a window ends at another time than it begins; 00:00 to 24:00 is a whole day'],
+    [told(schedule({ from: '17:00' })), 'from and to must differ; use 00:00 to 24:00 for a whole day'],
     [
       told({ schedule: { ...schedule({}).schedule, time_zone: 'Mars' } }),
       'not a time zone, such as America/Mexico_City',
     ],
-    [
-      told({ mutes: [{ from: '2026-01-02T00:00:00Z', until: '2026-01-01T00:00:00Z' }] }),
-      'it must end after it has begun',
-    ],
+    [told({ mutes: [{ from: '2026-01-02T00:00:00Z', until: '2026-01-01T00:00:00Z' }] }), 'it must be later than from'],
   ] as const) {
     assert.equal(said, expected);
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { isEarthquakeRule } from '../../../../../core/alerts/earthquake.ts';
-import { mistakesOf } from '../../../../../core/detection/rules/rule-validation.ts';
+import { ruleValidationErrors } from '../../../../../core/detection/rules/rule-validation.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
@@ -12,7 +12,7 @@ const rulesOf = (definitions: readonly object[]): readonly Rule[] =>
 for (const { id, rules } of RULE_TEMPLATES) {
   test(`the template ${id} can be applied as it is`, () => {
     const parsed = rulesOf(rules);
-    assert.deepEqual(parsed.flatMap(mistakesOf), []);
+    assert.deepEqual(parsed.flatMap(ruleValidationErrors), []);
     const triggers = parsed.flatMap((rule) => (rule.kind === 'quorum' ? rule.triggers : []));
     const emitting = parsed.flatMap((rule) => (rule.kind !== 'quorum' && rule.emits === 'trigger' ? [rule.id] : []));
     assert.deepEqual(triggers, emitting);

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatTrigger, parseTrigger } from '../../../../../contracts/redis/trigger.ts';
 import type { RuleState } from '../../../../../core/detection/engine/evaluate.ts';
-import { describe, severityOf } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { triggerOf } from '../../../../../core/detection/quorum/trigger-of.ts';
+import { buildQuorumTransition, severityOfPeaks } from '../../../../../core/detection/quorum/quorum-event.ts';
+import { triggerOf } from '../../../../../core/detection/quorum/trigger-messages.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import type { RuleTransition } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { deviceRuleSchema, quorumRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
@@ -208,16 +208,16 @@ test('the peaks of a quorum’s levels are in its unit', () => {
   });
   const voter = triggerFrom({ unit: 'degF', limit: 0, clear_limit: 0 }, [{ atS: 1, value: 50, unit: 'Cel' }]);
   const voters = [voter, { ...voter, device: 'dev-2' }];
-  assert.equal(severityOf(quorum, voters), 'Extreme');
+  assert.equal(severityOfPeaks(quorum, voters), 'Extreme');
   assert.equal(
-    severityOf(
+    severityOfPeaks(
       quorum,
       voters.map((each) => ({ ...each, isChange: true })),
     ),
     'Severe',
   );
   const event = { subject: '1-0', members: voters, origin: undefined };
-  const { evidence } = describe(quorum, event, 'raised', 1);
+  const { evidence } = buildQuorumTransition(quorum, event, 'raised', 1);
   assert.deepEqual([evidence.unit, evidence.readings[0]?.value], ['degF', 122]);
 });
 

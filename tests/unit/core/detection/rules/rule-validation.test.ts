@@ -4,7 +4,7 @@ import {
   explainDeviceName,
   explainTagName,
   explainZoneName,
-  mistakesOf,
+  ruleValidationErrors,
 } from '../../../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 
@@ -14,7 +14,7 @@ function mistakes(changes: Record<string, unknown>): readonly (readonly [member:
     ...{ scope: { metrics: ['x'] }, when: 'above', limit: 2, clear_limit: 1 },
     ...changes,
   });
-  return mistakesOf(rule).map(({ member, detail }) => [member, detail]);
+  return ruleValidationErrors(rule).map(({ member, detail }) => [member, detail]);
 }
 
 test('names that no device, zone or tag can have are told with their place', () => {
@@ -32,7 +32,7 @@ test('names that no device, zone or tag can have are told with their place', () 
 });
 
 test('an empty list makes a rule for nothing', () => {
-  const detail = 'it is empty, so that the rule is for nothing: leave it out, or name one';
+  const detail = 'it is empty, so it matches nothing: omit it, or add an entry';
   assert.deepEqual(mistakes({ scope: { metrics: ['x'], devices: [] } }), [['scope.devices', detail]]);
 });
 

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { doubtsOf, type KnownNames, type MetricInScope } from '../../../../../core/detection/rules/rule-warnings.ts';
+import {
+  checkRuleAgainstRegistry,
+  type KnownNames,
+  type MetricInScope,
+} from '../../../../../core/detection/rules/rule-warnings.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
 const KNOWN: KnownNames = {
@@ -39,22 +43,24 @@ const quorum = (triggers: readonly string[]): Rule =>
 
 test('a rule of what there is leaves no doubt', () => {
   const scope = { metrics: ['temperature'], devices: ['boiler-1'], zones: ['harbour'], tags: ['roof'] };
-  assert.deepEqual(doubtsOf(rule({ scope }), [inCelsius], KNOWN), { misfits: [], doubts: [] });
-  assert.deepEqual(doubtsOf(geofence('harbour'), [], KNOWN).doubts, []);
-  assert.deepEqual(doubtsOf(quorum(['shaking']), [], KNOWN).doubts, []);
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [inCelsius], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(geofence('harbour'), [], KNOWN).warnings, []);
+  assert.deepEqual(checkRuleAgainstRegistry(quorum(['shaking']), [], KNOWN).warnings, []);
 });
 
 test('devices, zones, tags and rules that nobody knows are named once, with the one that is meant', () => {
   const scope = { metrics: ['temperature'], devices: ['boiler-3', 'boiler-3'], zones: ['pier'], tags: ['rof'] };
   const mutes = [{ until: '2027-01-01T00:00:00Z', devices: ['oven'] }];
-  assert.deepEqual(doubtsOf(rule({ scope, mutes }), [], KNOWN).doubts, [
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope, mutes }), [], KNOWN).warnings, [
     'there is no device boiler-3 yet; is boiler-1 meant?',
     'there is no device oven yet',
     'there is no zone pier yet',
     'there is no tag rof yet; is roof meant?',
   ]);
-  assert.deepEqual(doubtsOf(geofence('habour'), [], KNOWN).doubts, ['there is no zone habour yet; is harbour meant?']);
-  assert.deepEqual(doubtsOf(quorum(['flood', 'too-warm']), [], KNOWN).doubts, [
+  assert.deepEqual(checkRuleAgainstRegistry(geofence('habour'), [], KNOWN).warnings, [
+    'there is no zone habour yet; is harbour meant?',
+  ]);
+  assert.deepEqual(checkRuleAgainstRegistry(quorum(['flood', 'too-warm']), [], KNOWN).warnings, [
     'there is no rule flood yet',
     'the rule too-warm emits no triggers: give it "emits": "trigger"',
   ]);
@@ -62,53 +68,57 @@ test('devices, zones, tags and rules that nobody knows are named once, with the 
 
 test('a metric that no device has sent is doubted, once there are others', () => {
   const ofMetric = (metric: string, known = KNOWN) =>
-    doubtsOf(rule({ scope: { metrics: [metric] } }), [inCelsius], known).doubts;
+    checkRuleAgainstRegistry(rule({ scope: { metrics: [metric] } }), [inCelsius], known).warnings;
   assert.deepEqual(ofMetric('temprature'), ['no device has sent the metric temprature yet; is temperature meant?']);
-  assert.deepEqual(ofMetric('pressure'), ['no device that it is for has sent pressure yet']);
+  assert.deepEqual(ofMetric('pressure'), ['no device in its scope has sent pressure yet']);
   assert.deepEqual(ofMetric('pressure', { ...KNOWN, metrics: new Set() }), []);
 });
 
 test('that nobody has sent a metric is no news where the devices are not there', () => {
   const scope = { metrics: ['pressure'], devices: ['oven'] };
-  assert.deepEqual(doubtsOf(rule({ scope }), [], KNOWN).doubts, ['there is no device oven yet']);
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [], KNOWN).warnings, ['there is no device oven yet']);
 });
 
 test('a unit that fits none of the devices is refused, with those that would fit', () => {
   const inHpa = rule({ unit: 'hPa' });
   const explained = 'hPa does not fit temperature, which boiler-1 has in Cel: Cel, K, degF would';
-  assert.deepEqual(doubtsOf(inHpa, [inCelsius], KNOWN), { misfits: [explained], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius], KNOWN), { misfits: [explained], doubts: [] });
   const many = { ...inCelsius, devices: 3 };
-  assert.deepEqual(doubtsOf(inHpa, [many], KNOWN).misfits, [
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [many], KNOWN).errors, [
     'hPa does not fit temperature, which 3 devices, such as boiler-1, have in Cel: Cel, K, degF would',
   ]);
   const inPascal = { ...inCelsius, unit: 'Pa', example: 'boiler-2' };
-  assert.deepEqual(doubtsOf(inHpa, [inCelsius, inPascal], KNOWN), { misfits: [], doubts: [explained] });
-  assert.deepEqual(doubtsOf(inHpa, [inPascal], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius, inPascal], KNOWN), { misfits: [], doubts: [explained] });
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inPascal], KNOWN), { misfits: [], doubts: [] });
 });
 
 test('a metric without a unit is taken for what the rule says, which is told', () => {
   const plain = { ...inCelsius, unit: null };
-  assert.deepEqual(doubtsOf(rule({ unit: 'Cel' }), [plain], KNOWN), {
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ unit: 'Cel' }), [plain], KNOWN), {
     misfits: [],
-    doubts: ['temperature of boiler-1 has no unit: it is taken for Cel'],
+    doubts: ['temperature of boiler-1 has no unit: it is assumed to be in Cel'],
   });
-  assert.deepEqual(doubtsOf(rule(), [plain], KNOWN).doubts, []);
+  assert.deepEqual(checkRuleAgainstRegistry(rule(), [plain], KNOWN).warnings, []);
 });
 
 test('limits without a unit are doubted where devices send another one than is stored', () => {
   const known = { ...KNOWN, sentUnits: new Map([['pressure', ['hPa']]]) };
   const inPascal = { metric: 'pressure', unit: 'Pa', devices: 1, example: 'boiler-1' };
   const scope = { metrics: ['pressure'] };
-  assert.deepEqual(doubtsOf(rule({ scope }), [inPascal], known).doubts, [
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [inPascal], known).warnings, [
     'pressure is sent in hPa, and without a unit the limits are in Pa: give it "unit": "hPa"',
   ]);
   const ratio = { kind: 'deviation', measure: 'z_score', long_s: 60, noise_floor: 1 };
-  assert.deepEqual(doubtsOf(rule({ scope, ...ratio }), [inPascal], known).doubts, [], 'its limits have no unit');
-  assert.deepEqual(doubtsOf(rule({ scope }), [{ ...inPascal, unit: null }], known).doubts, []);
+  assert.deepEqual(
+    checkRuleAgainstRegistry(rule({ scope, ...ratio }), [inPascal], known).warnings,
+    [],
+    'its limits have no unit',
+  );
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [{ ...inPascal, unit: null }], known).warnings, []);
   const silent = ruleSchema.parse({
     ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule', scope, absent_s: 60 },
   });
-  assert.deepEqual(doubtsOf(silent, [inPascal], known).doubts, []);
+  assert.deepEqual(checkRuleAgainstRegistry(silent, [inPascal], known).warnings, []);
 });
 
 test('a rule without limits fits any unit, and a mute for all names no device', () => {
@@ -116,11 +126,11 @@ test('a rule without limits fits any unit, and a mute for all names no device', 
     ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
     ...{ scope: { metrics: ['temperature'] }, absent_s: 60, mutes: [{ until: '2100-01-01T00:00:00Z' }] },
   });
-  assert.deepEqual(doubtsOf(silent, [inCelsius], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(silent, [inCelsius], KNOWN), { misfits: [], doubts: [] });
 });
 
 test('the unit that is suggested fits the metric, also where some devices name none', () => {
   const known = { ...KNOWN, sentUnits: new Map([['temperature', ['hPa', 'degF']]]) };
-  const { doubts } = doubtsOf(rule(), [{ ...inCelsius, unit: null }, inCelsius], known);
+  const { warnings: doubts } = checkRuleAgainstRegistry(rule(), [{ ...inCelsius, unit: null }, inCelsius], known);
   assert.match(doubts.join(), /limits are in Cel: give it "unit": "degF"/);
 });

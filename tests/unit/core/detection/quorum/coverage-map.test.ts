@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { warningBands } from '../../../../../core/places/warning-times.ts';
-import { NoticeMap } from '../../../../../core/detection/quorum/blind-spots.ts';
-import { noticeTimeS, type PossibleVoter } from '../../../../../core/detection/quorum/notice-time.ts';
+import { CoverageMap } from '../../../../../core/detection/quorum/coverage-map.ts';
+import { detectionTimeS, type EligibleStation } from '../../../../../core/detection/quorum/detection-time.ts';
 
 const KM_PER_DEGREE = 111.195;
 const RULE = { k: 2, within_m: 100_000, wave: { fast_m_s: 5000, slow_m_s: 3000, depths_m: [0] } };
 const at = (km: number) => ({ lat: km / KM_PER_DEGREE, lon: 0 });
-const device = (km: number): PossibleVoter => ({ device: `dev-${km}`, site: null, owner: null, position: at(km) });
+const device = (km: number): EligibleStation => ({ device: `dev-${km}`, site: null, owner: null, position: at(km) });
 const cells = [0, 60, 300].map((km) => ({ position: at(km), km2: 10 }));
 
 test('a cell is noticed by the second device that the wave reaches, or never', () => {
-  const map = new NoticeMap(RULE, cells, [device(0), device(20)], 10);
+  const map = new CoverageMap(RULE, cells, [device(0), device(20)], 10);
   assert.deepEqual(
     map.sources.map(({ detectedS }) => Math.round(detectedS)),
     [4, 12, Infinity],
@@ -21,15 +21,15 @@ test('a cell is noticed by the second device that the wave reaches, or never', (
 });
 
 test('one more device wins where it is the one that was missing, and alone it wins nothing', () => {
-  const map = new NoticeMap(RULE, cells, [device(0), device(20)], 10);
+  const map = new CoverageMap(RULE, cells, [device(0), device(20)], 10);
   assert.deepEqual(map.gainOf(device(50)), { soon: 10, noticed: 0 });
   assert.deepEqual(map.gainOf(device(300)), { soon: 0, noticed: 0 });
-  const beside = new NoticeMap(RULE, cells, [device(0), device(20), device(290)], 10);
+  const beside = new CoverageMap(RULE, cells, [device(0), device(20), device(290)], 10);
   assert.deepEqual(beside.gainOf(device(310)), { soon: 10, noticed: 10 });
 });
 
-const firstCellS = (devices: readonly PossibleVoter[]) =>
-  Math.round(new NoticeMap(RULE, cells, devices, 10).sources[0]?.detectedS ?? NaN);
+const firstCellS = (devices: readonly EligibleStation[]) =>
+  Math.round(new CoverageMap(RULE, cells, devices, 10).sources[0]?.detectedS ?? NaN);
 
 test('of many devices the nearest ones decide, in whichever order they are listed', () => {
   const many = Array.from({ length: 18 }, (_, index) => device(5 + 5 * index));
@@ -45,7 +45,7 @@ test('many devices with one vote together do not hide the next vote', () => {
 });
 
 test('what is noticed late is not counted as never noticed', () => {
-  const map = new NoticeMap(RULE, cells, [device(0), device(20)], 1);
+  const map = new CoverageMap(RULE, cells, [device(0), device(20)], 1);
   assert.deepEqual(map.areas, { soon: 0, late: 20, never: 10 });
 });
 
@@ -68,9 +68,9 @@ test('times and gains equal those of counting the votes of all devices', () => {
       const rule = { ...RULE, k };
       const all = drawn.map(({ km, site, owner }) => ({ ...device(km), site, owner }));
       const [added = device(0), ...others] = all;
-      const timeOf = (devices: readonly PossibleVoter[]) => noticeTimeS(rule, cell.position, devices) ?? Infinity;
+      const timeOf = (devices: readonly EligibleStation[]) => detectionTimeS(rule, cell.position, devices) ?? Infinity;
       const [before, after] = [timeOf(others), timeOf(all)];
-      const map = new NoticeMap(rule, [cell], others, 10);
+      const map = new CoverageMap(rule, [cell], others, 10);
       assert.equal(map.sources[0]?.detectedS, before);
       assert.deepEqual(map.gainOf(added), {
         soon: Number(before > 10 && after <= 10),
@@ -82,7 +82,7 @@ test('times and gains equal those of counting the votes of all devices', () => {
 });
 
 test('a place gets no warning of an earthquake beneath it, and more the farther away a detected one is', () => {
-  const { sources } = new NoticeMap(RULE, cells, [device(0), device(20), device(290), device(311)], 10);
+  const { sources } = new CoverageMap(RULE, cells, [device(0), device(20), device(290), device(311)], 10);
   // At 60 km: S after 20 s, detected after 12 s. At 300 km: S after 100 s, detected after 2.2 s. Both less 2 s of latency.
   assert.deepEqual(warningBands(at(0), sources, { slowMS: 2990, depthM: 0 }), [
     { from_km: 0, to_km: 25, min_s: 0, max_s: 0 },

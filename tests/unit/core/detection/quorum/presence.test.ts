@@ -1,19 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hear, HeardIndex, type Heard } from '../../../../../core/detection/quorum/heard.ts';
+import { updatePresence, PresenceIndex, type Presence } from '../../../../../core/detection/quorum/presence.ts';
 
 const VOICE = { device: 'dev-1', site: null, owner: null, position: { lat: 47, lon: 19 } };
 const START_US = 1_700_000_000e6;
 
 /** @param packs seconds of the newest reading and of the arrival */
-function heardFrom(packs: readonly (readonly [number, number])[]): ReadonlyMap<string, Heard> {
-  let heard: Heard | undefined;
-  for (const [untilS, atS] of packs) heard = hear(heard, VOICE, START_US + untilS * 1e6, START_US + atS * 1e6);
+function heardFrom(packs: readonly (readonly [number, number])[]): ReadonlyMap<string, Presence> {
+  let heard: Presence | undefined;
+  for (const [untilS, atS] of packs)
+    heard = updatePresence(heard, VOICE, START_US + untilS * 1e6, START_US + atS * 1e6);
   return new Map(heard === undefined ? [] : [['dev-1', heard]]);
 }
 
-const isHeard = (heard: ReadonlyMap<string, Heard>, nowS: number): boolean =>
-  [...new HeardIndex([heard], 1000).at(START_US + nowS * 1e6).listeners(VOICE.position, 100)].length === 1;
+const isHeard = (heard: ReadonlyMap<string, Presence>, nowS: number): boolean =>
+  [...new PresenceIndex([heard], 1000).at(START_US + nowS * 1e6).onlineStations(VOICE.position, 100)].length === 1;
 
 test('a device is online until it has missed three of its packs', () => {
   const heard = heardFrom([
@@ -38,15 +39,15 @@ test('it is heard until its newest reading, also when an older one comes later',
     [10, 11],
     [5, 12],
   ]);
-  const [listener] = new HeardIndex([heard], 1000).at(START_US + 12e6).listeners(VOICE.position, 100);
+  const [listener] = new PresenceIndex([heard], 1000).at(START_US + 12e6).onlineStations(VOICE.position, 100);
   assert.equal(listener?.heardUntilUs, START_US + 10e6);
 });
 
 test('records that grow newer behind an index are found by it, and what is far away is not', () => {
   const heard = new Map(heardFrom([[0, 0]]));
-  const index = new HeardIndex([heard], 1000);
+  const index = new PresenceIndex([heard], 1000);
   const before = heard.get('dev-1');
-  heard.set('dev-1', hear(before, VOICE, START_US + 100e6, START_US + 100e6));
-  assert.equal([...index.at(START_US + 120e6).listeners(VOICE.position, 100)].length, 1);
-  assert.equal([...index.at(START_US + 120e6).listeners({ lat: 47.1, lon: 19 }, 5000)].length, 0);
+  heard.set('dev-1', updatePresence(before, VOICE, START_US + 100e6, START_US + 100e6));
+  assert.equal([...index.at(START_US + 120e6).onlineStations(VOICE.position, 100)].length, 1);
+  assert.equal([...index.at(START_US + 120e6).onlineStations({ lat: 47.1, lon: 19 }, 5000)].length, 0);
 });

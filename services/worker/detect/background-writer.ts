@@ -1,5 +1,5 @@
-/** Work that waits for the disk while the passes of a loop go on, one piece at a time. */
-export class BesidePasses {
+/** Runs one write at a time in the background, while the loop's passes continue. */
+export class BackgroundWriter {
   #running: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -7,7 +7,7 @@ export class BesidePasses {
     return this.#running !== undefined;
   }
 
-  /** Not while it is busy. */
+  /** Must not be called while `isBusy`. */
   start(work: Promise<void>): void {
     this.#running = work
       .catch((error: unknown) => {
@@ -18,14 +18,14 @@ export class BesidePasses {
       });
   }
 
-  /** Each pass builds on what was done beside the ones before: it fails with that. */
+  /** Rethrows the error of a failed write, so that the next pass fails instead of building on it. */
   throwFailure(): void {
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure.error;
   }
 
-  /** Nothing is under way any more. Rejects with what has failed. */
+  /** Waits for the running write, and rejects if a write has failed. */
   async settle(): Promise<void> {
     await this.#running;
     this.throwFailure();

@@ -3,35 +3,38 @@ import { formatSensorProblems, formatSensorState } from '../../../contracts/redi
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIntake } from './shard-intake.ts';
 
-/** What has changed in a shard since its checkpoint, field by field: it has to wait until what it caused is safe. */
-export class UnkeptChanges {
+/**
+ * The hash fields of a shard that have changed since its last checkpoint. They are held until the transitions that
+ * caused them are durable.
+ */
+export class DirtyState {
   #position = '0';
   readonly #states = new Map<string, string>();
   readonly #contacts = new Map<string, string>();
-  readonly #figures = new Map<string, string>();
+  readonly #statistics = new Map<string, string>();
   readonly #sensors = new Map<string, string>();
   readonly #sensorProblems = new Map<string, string>();
 
-  /** All of one moment, in which no pass is under way. */
-  take(detector: ShardDetector, intake: ShardIntake): void {
+  /** Takes a consistent snapshot of the changes. Call only between passes. */
+  collect(detector: ShardDetector, intake: ShardIntake): void {
     const { [POSITION_FIELD]: position = '0', ...states } = detector.takeCheckpoint();
-    const { contacts, figures } = intake.takeChanged();
+    const { contacts, statistics: figures } = intake.takeChanged();
     this.#position = position;
     add(this.#states, Object.entries(states));
     add(this.#contacts, contacts);
-    add(this.#figures, figures);
+    add(this.#statistics, figures);
     for (const [device, state] of detector.sensors.takeChanged()) {
       this.#sensors.set(device, formatSensorState(state));
       this.#sensorProblems.set(device, formatSensorProblems(state));
     }
   }
 
-  /** For checkpoint.lua, once. */
-  write(): readonly string[] {
-    const others = [this.#contacts, this.#figures, this.#sensors, this.#sensorProblems];
+  /** Returns the arguments for checkpoint.lua, and clears the changes. */
+  drain(): readonly string[] {
+    const others = [this.#contacts, this.#statistics, this.#sensors, this.#sensorProblems];
     return [POSITION_FIELD, this.#position].concat(
-      empty(this.#states),
-      ...others.flatMap((hash) => [['', ''], empty(hash)]),
+      drainFields(this.#states),
+      ...others.flatMap((hash) => [['', ''], drainFields(hash)]),
     );
   }
 }
@@ -40,7 +43,7 @@ function add(to: Map<string, string>, changed: Iterable<readonly [string, string
   for (const [field, value] of changed) to.set(field, value);
 }
 
-function empty(fields: Map<string, string>): readonly string[] {
+function drainFields(fields: Map<string, string>): readonly string[] {
   const flat = [...fields].flat();
   fields.clear();
   return flat;

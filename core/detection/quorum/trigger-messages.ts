@@ -1,19 +1,19 @@
 import type { MotionReport } from '../../seismology/motion.ts';
 import type { RuleTransition } from '../engine/reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import type { PlacedDevice } from './heard.ts';
-import type { Trigger, TriggerNews } from './trigger.ts';
+import type { LocatedDevice } from './presence.ts';
+import type { Trigger, TriggerMessage } from './trigger.ts';
 
-/** A device as association sees it. */
-export type VotingDevice = PlacedDevice &
+/** The device attributes that association needs. */
+export type VotingDevice = LocatedDevice &
   Pick<Trigger, 'zones' | 'status'> & { readonly isMobile?: boolean | undefined };
 
-/** What is taken back is no vote any more, as what is over. */
-export function newsOf({ kind }: RuleTransition): TriggerNews['kind'] {
+/** Maps a transition's kind to a trigger message's. A cancelled trigger is treated as cleared. */
+export function messageKindOf({ kind }: RuleTransition): TriggerMessage['kind'] {
   return kind === 'cancelled' ? 'cleared' : kind;
 }
 
-/** The vote that a rule's transition is. */
+/** Converts a rule's transition into a trigger. */
 export function triggerOf(
   id: string,
   rule: string,
@@ -32,17 +32,22 @@ export function triggerOf(
 }
 
 /** Converts a rule's transition into an entry of the trigger stream. */
-export function triggerNewsOf(...[id, rule, device, transition]: Parameters<typeof triggerOf>): TriggerNews {
+export function triggerMessageOf(...[id, rule, device, transition]: Parameters<typeof triggerOf>): TriggerMessage {
   const { motion } = transition;
   return {
-    kind: newsOf(transition),
+    kind: messageKindOf(transition),
     trigger: triggerOf(id, rule, device, transition),
     ...(motion !== undefined && { motion: { ...motion, isFixed: device.isMobile !== true } }),
   };
 }
 
-/** A motion report that comes without a transition. */
-export function motionNewsOf(id: string, rule: DeviceRule, device: VotingDevice, motion: MotionReport): TriggerNews {
+/** Builds the trigger-stream entry for a motion report that has no transition. */
+export function motionMessageOf(
+  id: string,
+  rule: DeviceRule,
+  device: VotingDevice,
+  motion: MotionReport,
+): TriggerMessage {
   const metric = ('metrics' in rule.scope ? rule.scope.metrics.at(-1) : undefined) ?? '';
   return {
     kind: 'moving',
@@ -51,12 +56,12 @@ export function motionNewsOf(id: string, rule: DeviceRule, device: VotingDevice,
   };
 }
 
-/** The latest arrival of a report, as a vote. */
+/** Converts the latest arrival of a motion report into a trigger. */
 export function triggerOfMotion(voter: Omit<Trigger, 'onsetUs' | 'peak'>, { onsetUs, peak }: MotionReport): Trigger {
   return { ...voter, onsetUs, peak: peak.acceleration, unit: 'm/s2', isChange: true };
 }
 
-/** Marks a trigger that came while its station was still moving from an earlier arrival. */
+/** Marks a trigger that occurred while its station was still moving from an earlier arrival. */
 export function withCoda(trigger: Trigger, motion: MotionReport | undefined): Trigger {
   const isInCoda = motion !== undefined && motion.whole.isSharp && motion.whole.onsetUs < motion.onsetUs;
   return isInCoda ? { ...trigger, isInCoda } : trigger;

@@ -1,31 +1,31 @@
 import type { AlertLog, Fence } from '../../../platform/redis/alert-log/alert-log.ts';
 import { observeTransition, type WorkerMetrics } from '../metrics.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
-import type { Caused } from './shard-detector.ts';
+import type { DetectionOutput } from './shard-detector.ts';
 
-export interface Told {
+export interface PublisherOutputs {
   readonly alerts: Pick<AlertLog, 'append'>;
   readonly triggers: Pick<TriggerLog, 'append'>;
   readonly metrics: WorkerMetrics;
 }
 
 /**
- * What goes out while detection goes on. Each alert waits for the disk: what is told about one device keeps its order, and what is
- * told about others need not wait with it.
+ * Publishes transitions and triggers while detection continues. Each append waits for an fsync, so appends are ordered
+ * per device and concurrent across devices.
  */
-export class Telling {
-  readonly #told: Told;
+export class TransitionPublisher {
+  readonly #outputs: PublisherOutputs;
   readonly #last = new Map<string, Promise<void>>();
 
-  constructor(told: Told) {
-    this.#told = told;
+  constructor(outputs: PublisherOutputs) {
+    this.#outputs = outputs;
   }
 
-  /** @param receivedUs of the pack that caused it, Unix microseconds */
-  tell(fence: Fence, { transitions, triggers }: Caused, receivedUs: number | undefined): void {
-    const { alerts, triggers: votes, metrics } = this.#told;
+  /** @param receivedUs when the causing message was received, Unix microseconds */
+  publish(fence: Fence, { transitions, triggers }: DetectionOutput, receivedUs: number | undefined): void {
+    const { alerts, triggers: triggerLog, metrics } = this.#outputs;
     for (const request of transitions) {
-      this.send(request.transition.subject, async () => {
+      this.enqueue(request.transition.subject, async () => {
         const transition = await alerts.append(request, fence);
         if (transition !== undefined) observeTransition(metrics, transition, receivedUs);
       });
@@ -33,28 +33,28 @@ export class Telling {
     for (const request of triggers) {
       const { kind, trigger } = request.logged.news;
       const { rule, device } = trigger;
-      this.send(device, async () => {
-        if ((await votes.append(request, fence)) && kind !== 'moving') metrics.triggers.inc({ rule });
+      this.enqueue(device, async () => {
+        if ((await triggerLog.append(request, fence)) && kind !== 'moving') metrics.triggers.inc({ rule });
       });
     }
   }
 
-  /** @param send not called when what was to go out before it has failed */
-  send(subject: string, send: () => Promise<void>): void {
+  /** Queues `send` behind the subject's earlier appends. It is not called if one of them has failed. */
+  enqueue(subject: string, send: () => Promise<void>): void {
     const before = this.#last.get(subject);
     const sent = before === undefined ? send() : before.then(send);
-    // `settle` says it.
+    // The rejection is reported by `settle`.
     sent.catch(() => undefined);
     this.#last.set(subject, sent);
   }
 
-  /** Nothing is under way any more. Rejects when something has not gone out. */
+  /** Waits for all appends, and rejects if any has failed. */
   async settle(): Promise<void> {
     await allOrFirstFailure([...this.#last.values()]);
   }
 }
 
-/** Nothing is under way any more when it rejects. */
+/** Like `Promise.all`, but rejects only after every promise has settled. */
 export async function allOrFirstFailure<T>(running: readonly Promise<T>[]): Promise<readonly T[]> {
   const outcomes = await Promise.allSettled(running);
   return outcomes.map((outcome) => {

@@ -1,21 +1,21 @@
-/** What a motion report changes: it grows the earthquake that caused it, or is part of a new one. */
+/** Applies a station's motion report: it either updates the earthquake that caused it, or helps to raise a new one. */
 import type { QuorumRule } from '../../rules/rule.ts';
 import { publishChange, publishRaised } from '../publish-event.ts';
 import type { QuorumEvent, QuorumTransition } from '../quorum-event.ts';
 import type { Association, QuorumState } from '../quorum-state.ts';
-import { relocate } from '../relocate.ts';
-import type { MovingStation, Network } from '../trigger.ts';
-import { eventOfMotion, withMotion } from './measurement.ts';
+import { relocateEvent } from '../relocate.ts';
+import type { MovingStation, StationNetwork } from '../trigger.ts';
+import { eventOfMotion, withStationMotion } from './measurement.ts';
 import { findStrongMotion } from './strong-motion-quorum.ts';
 
-export function followMotion(
+export function applyMotionReport(
   rule: QuorumRule,
   before: QuorumState,
   station: MovingStation,
-  network: Network,
+  network: StationNetwork,
   nowUs: number,
 ): Association {
-  // A vote that turns out to have been a knock is withdrawn. It still counts towards quarantine.
+  // Withdraw a vote that turns out to have been a knock on the sensor. It still counts towards quarantine.
   const open = before.open.filter(
     ({ device, onsetUs }) =>
       station.fault === undefined || device !== station.trigger.device || onsetUs < station.onsetUs - 1e6,
@@ -29,13 +29,13 @@ export function followMotion(
   const known = eventOfMotion(rule, state.events, station);
   if (known === undefined) return { state, transitions: [] };
   const transitions: QuorumTransition[] = [];
-  // By the station's clock, so that a replay publishes the same versions.
+  // Use the station's clock, so that a replay publishes the same versions.
   const atUs = Math.min(station.untilUs, nowUs);
-  const measured = withMotion(rule, known, state.events.slice(0, state.events.indexOf(known)), station);
+  const measured = withStationMotion(rule, known, state.events.slice(0, state.events.indexOf(known)), station);
   const shaken: QuorumEvent = station.strong ? { ...measured, shookUs: Math.max(known.shookUs, atUs) } : measured;
   const after = publishChange(
     rule,
-    hasNewOnset(known, shaken, station) ? relocate(rule, shaken, network) : shaken,
+    hasNewOnset(known, shaken, station) ? relocateEvent(rule, shaken, network) : shaken,
     network,
     transitions,
     atUs,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BesidePasses } from '../../../../../services/worker/detect/beside-passes.ts';
+import { BackgroundWriter } from '../../../../../services/worker/detect/background-writer.ts';
 
 test('what fails beside the passes is told once, to who asks next', async () => {
-  const beside = new BesidePasses();
+  const beside = new BackgroundWriter();
   beside.throwFailure();
   let fail: (error: Error) => void = () => undefined;
   beside.start(new Promise((_resolve, reject) => (fail = reject)));
@@ -17,7 +17,7 @@ test('what fails beside the passes is told once, to who asks next', async () => 
 });
 
 test('who settles waits for what is under way', async () => {
-  const beside = new BesidePasses();
+  const beside = new BackgroundWriter();
   let end: () => void = () => undefined;
   beside.start(new Promise((resolve) => (end = resolve)));
   let isSettled = false;

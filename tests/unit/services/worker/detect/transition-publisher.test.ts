@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import type { TransitionRequest } from '../../../../../platform/redis/alert-log/alert-log.ts';
-import { Telling } from '../../../../../services/worker/detect/telling.ts';
+import { TransitionPublisher } from '../../../../../services/worker/detect/transition-publisher.ts';
 import { createWorkerMetrics } from '../../../../../services/worker/metrics.ts';
 
 /** Stores that answer when the test says so. */
@@ -13,14 +13,14 @@ function openTelling() {
       asked.push({ what, answer: (error) => (error === undefined ? resolve(undefined) : reject(error)) });
     });
   const append = ({ transition: { kind, subject } }: TransitionRequest) => ask(`${kind} ${subject}`);
-  const telling = new Telling({
+  const telling = new TransitionPublisher({
     alerts: { append },
     triggers: { append: () => Promise.resolve(true) },
     metrics: createWorkerMetrics(new Registry()),
   });
   const tell = (kind: string, subject: string): void => {
     const request = { transition: { rule: 'motion', kind, subject } } as unknown as TransitionRequest;
-    telling.tell({ lease: 0, token: 1 }, { transitions: [request], triggers: [] }, undefined);
+    telling.publish({ lease: 0, token: 1 }, { transitions: [request], triggers: [] }, undefined);
   };
   const answer = async (what: string, error?: Error): Promise<void> => {
     asked.find((each) => each.what === what)?.answer(error);

@@ -1,43 +1,43 @@
 import { distanceM, type Position } from '../../geo/position.ts';
 import type { PossibleSource } from '../../places/warning-times.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { NearestVoters, shareVote, type NearVoter } from './nearest-voters.ts';
-import { travelTimeS, type PossibleVoter } from './notice-time.ts';
+import { NearestVoters, shareSiteOrOwner, type NearVoter } from './nearest-voters.ts';
+import { travelTimeS, type EligibleStation } from './detection-time.ts';
 
-/** A part of the land or sea that somebody cares for. */
-export interface Cell {
+/** One cell of the area whose coverage is evaluated. */
+export interface CoverageCell {
   readonly position: Position;
   readonly km2: number;
 }
 
-export interface Areas {
+export interface CoverageAreas {
   readonly soon: number;
   readonly late: number;
   readonly never: number;
 }
 
-export interface Gain {
+export interface CoverageGain {
   readonly soon: number;
   readonly noticed: number;
 }
 
 type Rule = Pick<QuorumRule, 'k' | 'within_m' | 'wave'>;
 
-interface MappedCell extends Cell {
-  /** Up to k, nearest first. */
+interface MappedCell extends CoverageCell {
+  /** Up to `k` stations, nearest first. */
   readonly voters: readonly NearVoter[];
-  /** Infinity for never. */
+  /** Detection time in seconds; Infinity if an event here is never detected. */
   readonly s: number;
 }
 
-/** How soon an event is detected in each cell, by these devices and with one more. */
-export class NoticeMap {
+/** Detection time of an event in each cell, for the existing stations and for one additional station. */
+export class CoverageMap {
   readonly #rule: Rule;
   readonly #soonS: number;
-  readonly #devices: readonly PossibleVoter[];
+  readonly #devices: readonly EligibleStation[];
   readonly #cells: readonly MappedCell[];
 
-  constructor(rule: Rule, cells: readonly Cell[], devices: readonly PossibleVoter[], soonS: number) {
+  constructor(rule: Rule, cells: readonly CoverageCell[], devices: readonly EligibleStation[], soonS: number) {
     this.#rule = rule;
     this.#soonS = soonS;
     this.#devices = devices;
@@ -52,13 +52,13 @@ export class NoticeMap {
     return this.#cells.map(({ position, s }) => ({ position, detectedS: s }));
   }
 
-  get areas(): Areas {
+  get areas(): CoverageAreas {
     const sum = { soon: 0, late: 0, never: 0 };
     for (const { s, km2 } of this.#cells) sum[s <= this.#soonS ? 'soon' : s < Infinity ? 'late' : 'never'] += km2;
     return sum;
   }
 
-  gainOf(device: PossibleVoter): Gain {
+  gainOf(device: EligibleStation): CoverageGain {
     const { k, within_m: withinM } = this.#rule;
     const gain = { soon: 0, noticed: 0 };
     let withDevice: NearestVoters | undefined;
@@ -67,17 +67,17 @@ export class NoticeMap {
       if (s <= this.#soonS || voters.length < k - 1) continue;
       const awayM = distanceM(position, device.position);
       if (awayM > withinM) continue;
-      let then = this.#timeOf([...voters, { voter: device, awayM }].sort((a, b) => a.awayM - b.awayM));
-      if (then > this.#soonS && s < Infinity) continue;
-      const rivals = voters.filter(({ voter }) => shareVote(voter, device));
+      let newTimeS = this.#timeOf([...voters, { voter: device, awayM }].sort((a, b) => a.awayM - b.awayM));
+      if (newTimeS > this.#soonS && s < Infinity) continue;
+      const rivals = voters.filter(({ voter }) => shareSiteOrOwner(voter, device));
       if (rivals.some((rival) => rival.awayM <= awayM)) continue;
       if (rivals.length > 0) {
-        // It takes a rival's vote, which may let others of that rival's site or owner vote.
+        // The new device replaces a station of the same site or owner, which may make other stations eligible.
         withDevice ??= new NearestVoters([...this.#devices, device]);
-        then = this.#timeOf(withDevice.find(position, k, withinM));
+        newTimeS = this.#timeOf(withDevice.find(position, k, withinM));
       }
-      if (then <= this.#soonS) gain.soon += km2;
-      if (s === Infinity && then < Infinity) gain.noticed += km2;
+      if (newTimeS <= this.#soonS) gain.soon += km2;
+      if (s === Infinity && newTimeS < Infinity) gain.noticed += km2;
     }
     return gain;
   }

@@ -1,0 +1,79 @@
+import { SpatialIndex } from '../../geo/spatial-index.ts';
+import type { Position } from '../../geo/position.ts';
+import { isOnline } from '../../telemetry/is-online.ts';
+import type { OnlineStation, StationNetwork } from './trigger.ts';
+
+/** A device with a position, which it needs to take part in a quorum. */
+export type LocatedDevice = Omit<OnlineStation, 'heardUntilUs'>;
+
+/** When a trigger rule last received readings from a device. The field names are stored in Redis. */
+export interface Presence extends LocatedDevice {
+  /** Time of the device's newest reading, Unix microseconds by its own clock. */
+  readonly untilUs: number;
+  /** When the device's newest message was evaluated, Unix microseconds by the server's clock. */
+  readonly atUs: number;
+  /**
+   * Moving average of the interval between messages, by the device's clock because messages may arrive in bursts.
+   * Undefined until the second message.
+   */
+  readonly periodUs?: number | undefined;
+}
+
+/** Weight of a new interval in the moving average. */
+const SMOOTHING = 1 / 8;
+
+export function updatePresence(
+  before: Presence | undefined,
+  located: LocatedDevice,
+  untilUs: number,
+  atUs: number,
+): Presence {
+  const { device, site, owner, position } = located;
+  if (before === undefined) return { device, site, owner, position, untilUs, atUs };
+  // Several messages may end at the same time, for example one per axis.
+  const gapUs = untilUs - before.untilUs;
+  const periodUs = gapUs <= 0 ? before.periodUs : nextPeriodUs(before.periodUs, gapUs);
+  return {
+    device,
+    site,
+    owner,
+    position,
+    untilUs: Math.max(untilUs, before.untilUs),
+    atUs: Math.max(atUs, before.atUs),
+    periodUs,
+  };
+}
+
+function nextPeriodUs(beforeUs: number | undefined, gapUs: number): number {
+  return beforeUs === undefined ? gapUs : Math.round(beforeUs + SMOOTHING * (gapUs - beforeUs));
+}
+
+/**
+ * Spatial index of online stations. Presence records may be updated in place; new or moved devices need a new index.
+ */
+export class PresenceIndex {
+  readonly #index: SpatialIndex<() => Presence | undefined>;
+
+  /** @param sources presence records, one per device in each map; the keys are arbitrary */
+  constructor(sources: readonly ReadonlyMap<string, Presence>[], cellM: number) {
+    this.#index = new SpatialIndex(
+      sources.flatMap((presence) =>
+        [...presence].map(([key, { position }]) => [position, () => presence.get(key)] as const),
+      ),
+      cellM,
+    );
+  }
+
+  at(nowUs: number): StationNetwork {
+    return { onlineStations: (around, radiusM) => this.#stationsWithin(around, radiusM, nowUs) };
+  }
+
+  *#stationsWithin(around: Position, radiusM: number, nowUs: number): Generator<OnlineStation> {
+    for (const newest of this.#index.within(around, radiusM)) {
+      const presence = newest();
+      if (presence === undefined || !isOnline(presence, nowUs)) continue;
+      const { device, site, owner, position, untilUs } = presence;
+      yield { device, site, owner, position, heardUntilUs: untilUs };
+    }
+  }
+}

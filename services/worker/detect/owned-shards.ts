@@ -1,0 +1,224 @@
+import { parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { PresenceReader } from '../../../contracts/redis/presence.ts';
+import { parseContacts, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import type { TriggerLog } from '../triggers/trigger-log.ts';
+import { BackgroundWriter } from './background-writer.ts';
+import type { RegistryView } from './registry-view.ts';
+import type { RuleTimes } from './rule-times.ts';
+import { ShardDetector } from './shard-detector.ts';
+import { ShardIntake } from './shard-intake.ts';
+import { DirtyState } from './dirty-state.ts';
+
+/** Dependencies shared by the detection of all shards. */
+export interface DetectDependencies {
+  readonly registry: RegistryView;
+  readonly alerts: AlertLog;
+  readonly triggers: TriggerLog;
+  readonly times: RuleTimes;
+  readonly log: Logger;
+}
+
+export interface OwnedShard {
+  readonly detector: ShardDetector;
+  readonly intake: ShardIntake;
+  readonly dirty: DirtyState;
+  /** Fencing token of this worker's lease on the shard. */
+  readonly token: number;
+  /** Value of `RegistryView.changes` when the devices with raised alerts were last checked. */
+  checkedRegistryVersion?: number;
+}
+
+/**
+ * The detection state of the shards that this worker owns: restores it on takeover, checkpoints it, and hands it over.
+ */
+export class OwnedShards {
+  readonly #redis: Redis;
+  readonly #checkpointScript: Script;
+  readonly #presenceScript: Script;
+  readonly #shardCount: number;
+  readonly #registry: RegistryView;
+  readonly #alerts: AlertLog;
+  readonly #triggers: TriggerLog;
+  readonly #times: RuleTimes;
+  readonly #log: Logger;
+  readonly #shards = new Map<number, OwnedShard>();
+  readonly #writer = new BackgroundWriter();
+  /** Fractional number of shards carried over to the next `checkpointInBackground`. */
+  #due = 0;
+  /** Value of `AlertLog.losses` when the shards were loaded. */
+  #losses = 0;
+
+  constructor(redis: Redis, shardCount: number, dependencies: DetectDependencies) {
+    this.#redis = redis;
+    this.#checkpointScript = defineScript(redis, 'ttKeepCheckpoint', 'checkpoint.lua', import.meta.url);
+    this.#presenceScript = defineScript(redis, 'ttSavePresence', 'save-presence.lua', import.meta.url);
+    this.#shardCount = shardCount;
+    this.#registry = dependencies.registry;
+    this.#alerts = dependencies.alerts;
+    this.#triggers = dependencies.triggers;
+    this.#times = dependencies.times;
+    this.#log = dependencies.log;
+  }
+
+  get all(): ReadonlyMap<number, OwnedShard> {
+    return this.#shards;
+  }
+
+  /** Discards all in-memory state, so that the next pass restarts from the checkpoints. */
+  async clear(): Promise<void> {
+    await this.#writer.settle().catch(() => undefined);
+    this.#shards.clear();
+  }
+
+  /**
+   * Loads newly acquired shards, and checkpoints and drops lost ones.
+   *
+   * @param shards fencing token of each owned shard
+   */
+  async sync(shards: ReadonlyMap<number, number>): Promise<void> {
+    this.#writer.throwFailure();
+    const isLost = ([shard, { token }]: readonly [number, OwnedShard]): boolean => shards.get(shard) !== token;
+    const isUnchanged = shards.size === this.#shards.size && ![...this.#shards].some(isLost);
+    if (isUnchanged && this.#losses === this.#alerts.losses) return;
+    await this.#writer.settle();
+    // Another loop found that transitions were lost. Ours may be among them, so replay from the checkpoints.
+    if (this.#losses !== this.#alerts.losses) this.#shards.clear();
+    this.#losses = this.#alerts.losses;
+    const lost = [...this.#shards].filter(isLost);
+    await this.#checkpointShards(lost);
+    for (const [shard] of lost) {
+      this.#shards.delete(shard);
+      this.#times.dropShard(shard);
+    }
+    const acquired = [...shards].filter(([shard]) => !this.#shards.has(shard));
+    if (acquired.length > 0) await this.#takeOver(acquired);
+  }
+
+  /** Checkpoints all shards. Call only after the last pass has ended. */
+  async checkpoint(): Promise<void> {
+    await this.untilWritten();
+    await this.#checkpointShards([...this.#shards]);
+  }
+
+  async untilWritten(): Promise<void> {
+    await this.#writer.settle();
+  }
+
+  /** Whether a background checkpoint is still being written. */
+  get isWriting(): boolean {
+    return this.#writer.isBusy;
+  }
+
+  /**
+   * Snapshots some shards and writes their checkpoints in the background. Call only between passes.
+   *
+   * @param share fraction of the shards to checkpoint, in round-robin order
+   */
+  checkpointInBackground(share: number): void {
+    const count = Math.min(this.#shards.size, this.#due + share * this.#shards.size);
+    this.#due = count % 1;
+    const next = [...this.#shards].slice(0, Math.floor(count));
+    // Move these shards to the end of the round-robin order.
+    for (const [shard, detection] of next) {
+      this.#shards.delete(shard);
+      this.#shards.set(shard, detection);
+    }
+    this.#writer.start(this.#checkpointShards(next));
+  }
+
+  async #checkpointShards(detections: readonly (readonly [number, OwnedShard])[]): Promise<void> {
+    for (const [, { detector, intake, dirty }] of detections) dirty.collect(detector, intake);
+    // Save presence first: entries before a checkpoint are not replayed.
+    await this.#savePresence();
+    if (detections.length === 0) return;
+    // Entries before a checkpoint are not replayed, so every transition that they caused must be durable first.
+    if (!(await this.#alerts.confirm())) return;
+    if (this.#losses !== this.#alerts.losses) throw new Error('alerts were lost since these shards were loaded');
+    const saved = await Promise.all(
+      detections.map(([shard, { dirty, token }]) =>
+        this.#checkpointScript(
+          [
+            redisKeys.detect(shard),
+            redisKeys.lease(shard),
+            redisKeys.contacts(shard),
+            redisKeys.ingestCounts(shard),
+            redisKeys.sensors(shard),
+            redisKeys.sensorProblems(shard),
+          ],
+          [token, dirty.drain()],
+        ),
+      ),
+    );
+    // Another worker owns the shard or is further ahead, so its checkpoint is authoritative.
+    for (const [index, [shard]] of detections.entries()) if (saved[index] === 0) this.#shards.delete(shard);
+  }
+
+  /** Writes the presence of all owned shards, which association needs promptly. */
+  async #savePresence(): Promise<void> {
+    await Promise.all(
+      [...this.#shards].map(async ([shard, { detector }]) => {
+        const heard = detector.takeChangedPresence();
+        if (Object.keys(heard).length === 0) return;
+        await this.#presenceScript(
+          [redisKeys.presence(shard), redisKeys.presenceVersion(shard)],
+          Object.entries(heard).flat(),
+        );
+      }),
+    );
+  }
+
+  /**
+   * Loads shards from their checkpoints. The previous owner is fenced first, or it could still publish after the read.
+   */
+  async #takeOver(shards: readonly (readonly [number, number])[]): Promise<void> {
+    await Promise.all(
+      shards.flatMap(([lease, token]) => [
+        this.#alerts.takeOver({ lease, token }),
+        this.#triggers.takeOver({ lease, token }),
+      ]),
+    );
+    const rules = await this.#registry.rules();
+    const alertStatus = await this.#alerts.readStanding();
+    const [active, cancelled] = [this.#byShard(alertStatus.active), this.#byShard(alertStatus.cancelled)];
+    await Promise.all(
+      shards.map(async ([shard, token]) => {
+        const checkpoint = parseDetectCheckpoint(await this.#redis.hgetall(redisKeys.detect(shard)));
+        for (const field of checkpoint.unreadable ?? []) {
+          this.#log.error({ shard, field }, 'a rule state cannot be parsed; resetting it');
+        }
+        const { heard, unreadable } = new PresenceReader().read(await this.#redis.hgetall(redisKeys.presence(shard)));
+        for (const field of unreadable) this.#log.error({ shard, field }, 'a presence record cannot be parsed');
+        const detector = new ShardDetector(checkpoint, {
+          active: active.get(shard) ?? new Set(),
+          cancelled: cancelled.get(shard) ?? new Set(),
+          emitsTriggers: (rule) => rules.emitsTriggers(rule),
+          presence: heard,
+          sensors: parseSensorStates(await this.#redis.hgetall(redisKeys.sensors(shard))),
+        });
+        const intake = new ShardIntake(
+          parseContacts(await this.#redis.hgetall(redisKeys.contacts(shard))),
+          parseIngestCounts(await this.#redis.hgetall(redisKeys.ingestCounts(shard))),
+        );
+        this.#shards.set(shard, { detector, intake, dirty: new DirtyState(), token });
+      }),
+    );
+  }
+
+  #byShard(alerts: ReadonlySet<string>): ReadonlyMap<number, ReadonlySet<string>> {
+    const shards = new Map<number, Set<string>>();
+    for (const alert of alerts) {
+      const shard = shardOf(alert.slice(alert.indexOf('|') + 1), this.#shardCount);
+      const known = shards.get(shard);
+      if (known === undefined) shards.set(shard, new Set([alert]));
+      else known.add(alert);
+    }
+    return shards;
+  }
+}
