@@ -12,7 +12,7 @@ import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { explainIgnoredDotenv } from '../platform/config/dotenv-warning.ts';
-import { describeFault, loadBinding } from '../platform/http/load-binding.ts';
+import { describeUwsFallback, loadUwsBinding } from '../platform/http/load-binding.ts';
 import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
 
 /** The demo's first quake comes 15 s after ready; its waves need a few seconds more. */
@@ -67,7 +67,7 @@ await runMain(async () => {
   assertDataNotMoved(settings);
   const stop = createStopRequest();
   const stack = new PlatformStack(settings, options.json ? console.error : console.log);
-  for (const note of [explainIgnoredDotenv(), describeFault(loadBinding())]) {
+  for (const note of [explainIgnoredDotenv(), describeUwsFallback(loadUwsBinding())]) {
     if (note !== undefined) console.error(`Note: ${note}.`);
   }
   try {

@@ -4,7 +4,7 @@ import { redisUrl } from '../../platform/config/fragments.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
 import { loadRunFile, type RunFile } from '../../platform/config/run-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
-import { isAlive } from '../../platform/lifecycle/is-alive.ts';
+import { isProcessAlive } from '../../platform/lifecycle/is-alive.ts';
 import { commandEnvironment } from '../terminal.ts';
 
 const settings = {
@@ -35,7 +35,7 @@ export async function resolveStoreUrls(): Promise<StoreUrls> {
       running !== undefined &&
       (databaseUrl ?? running.database_url) === running.database_url &&
       (redis ?? running.redis_url) === running.redis_url &&
-      isAlive(running.pid);
+      isProcessAlive(running.pid);
     if (!isSame) return { databaseUrl, redisUrl: redis, mqttUrl, running: undefined };
   }
   return {

@@ -193,7 +193,7 @@ export const redisKeys = {
   admittedFrom: (source: string) => `tt:{security}:admitted:${source}`,
 } as const;
 
-/** Pub/Sub channel names for database 0. See platform/redis/channel-in.ts for other databases. */
+/** Pub/Sub channel names for database 0. See platform/redis/scoped-channel.ts for other databases. */
 export const redisChannels = {
   /** Message: a command for the demo simulator. */
   demo: 'tt:{demo}:requests',

@@ -2,19 +2,19 @@ import ipaddr from 'ipaddr.js';
 import { Reader, type Response } from 'mmdb-lib';
 import { accept, reject, type Result } from '../../core/result.ts';
 
-export interface AddressPlace {
-  /** ISO 3166-1, two letters. */
+export interface GeoIpLocation {
+  /** ISO 3166-1 alpha-2 code. */
   readonly country: string | null;
   readonly city: string | null;
 }
 
-export const UNKNOWN_PLACE: AddressPlace = { country: null, city: null };
+export const UNKNOWN_LOCATION: GeoIpLocation = { country: null, city: null };
 
 export interface GeoIpDatabase {
   readonly type: string;
   /** Set if the file covers only one IP version. */
   readonly warning: string | undefined;
-  readonly find: (address: string) => AddressPlace;
+  readonly find: (address: string) => GeoIpLocation;
 }
 
 export const GEOIP_FIX = 'use an unpacked country or city .mmdb file with IPv4 and IPv6, such as GeoLite2-City.mmdb';
@@ -29,7 +29,7 @@ export function parseGeoIpDatabase(bytes: Buffer): Result<GeoIpDatabase, string>
     const hasIpv6Tree = reader.metadata.ipVersion === 6;
     const samples = [sampleRecords(reader, 32, 0n), hasIpv6Tree ? sampleRecords(reader, 128, 0x2000n << 112n) : []];
     const [hasIpv4 = false, hasIpv6 = false] = samples.map((records) =>
-      records.some((record) => parsePlace(record).country !== null),
+      records.some((record) => parseLocation(record).country !== null),
     );
     if (!hasIpv4 && !hasIpv6) {
       return reject(`has no country codes (fields: ${Object.keys(samples.flat()[0] ?? {}).join(', ') || 'none'})`);
@@ -41,19 +41,19 @@ export function parseGeoIpDatabase(bytes: Buffer): Result<GeoIpDatabase, string>
           ? undefined
           : `has no ${hasIpv4 ? 'IPv6' : 'IPv4'} networks, so country blocks miss those clients`,
       // In an IPv4 tree the reader would look up the leading 32 bits of an IPv6 address.
-      find: (address) => (address.includes(':') && !hasIpv6Tree ? UNKNOWN_PLACE : lookUp(reader, address)),
+      find: (address) => (address.includes(':') && !hasIpv6Tree ? UNKNOWN_LOCATION : lookUp(reader, address)),
     });
   } catch {
     return reject('is damaged or not in MaxMind DB format');
   }
 }
 
-function lookUp(reader: Reader<Response>, address: string): AddressPlace {
+function lookUp(reader: Reader<Response>, address: string): GeoIpLocation {
   try {
-    return parsePlace(reader.get(address));
+    return parseLocation(reader.get(address));
   } catch {
     // A damaged record outside the sample must not fail the request.
-    return UNKNOWN_PLACE;
+    return UNKNOWN_LOCATION;
   }
 }
 
@@ -71,7 +71,7 @@ function sampleRecords(reader: Reader<Response>, bits: 32 | 128, start: bigint):
 }
 
 /** Accepts MaxMind's nested records, and flat ones such as those of ip-location-db. */
-function parsePlace(record: unknown): AddressPlace {
+function parseLocation(record: unknown): GeoIpLocation {
   const codes = [
     textAt(record, 'country', 'iso_code'),
     textAt(record, 'registered_country', 'iso_code'),

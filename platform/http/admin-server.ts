@@ -1,18 +1,18 @@
 import { createServer, type Server } from 'node:http';
 import { once } from 'node:events';
 import type { Registry } from 'prom-client';
-import { listen, type ListenPlace } from './listen.ts';
+import { listen, type ListenAddress } from './listen.ts';
 
-export interface AdminServerOptions extends ListenPlace {
+export interface AdminServerOptions extends ListenAddress {
   readonly registry: Registry;
-  /** What is not ready yet, in words; empty when the service can do its work. */
+  /** Returns the reasons why the service is not ready; empty when it is. */
   readonly unready: () => readonly string[];
 }
 
-/** Longer than the pause between two scrapes: who asks on a connection that is just being closed gets no answer. */
+/** Longer than the scrape interval, so that a scrape never races with the closing of an idle connection. */
 const KEEP_ALIVE_MS = 75_000;
 
-/** `/metrics`, `/healthz` (the process answers) and `/readyz` (it can do its work), on a port that only operators reach. */
+/** Serves `/metrics`, `/healthz` (liveness) and `/readyz` (readiness) on a private port. */
 export class AdminServer {
   readonly #options: AdminServerOptions;
   readonly #server: Server;
@@ -20,7 +20,7 @@ export class AdminServer {
   constructor(options: AdminServerOptions) {
     this.#options = options;
     this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) => {
-      void this.#answer(request.url ?? '').then(({ status, type, body }) => {
+      void this.#respond(request.url ?? '').then(({ status, type, body }) => {
         response.writeHead(status, { 'content-type': type }).end(body);
       });
     });
@@ -30,7 +30,7 @@ export class AdminServer {
     await listen(this.#server, this.#options);
   }
 
-  async #answer(path: string): Promise<{ status: number; type: string; body: string }> {
+  async #respond(path: string): Promise<{ status: number; type: string; body: string }> {
     const text = 'text/plain; charset=utf-8';
     switch (path) {
       case '/metrics':

@@ -3,33 +3,33 @@ import ipaddr from 'ipaddr.js';
 type Address = ipaddr.IPv4 | ipaddr.IPv6;
 type Range = [Address, number];
 
-/** What one source counts as: IPv6 networks hand out whole /64s, so a single address of one is no identity. */
+/** IPv6 clients are grouped by /64, because one subscriber usually controls the whole prefix. */
 const IPV6_PREFIX_BITS = 64;
 
 /**
- * Undefined when the text is no address or network, such as `10.0.0.0/8`, `2001:db8::1`. Programs differ in what `010.0.0.1` and `10.1`
- * are, so these are none.
+ * Parses an IP address or CIDR network. Returns undefined for invalid text and for ambiguous forms such as `010.0.0.1`
+ * and `10.1`.
  */
 export function parseNetwork(text: string): Range | undefined {
   const withBits = text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`;
-  const isWritten = withBits.includes(':')
+  const isValid = withBits.includes(':')
     ? ipaddr.isValidCIDR(withBits)
     : ipaddr.IPv4.isValidCIDRFourPartDecimal(withBits);
-  return isWritten ? ipaddr.parseCIDR(withBits) : undefined;
+  return isValid ? ipaddr.parseCIDR(withBits) : undefined;
 }
 
 export function isInNetworks(address: Address, networks: readonly Range[]): boolean {
   return networks.some(([network, bits]) => network.kind() === address.kind() && address.match(network, bits));
 }
 
-const MAX_KNOWN_PEERS = 10_000;
+const MAX_CACHED_PEERS = 10_000;
 
-/** An IPv4 address that is written as IPv6 is the IPv4 address. */
+/** Parses an IP address. An IPv4-mapped IPv6 address is returned as IPv4. */
 export function parseAddress(text: string): Address | undefined {
   return ipaddr.isValid(text) ? ipaddr.process(text) : undefined;
 }
 
-/** The text under which an address is counted: itself for IPv4, its /64 for IPv6. */
+/** Returns the key for rate limits and blocks: the address for IPv4, its /64 for IPv6. */
 export function sourceOf(address: Address): string {
   if (address.kind() === 'ipv4') return address.toString();
   const bytes = address.toByteArray();
@@ -38,10 +38,10 @@ export function sourceOf(address: Address): string {
 }
 
 /**
- * Who sent a request: the peer, unless that is a proxy of ours; then the last address in X-Forwarded-For that is not one.
- * What stands before it was written by somebody whom we do not trust.
+ * Resolves a request's client address: the peer or, if that is a trusted proxy, the last untrusted address in
+ * X-Forwarded-For. Earlier entries may be forged.
  */
-export class ClientAddress {
+export class ClientAddressResolver {
   readonly #trusted: readonly Range[];
   readonly #sources = new Map<string, string>();
 
@@ -49,16 +49,16 @@ export class ClientAddress {
     this.#trusted = trustedProxies;
   }
 
-  /** What the sender counts as; undefined for a peer that has no address. */
+  /** Returns the client's key for rate limits and blocks; undefined if the peer has no address. */
   sourceOf(peer: string, forwardedFor: string): string | undefined {
-    // Without proxies the peer alone decides, and a peer comes again.
-    const known = this.#trusted.length === 0 ? this.#sources.get(peer) : undefined;
-    if (known !== undefined) return known;
+    // Without trusted proxies the result depends only on the peer, so it can be cached.
+    const cached = this.#trusted.length === 0 ? this.#sources.get(peer) : undefined;
+    if (cached !== undefined) return cached;
     const address = this.find(peer, forwardedFor);
     if (address === undefined) return undefined;
     const source = sourceOf(address);
     if (this.#trusted.length === 0) {
-      if (this.#sources.size >= MAX_KNOWN_PEERS) this.#sources.clear();
+      if (this.#sources.size >= MAX_CACHED_PEERS) this.#sources.clear();
       this.#sources.set(peer, source);
     }
     return source;

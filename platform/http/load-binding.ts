@@ -2,14 +2,14 @@ import { createRequire } from 'node:module';
 import type * as Uws from 'uWebSockets.js';
 import type { Logger } from '../log/logger.ts';
 
-/** The native binding of uWebSockets.js, or why there is none here. */
-export type Binding = { readonly uws: typeof Uws } | { readonly uws: undefined; readonly fault: string };
+/** The native uWebSockets.js binding, or the reason why it could not be loaded. */
+export type UwsBinding = { readonly uws: typeof Uws } | { readonly uws: undefined; readonly fault: string };
 
 /**
- * Asked of `require`, because an error of a CommonJS module that is imported ends the process in Node 20, whoever catches it; and by its
- * full name, by which the image finds what it has to bring.
+ * Loads the binding with `require`, because in Node 20 an error in an imported CommonJS module ends the process even if
+ * caught. The package name must stay a literal, so that the image build can trace the dependency.
  */
-export function loadBinding(): Binding {
+export function loadUwsBinding(): UwsBinding {
   try {
     const uws = createRequire(import.meta.url)('uWebSockets.js') as typeof Uws;
     const isNative = /\[native code\]/.test(Function.prototype.toString.call(uws.App));
@@ -20,19 +20,19 @@ export function loadBinding(): Binding {
   }
 }
 
-/** Says in one line that node:http serves, where it does. */
-export function reportBinding(log: Logger): void {
-  const fault = describeFault(loadBinding());
+/** Logs a notice if node:http is used as the fallback. */
+export function logUwsFallback(log: Logger): void {
+  const fault = describeUwsFallback(loadUwsBinding());
   if (fault !== undefined) log.info(fault);
 }
 
-/** Undefined where the native binding serves. */
-export function describeFault(binding: Binding): string | undefined {
+/** Explains the fallback to node:http; undefined if the native binding loaded. */
+export function describeUwsFallback(binding: UwsBinding): string | undefined {
   if (binding.uws !== undefined) return undefined;
   return `node:http serves in place of uWebSockets.js, which cannot be loaded (${formatPlatform()}): ${binding.fault}`;
 }
 
-/** For people who look for the binding of their machine. */
+/** Names the Node version, OS and architecture, which determine the binding to install. */
 export function formatPlatform(): string {
   return `Node ${process.versions.node}, ${process.platform} ${process.arch}`;
 }

@@ -1,7 +1,10 @@
-/** Apps on phones have schemes of their own, such as `capacitor://localhost`. */
+/** Any scheme is allowed, because mobile apps use their own, such as `capacitor://localhost`. */
 const ORIGIN = /^([a-z][a-z0-9+.-]*):\/\/([^/?#@*\s]+)\/*$/i;
 
-/** An origin as browsers send it (RFC 6454 section 6.2): small letters, no default port, no path; or `*`. Undefined for what is none. */
+/**
+ * Normalises an origin as browsers send it (RFC 6454 section 6.2): lower case, no default port, no path. Also accepts
+ * `*`. Returns undefined for anything else.
+ */
 export function parseOrigin(text: string): string | undefined {
   if (text === '*') return text;
   if (!ORIGIN.test(text)) return undefined;

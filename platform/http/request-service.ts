@@ -3,7 +3,7 @@ import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
 import type { ServiceCertificate } from './service-certificate.ts';
 
-/** Asks another service: over `https:` with our certificate, where we have one, and only whom our authority knows. */
+/** Starts a request to another service. Over `https:` it uses our client certificate and CA, if configured. */
 export function requestService(
   url: URL,
   options: RequestOptions,
@@ -11,26 +11,26 @@ export function requestService(
 ): ClientRequest {
   if (url.protocol !== 'https:') return requestHttp(url, options);
   const host = url.hostname.replace(/^\[|\]$/g, '');
-  // Not whom the field `Host` names, which may be that of somebody we ask for.
+  // Take the TLS server name from the URL, not from the `Host` header, which may be a proxied client's.
   return requestHttps(url, { ...options, servername: isIP(host) === 0 ? host : '', ...certificate?.current });
 }
 
-/** The status of its answer to a GET; undefined when there is none in time. */
-export async function askService(
+/** Sends a GET and returns the status code; undefined on a network error or timeout. */
+export async function fetchServiceStatus(
   url: URL,
   { headers, withinMs }: { readonly headers?: Readonly<Record<string, string>>; readonly withinMs: number },
   certificate: Pick<ServiceCertificate, 'current'> | undefined,
 ): Promise<number | undefined> {
   return await new Promise((resolve) => {
     const request = requestService(url, { headers: { ...headers } }, certificate);
-    const late = setTimeout(() => request.destroy(), withinMs);
+    const timer = setTimeout(() => request.destroy(), withinMs);
     request.on('response', (response) => {
       response.on('error', () => undefined).resume();
       resolve(response.statusCode);
     });
     request.on('error', () => resolve(undefined));
     request.on('close', () => {
-      clearTimeout(late);
+      clearTimeout(timer);
       resolve(undefined);
     });
     request.end();

@@ -1,15 +1,15 @@
 /**
- * What we use of uWebSockets.js, in its words; see its documentation. `portable/` has the same over node:http, for machines where the
- * native binding cannot be loaded.
+ * The subset of the uWebSockets.js API that we use. `portable/` implements it on node:http for machines that cannot
+ * load the native binding.
  */
 
 export interface HttpRequest {
-  /** Of a repeated field the first; empty for none. */
+  /** Returns the first value of a header; empty if absent. */
   getHeader(lowerCaseName: string): string;
-  /** The path. */
+  /** Returns the path without the query string. */
   getUrl(): string;
   getCaseSensitiveMethod(): string;
-  /** Undefined without a question mark. */
+  /** Returns the query string; undefined if the URL has no question mark. */
   getQuery(): string | undefined;
   getParameter(index: number): string | undefined;
   forEach(callback: (lowerCaseName: string, value: string) => void): void;
@@ -17,17 +17,17 @@ export interface HttpRequest {
 
 export interface HttpResponse {
   cork(callback: () => void): HttpResponse;
-  /** Such as `200 OK`. */
+  /** @param status code and reason, such as `200 OK` */
   writeStatus(status: string): HttpResponse;
   writeHeader(name: string, value: string): HttpResponse;
-  /** False when the client does not take more at the moment: `onWritable` says when it does. */
+  /** Returns false under backpressure; `onWritable` signals when to continue. */
   write(chunk: string): boolean;
   end(body?: string | Uint8Array, closeConnection?: boolean): HttpResponse;
   endWithoutBody(reportedContentLength?: number, closeConnection?: boolean): HttpResponse;
-  /** Cuts the connection. */
+  /** Closes the connection immediately. */
   close(): HttpResponse;
   onData(handler: (chunk: ArrayBuffer, isLast: boolean) => void): HttpResponse;
-  /** The client is gone before the end of the reply: nothing may be asked of it any more. */
+  /** Registers a handler for a client disconnect before the response ends. The response must not be used afterwards. */
   onAborted(handler: () => void): HttpResponse;
   onWritable(handler: (offset: number) => boolean): HttpResponse;
   getRemoteAddressAsText(): ArrayBuffer;
@@ -40,14 +40,14 @@ export interface HttpResponse {
   ): void;
 }
 
-/** Goes from `upgrade` of a route to `upgrade` of the response. */
+/** Opaque handle passed from a route's `upgrade` callback to `response.upgrade`. */
 export type UpgradeContext = object;
 
 export interface WebSocket<UserData> {
-  /** 2 when the message was dropped. */
+  /** Returns 2 if the message was dropped. */
   send(message: string, isBinary?: boolean, compress?: boolean): number;
   getBufferedAmount(): number;
-  /** Calls the handler `close` at once. */
+  /** Calls the `close` handler synchronously. */
   end(code?: number, reason?: string): void;
   subscribe(topic: string): boolean;
   unsubscribe(topic: string): boolean;
@@ -76,11 +76,11 @@ export type HttpHandler = (response: HttpResponse, request: HttpRequest) => void
 export interface TemplatedApp {
   get(pattern: string, handler: HttpHandler): TemplatedApp;
   options(pattern: string, handler: HttpHandler): TemplatedApp;
-  /** Of all methods, where no other route fits. */
+  /** Registers a handler for all methods, with the lowest precedence. */
   any(pattern: string, handler: HttpHandler): TemplatedApp;
   ws<UserData>(pattern: string, behavior: WebSocketBehavior<UserData>): TemplatedApp;
   publish(topic: string, message: string, isBinary?: boolean, compress?: boolean): boolean;
-  /** Is told of connections that come (1) and go (-1), as a number or an object of one. */
+  /** Calls back when a connection opens (1) or closes (-1). The value may be a boxed number. */
   filter(callback: (response: HttpResponse, change: unknown) => void): TemplatedApp;
   close(): TemplatedApp;
 }

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
-import { explainUnusable, fingerprintOf } from './tls-files.ts';
+import { validateTlsFiles, tlsFilesFingerprint } from './tls-files.ts';
 
-/** What node:tls takes, on both ends of a connection. */
+/** node:tls options for both client and server. */
 export interface ServiceTls {
   readonly cert: Buffer;
   readonly key: Buffer;
@@ -13,8 +13,8 @@ export interface ServiceTls {
 }
 
 /**
- * By what a service shows others who it is, and by which authority it knows them: `tls.crt`, `tls.key` and `ca.crt` in one folder, as
- * cert-manager and secrets of Kubernetes have them. Files that were renewed take the place of the others for new connections.
+ * A service's mutual TLS identity: `tls.crt`, `tls.key` and `ca.crt` in one folder, as cert-manager and Kubernetes
+ * secrets provide them. Renewed files apply to new connections.
  */
 export class ServiceCertificate {
   readonly #files: { readonly certPath: string; readonly keyPath: string; readonly clientCaPath: string };
@@ -30,9 +30,9 @@ export class ServiceCertificate {
       clientCaPath: join(folder, 'ca.crt'),
     };
     this.#log = log;
-    const unusable = explainUnusable(this.#files);
+    const unusable = validateTlsFiles(this.#files);
     if (unusable !== undefined) throw new StartupError(`TELLTALE_API_SERVICE_TLS_DIR: ${unusable}.`);
-    this.#fingerprint = fingerprintOf(this.#files);
+    this.#fingerprint = tlsFilesFingerprint(this.#files);
     this.#current = this.#read();
   }
 
@@ -44,17 +44,17 @@ export class ServiceCertificate {
     this.#watchers.add(watcher);
   }
 
-  /** To be called every few seconds. Keeps what it has while the files do not belong together. */
+  /** Call every few seconds. Retains the current certificate while the files are inconsistent. */
   reload(): void {
-    const fingerprint = fingerprintOf(this.#files);
+    const fingerprint = tlsFilesFingerprint(this.#files);
     if (fingerprint === this.#fingerprint) return;
-    const unusable = explainUnusable(this.#files);
+    const unusable = validateTlsFiles(this.#files);
     const next = unusable === undefined ? this.#read() : undefined;
-    // Somebody is still writing them: the next time.
-    if (fingerprintOf(this.#files) !== fingerprint) return;
+    // The files are still being written; retry on the next call.
+    if (tlsFilesFingerprint(this.#files) !== fingerprint) return;
     this.#fingerprint = fingerprint;
     if (next === undefined) {
-      this.#log.error({ reason: unusable }, 'the renewed certificate for services cannot be used; the old one stays');
+      this.#log.error({ reason: unusable }, 'the renewed service certificate cannot be used; still using the old one');
       return;
     }
     this.#current = next;

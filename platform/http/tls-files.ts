@@ -7,12 +7,12 @@ export interface TlsFiles {
   /** The server's certificate, with its chain. */
   readonly certPath: string;
   readonly keyPath: string;
-  /** Authorities that a client's certificate must come from, when it shows one. */
+  /** CAs that an optional client certificate must be signed by. */
   readonly clientCaPath: string | undefined;
 }
 
-/** What is wrong with the files, in words; undefined when a server can use them. */
-export function explainUnusable({ certPath, keyPath, clientCaPath }: TlsFiles): string | undefined {
+/** Returns why the TLS files are unusable, or undefined if a server can use them. */
+export function validateTlsFiles({ certPath, keyPath, clientCaPath }: TlsFiles): string | undefined {
   try {
     const cert = readPem(certPath, 'x509');
     const key = readPem(keyPath, 'pkey');
@@ -27,7 +27,7 @@ export function explainUnusable({ certPath, keyPath, clientCaPath }: TlsFiles): 
   }
 }
 
-/** The server reads the files by itself, and knows no encoding but ASCII. */
+/** Rejects anything but plain ASCII PEM, because uWebSockets reads the files itself and supports nothing else. */
 function readPem(path: string, command: 'x509' | 'pkey'): Buffer {
   const bytes = readFileSync(path);
   const text = bytes.toString('latin1');
@@ -38,8 +38,8 @@ function readPem(path: string, command: 'x509' | 'pkey'): Buffer {
   throw new Error(`${path} is no PEM file; this makes one: openssl ${command} -in ${path} -out new.pem`);
 }
 
-/** Another text whenever a file has changed; a renewal replaces two files, one after the other. */
-export function fingerprintOf({ certPath, keyPath, clientCaPath }: TlsFiles): string {
+/** Returns a string that changes whenever any of the files does. A renewal replaces them one at a time. */
+export function tlsFilesFingerprint({ certPath, keyPath, clientCaPath }: TlsFiles): string {
   const paths = [certPath, keyPath, ...(clientCaPath === undefined ? [] : [clientCaPath])];
   return paths
     .map((path) => {

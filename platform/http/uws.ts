@@ -1,22 +1,22 @@
-import { cannotListen } from './listen.ts';
-import { loadBinding } from './load-binding.ts';
+import { listenError } from './listen.ts';
+import { loadUwsBinding } from './load-binding.ts';
 import { PortableApp } from './portable/app.ts';
-import { Listening } from './portable/shared-port.ts';
+import { PortRegistration } from './portable/shared-port.ts';
 import type { HttpResponse, TemplatedApp } from './server-types.ts';
 import type { TlsFiles } from './tls-files.ts';
 
 export type { HttpRequest, HttpResponse, TemplatedApp, WebSocket } from './server-types.ts';
-/** Of the native binding an object without members. */
+/** Opaque handle of a listening socket. */
 export type ListenSocket = object;
 
 /** uWS's LIBUS_LISTEN_EXCLUSIVE_PORT, which the type declarations place elsewhere. */
 const LISTEN_EXCLUSIVE_PORT = 1;
 const LISTEN_SHARED_PORT = 0;
 
-/** uWebSockets.js, or undefined where node:http takes its place; see docs/adr/0001-uwebsockets-alias.md. */
-const { uws } = loadBinding();
+/** Undefined if node:http is used as the fallback; see docs/adr/0001-uwebsockets-alias.md. */
+const { uws } = loadUwsBinding();
 
-/** For the option `compression` of a WebSocket route: one compressor for all sockets, or none. */
+/** Returns the `compression` option of a WebSocket route: one shared compressor, or none. */
 export function compressionOf(isOn: boolean): number {
   if (uws === undefined) return 0;
   return isOn ? uws.SHARED_COMPRESSOR : uws.DISABLED;
@@ -33,7 +33,7 @@ export function createApp(tls?: TlsFiles): TemplatedApp {
   });
 }
 
-/** uWebSockets sets SO_REUSEPORT, so that a second server would silently share the port: ours asks for it alone. */
+/** Listens without SO_REUSEPORT, uWebSockets' default, under which a second server would silently share the port. */
 export async function listenExclusively(
   app: TemplatedApp,
   host: string,
@@ -41,11 +41,11 @@ export async function listenExclusively(
   setting: string,
 ): Promise<ListenSocket> {
   const socket = await listenOn(app, host, port, LISTEN_EXCLUSIVE_PORT);
-  if (socket === false) throw cannotListen({ host, port, setting });
+  if (socket === false) throw listenError({ host, port, setting });
   return socket;
 }
 
-/** Listens beside others of this process; the port must have been listened to exclusively before. */
+/** Listens on a port shared with other apps of this process. Check first with `listenExclusively` that it is free. */
 export async function listenShared(app: TemplatedApp, host: string, port: number): Promise<ListenSocket> {
   const socket = await listenOn(app, host, port, LISTEN_SHARED_PORT);
   if (socket === false) throw new Error(`cannot listen on port ${port} on ${host}`);
@@ -54,7 +54,7 @@ export async function listenShared(app: TemplatedApp, host: string, port: number
 
 function listenOn(app: TemplatedApp, host: string, port: number, options: number): Promise<ListenSocket | false> {
   return new Promise((resolve) => {
-    // Host, port and options together work and are missing from the type declarations.
+    // The overload with host, port and options exists but is missing from the type declarations.
     const listen: unknown = Reflect.get(app, 'listen');
     if (typeof listen !== 'function') throw new Error('this uWebSockets app cannot listen');
     Reflect.apply(listen, app, [host, port, options, resolve]);
@@ -62,11 +62,11 @@ function listenOn(app: TemplatedApp, host: string, port: number, options: number
 }
 
 export function stopListening(socket: ListenSocket): void {
-  if (socket instanceof Listening) socket.close();
+  if (socket instanceof PortRegistration) socket.close();
   else uws?.us_listen_socket_close(socket);
 }
 
-/** Address of the peer, as text; empty when the connection is gone. */
+/** Returns the peer's IP address; empty after a disconnect. */
 export function remoteAddressOf(response: HttpResponse): string {
   return Buffer.from(response.getRemoteAddressAsText()).toString('latin1');
 }

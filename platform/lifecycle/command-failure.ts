@@ -3,7 +3,7 @@ interface FailureOptions extends ErrorOptions {
   readonly code?: string;
 }
 
-/** Something that the person at the keyboard can mend: the message says it, a stack would not help. */
+/** An error that the user can fix. Printed without a stack trace. */
 export class CommandFailure extends Error {
   override readonly name: string = 'CommandFailure';
   readonly code: string | undefined;
@@ -14,7 +14,7 @@ export class CommandFailure extends Error {
   }
 }
 
-/** What was typed is wrong: nothing has been tried. */
+/** Invalid command-line arguments; nothing was executed. */
 export class UsageFailure extends CommandFailure {
   override readonly name = 'UsageFailure';
 }

@@ -1,7 +1,7 @@
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { MetricSet } from '../metrics/metric-set.ts';
 
-/** How loops fare. */
+/** Prometheus metrics for `RunLoop` instances. */
 export class LoopMetrics {
   readonly failures: Counter<'loop'>;
   readonly passSeconds: Histogram<'loop'>;
@@ -9,16 +9,14 @@ export class LoopMetrics {
 
   constructor(registry: Registry) {
     const metrics = new MetricSet(registry);
-    this.failures = metrics.counter('loop_failures_total', 'Passes of a loop that failed and were tried again.', [
-      'loop',
-    ]);
+    this.failures = metrics.counter('loop_failures_total', 'Failed loop passes; each is retried.', ['loop']);
     this.passSeconds = metrics.histogram(
       'loop_pass_duration_seconds',
       'Duration of successful passes, including waiting.',
       [0.001, 0.01, 0.1, 0.5, 1, 5, 30],
       ['loop'],
     );
-    metrics.readings('loop_up', '1 if the last pass of the loop succeeded, else 0.', ['loop'], () =>
+    metrics.labelledGauge('loop_up', '1 if the last pass of the loop succeeded, else 0.', ['loop'], () =>
       [...this.#healthy].map(([loop, isHealthy]) => [{ loop }, isHealthy() ? 1 : 0]),
     );
   }

@@ -3,7 +3,7 @@ import { ServiceCertificate } from '../http/service-certificate.ts';
 import type { Logger } from '../log/logger.ts';
 import type { ResourceStack } from './resource-stack.ts';
 
-const RELOAD_EVERY_MS = 5000;
+const RELOAD_INTERVAL_MS = 5000;
 
 interface TrustContext {
   readonly config: {
@@ -14,13 +14,13 @@ interface TrustContext {
   readonly resources: ResourceStack;
 }
 
-/** By what services know each other; each undefined where an operator has made none. */
+/** Credentials for service-to-service authentication; each is undefined if not configured. */
 export interface ServiceTrust {
   readonly keys: ServiceKeys | undefined;
   readonly certificate: ServiceCertificate | undefined;
 }
 
-/** New keys and renewed certificates are taken up until the service ends. */
+/** Loads the credentials and reloads them periodically until the service stops. */
 export function openServiceTrust({ config, log, resources }: TrustContext): ServiceTrust {
   const { TELLTALE_API_SERVICE_KEYS_DIR: keysFolder, TELLTALE_API_SERVICE_TLS_DIR: tlsFolder } = config;
   const keys = keysFolder === undefined ? undefined : new ServiceKeys(keysFolder, log);
@@ -28,7 +28,7 @@ export function openServiceTrust({ config, log, resources }: TrustContext): Serv
   const timer = setInterval(() => {
     keys?.reload();
     certificate?.reload();
-  }, RELOAD_EVERY_MS);
-  resources.defer('keys of services', () => clearInterval(timer));
+  }, RELOAD_INTERVAL_MS);
+  resources.defer('service keys', () => clearInterval(timer));
   return { keys, certificate };
 }

@@ -8,7 +8,7 @@ interface Resource {
   readonly parts: () => readonly string[];
 }
 
-/** What was opened, closed in reverse order; one that fails to close does not keep the others open. */
+/** Closes resources in reverse order of opening. A failure to close one does not stop the others. */
 export class ResourceStack {
   readonly #log: Logger;
   readonly #open: Resource[] = [];
@@ -17,12 +17,12 @@ export class ResourceStack {
     this.#log = log;
   }
 
-  /** @param parts names of those of its parts that are still open, for whoever wonders what it waits for */
+  /** @param parts returns the names of sub-resources that are still open, for the shutdown timeout log */
   defer(name: string, close: Close, parts: () => readonly string[] = () => []): void {
     this.#open.push({ name, close, parts });
   }
 
-  /** Names of what is still open, the first to close first. */
+  /** Names of the open resources, in closing order. */
   names(): string[] {
     return this.#open
       .map(({ name, parts }) => {

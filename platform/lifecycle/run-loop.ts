@@ -6,14 +6,14 @@ import { Backoff } from './retry.ts';
 export interface LoopOptions {
   readonly name: string;
   readonly log: Logger;
-  /** One pass. A fault is logged once per outage, waited for with jitter, and tried again. */
+  /** One iteration. A failure is logged once per outage and retried with backoff. */
   readonly pass: (signal: AbortSignal) => Promise<void>;
-  /** After a pass that went well; none when it is not given. */
+  /** Pause after a successful pass; none by default. */
   readonly pauseMs?: number | undefined;
   readonly metrics?: LoopMetrics;
 }
 
-/** Repeats a pass until it is stopped. A dependency that goes away and comes back never needs a restart of ours. */
+/** Repeats a pass until stopped and retries failures, so that a dependency's outage never requires a restart. */
 export class RunLoop {
   readonly #options: LoopOptions;
   readonly #abort = new AbortController();
@@ -33,7 +33,7 @@ export class RunLoop {
     this.#running ??= this.#run();
   }
 
-  /** Resolves when the pass that is under way has ended. */
+  /** Resolves when the current pass has finished. */
   async close(): Promise<void> {
     this.#abort.abort();
     await this.#running;
@@ -63,7 +63,7 @@ export class RunLoop {
   }
 }
 
-/** Read through a call: the compiler narrows `signal.aborted` to what it was before the await. */
+/** A function call defeats TypeScript's narrowing of `signal.aborted` across an await. */
 function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }

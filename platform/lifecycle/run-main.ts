@@ -1,7 +1,10 @@
 import { inspect } from 'node:util';
 import { CommandFailure } from './command-failure.ts';
 
-/** Ends a command line: a failure is one message and exit code 1, anything else is a defect and keeps its stack. */
+/**
+ * Runs a command's main function. A CommandFailure prints its message, any other error its stack; both exit with code
+ * 1.
+ */
 export async function runMain(main: () => Promise<number>): Promise<void> {
   try {
     process.exitCode = await main();

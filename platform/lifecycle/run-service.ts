@@ -7,13 +7,13 @@ import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import { ResourceStack } from './resource-stack.ts';
 import { StartupError } from './startup-error.ts';
 
-/** A drain that takes longer is cut off: whoever waits for us (a rolling restart, an operator) has waited long enough. */
+/** Deadline for a graceful shutdown, after which the process exits anyway. */
 const DRAIN_DEADLINE_MS = 4500;
 
 export interface ServiceDefinition<Config> {
   readonly name: ServiceName;
   readonly configuration: { readonly load: (environment: Environment) => Config };
-  /** Opens everything, defers its closing, and returns when the service does its work. */
+  /** Opens the service's resources, registers their cleanup, and resolves once the service is running. */
   readonly start: (context: ServiceContext<Config>) => Promise<void>;
 }
 
@@ -21,13 +21,16 @@ export interface ServiceContext<Config> {
   readonly config: Config;
   readonly log: Logger;
   readonly resources: ResourceStack;
-  /** Ends the process in order, because the service cannot go on. */
+  /** Shuts down gracefully after a fatal error. */
   readonly fail: (error: unknown) => void;
-  /** Of loops, by their names, where a test has no time for the usual ones. */
+  /** Overrides of loop pauses by loop name, to speed up tests. */
   readonly pausesMs?: Readonly<Record<string, number>>;
 }
 
-/** Runs a service until SIGTERM or SIGINT; sets the exit code: 0 after an orderly end, 1 after a fault, 2 for its configuration. */
+/**
+ * Runs a service until SIGTERM or SIGINT. Exit codes: 0 after a clean shutdown, 1 after an error, 2 for invalid
+ * configuration.
+ */
 export async function runService<Config>(definition: ServiceDefinition<Config>): Promise<void> {
   let config: Config;
   let level: LogLevel;
@@ -40,8 +43,8 @@ export async function runService<Config>(definition: ServiceDefinition<Config>):
     process.exit(2);
   }
   const log = createLogger(definition.name, level);
-  const unread = explainIgnoredDotenv();
-  if (unread !== undefined) log.info(unread);
+  const dotenvNotice = explainIgnoredDotenv();
+  if (dotenvNotice !== undefined) log.info(dotenvNotice);
   const resources = new ResourceStack(log);
   let stopping = false;
 
@@ -49,12 +52,12 @@ export async function runService<Config>(definition: ServiceDefinition<Config>):
     if (stopping) return;
     stopping = true;
     log.info({ reason }, 'stopping');
-    const cutOff = setTimeout(() => {
+    const deadline = setTimeout(() => {
       log.error({ open: resources.names() }, 'did not stop in time');
       process.exit(1);
     }, DRAIN_DEADLINE_MS);
     await resources.close();
-    clearTimeout(cutOff);
+    clearTimeout(deadline);
     log.info('stopped');
     process.exit(exitCode);
   };

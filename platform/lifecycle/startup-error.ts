@@ -1,4 +1,4 @@
-/** A reason to refuse to start that the operator can mend: printed without a stack. */
+/** A startup failure that the operator can fix. Printed without a stack trace. */
 export class StartupError extends Error {
   constructor(message: string) {
     super(message);

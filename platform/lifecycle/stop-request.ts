@@ -4,8 +4,8 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const SAME_REQUEST_MS = 1000;
 
 /**
- * Aborted by the first request to stop, which is a signal or the death of the process that started this one. A second
- * signal, later than a second, ends the process at once.
+ * Returns a signal that aborts on the first termination signal or when the parent process exits. Another termination
+ * signal more than a second later exits immediately.
  */
 export function createStopRequest(): AbortSignal {
   const controller = new AbortController();

@@ -1,4 +1,4 @@
-/** Resolves when the work is done, or after this time at the latest; it goes on then, and nobody hears of its end. */
+/** Waits for `work`, but no longer than `ms`. The work is not cancelled. */
 export async function within(ms: number, work: PromiseLike<unknown>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<void>((resolve) => {

@@ -1,18 +1,18 @@
-/** What may be written of an error. */
+/** The fields of an error that are safe to log. */
 export interface ErrorDescription {
   readonly type: string;
   readonly message: string;
-  /** Of the system, of PostgreSQL (SQLSTATE) or of a library. */
+  /** System error code, PostgreSQL SQLSTATE or library code. */
   readonly code?: string;
   readonly stack?: string;
   readonly cause?: ErrorDescription;
 }
 
-const DEEPEST_CAUSE = 5;
+const MAX_CAUSE_DEPTH = 5;
 
 /**
- * An error without what libraries hang on it: ioredis the arguments of the command, pg the row (`detail`) and the values of a
- * statement. They are what devices sent.
+ * Serialises an error without the properties that libraries attach, such as ioredis's command arguments and pg's row
+ * values, which can contain device data.
  */
 export function describeError(error: unknown, depth = 0): ErrorDescription {
   if (!(error instanceof Error)) {
@@ -28,6 +28,6 @@ export function describeError(error: unknown, depth = 0): ErrorDescription {
     message: error.message,
     ...(typeof code === 'string' && { code }),
     ...(error.stack !== undefined && { stack: error.stack }),
-    ...(error.cause !== undefined && depth < DEEPEST_CAUSE && { cause: describeError(error.cause, depth + 1) }),
+    ...(error.cause !== undefined && depth < MAX_CAUSE_DEPTH && { cause: describeError(error.cause, depth + 1) }),
   };
 }

@@ -5,8 +5,8 @@ export type { Logger };
 
 export type LogLevel = 'fatal' | 'error' | 'warn' | 'info' | 'debug' | 'trace' | 'silent';
 
-/** Members that nobody may log, wherever they stand. */
-const SECRET = [
+/** Field names that are redacted at the top level of a log record and one level below. */
+const REDACTED_FIELDS = [
   'apiKey',
   'api_key',
   'authorization',
@@ -21,8 +21,8 @@ const SECRET = [
 ];
 
 /**
- * JSON lines on standard output. Records hold ids and codes; never keys, signatures or payloads. Of an error its kind, message,
- * code and stack are written and nothing that a library has hung on it; what is named like a secret is written as `[redacted]`.
+ * Creates a logger that writes JSON lines to stdout. Log ids and codes, never keys, signatures or payloads. Errors are
+ * reduced to type, message, code, stack and cause, and secret fields become `[redacted]`.
  */
 export function createLogger(service: string, level: LogLevel, destination?: DestinationStream): Logger {
   const options = {
@@ -30,7 +30,7 @@ export function createLogger(service: string, level: LogLevel, destination?: Des
     base: { service },
     timestamp: pino.stdTimeFunctions.isoTime,
     serializers: { err: describeError },
-    redact: { paths: SECRET.flatMap((name) => [name, `*.${name}`]), censor: '[redacted]' },
+    redact: { paths: REDACTED_FIELDS.flatMap((name) => [name, `*.${name}`]), censor: '[redacted]' },
   };
   return destination === undefined ? pino(options) : pino(options, destination);
 }

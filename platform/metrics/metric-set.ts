@@ -1,9 +1,9 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
-/** What a gauge reads when it is scraped: a value for each set of labels that there is now. */
-export type Samples<Label extends string> = Iterable<readonly [labels: Record<Label, string>, value: number]>;
+/** A gauge's current value for each label set. */
+export type GaugeSamples<Label extends string> = Iterable<readonly [labels: Record<Label, string>, value: number]>;
 
-/** Makes metrics of one registry. Names, units and labels are those of the Prometheus conventions. */
+/** Creates metrics in one registry. Names, units and labels follow Prometheus conventions. */
 export class MetricSet {
   readonly #registers: Registry[];
 
@@ -16,10 +16,15 @@ export class MetricSet {
   }
 
   /**
-   * With a series for each value of its one label from the beginning: of one that begins with its first event Prometheus sees no
-   * increase.
+   * Creates a counter with every label value initialised to 0, because Prometheus misses the first increase of a new
+   * series.
    */
-  counterOf<Label extends string>(name: string, help: string, label: Label, values: readonly string[]): Counter<Label> {
+  initialisedCounter<Label extends string>(
+    name: string,
+    help: string,
+    label: Label,
+    values: readonly string[],
+  ): Counter<Label> {
     const counter = new Counter({ name, help, labelNames: [label], registers: this.#registers });
     for (const value of values) counter.labels(value).inc(0);
     return counter;
@@ -34,8 +39,8 @@ export class MetricSet {
     return new Histogram({ name, help, buckets: [...buckets], labelNames, registers: this.#registers });
   }
 
-  /** Read when scraped, not kept up to date. */
-  reading(name: string, help: string, read: () => number): void {
+  /** Registers a gauge that is evaluated at scrape time. */
+  gauge(name: string, help: string, read: () => number): void {
     new Gauge({
       name,
       help,
@@ -46,12 +51,12 @@ export class MetricSet {
     });
   }
 
-  /** As `reading`; what is not there any more has no sample. */
-  readings<Label extends string>(
+  /** Registers a labelled gauge that is evaluated at scrape time. Label sets that `read` omits disappear. */
+  labelledGauge<Label extends string>(
     name: string,
     help: string,
     labelNames: readonly Label[],
-    read: () => Samples<Label>,
+    read: () => GaugeSamples<Label>,
   ): void {
     new Gauge({
       name,

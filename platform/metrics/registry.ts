@@ -1,6 +1,6 @@
 import { collectDefaultMetrics, Registry } from 'prom-client';
 
-/** One registry per process, handed to the parts; nothing is registered globally. */
+/** Creates the process's metrics registry, which is passed to components. The global registry is not used. */
 export function createMetricsRegistry(service: string): Registry {
   const registry = new Registry();
   registry.setDefaultLabels({ service });

@@ -1,6 +1,6 @@
 import type { IClientOptions } from 'mqtt';
 
-/** Left to read the address by itself, the client does it in a way that Node 24 and later warn of. */
+/** Parses the broker URL, because the client's own parsing triggers a deprecation warning in Node 24 and later. */
 export function brokerAddress(
   url: string,
 ): Pick<IClientOptions, 'host' | 'password' | 'path' | 'port' | 'protocol' | 'username'> {

@@ -9,48 +9,48 @@ export interface MqttMessage {
 
 export interface MqttConnectionOptions {
   readonly url: string;
-  /** Stable: the broker keeps what is published while we are away for the session of this name. */
+  /** Must be stable: the broker queues messages for this session while we are disconnected. */
   readonly clientId: string;
-  /** The topic filter that messages are taken from. */
+  /** Topic filter to subscribe to. */
   readonly subscription: string;
   readonly log: Logger;
-  /** How often the broker hears of us at least. */
+  /** MQTT keep-alive interval. */
   readonly keepAliveS?: number;
-  /** Resolves when the message has found its end and may be forgotten by the broker; false leaves it with the broker. */
+  /** Resolves to true to acknowledge the message, or to false to leave it with the broker. */
   readonly onMessage: (connection: MqttConnection, message: MqttMessage) => Promise<boolean>;
 }
 
-/** How long the broker keeps a session whose process does not come back. */
+/** How long the broker retains the session after a disconnect. */
 const SESSION_EXPIRY_S = 7 * 86_400;
-/** One is worked on; the others are here when it is done. More would wait behind a connection that is frozen. */
+/** Prefetch limit. Kept small, because prefetched messages are stuck if this connection freezes. */
 const RECEIVE_MAXIMUM = 8;
-const LONGEST_RECONNECT_WAIT_MS = 5000;
+const MAX_RECONNECT_WAIT_MS = 5000;
 const CONNECT_TIMEOUT_MS = 10_000;
 const KEEP_ALIVE_S = 60;
 
 /**
- * Passes a message over without acknowledging it, so that the broker keeps it. What follows it is read all the same: the
- * broker's own acknowledgements of what we published, without which the connection would not end in order.
+ * Passed to `done` to skip a message without acknowledging it. Reading then continues, which a clean disconnect needs
+ * in order to receive the acknowledgements of our own publishes.
  */
 const NOT_ACKNOWLEDGED = new Error('left with the broker');
 
-/** A message whose end is not known yet, or was when the connection broke. */
-interface Held {
+/** A message that is being processed, or was when the connection dropped. */
+interface InFlightMessage {
   readonly topic: string;
   readonly payload: Uint8Array;
   readonly isFinal: Promise<boolean>;
 }
 
-/** One MQTT 5 connection with a persistent session: takes messages one at a time and acknowledges each at its end. */
+/** An MQTT 5 connection with a persistent session. Processes one message at a time and acknowledges it afterwards. */
 export class MqttConnection {
   readonly #options: MqttConnectionOptions;
   readonly #client: MqttClient;
   #failures = 0;
   #stopping = false;
-  /** Of the connection. */
-  #breaks = 0;
-  #held: Held | undefined;
-  #underWay: Promise<unknown> = Promise.resolve();
+  /** Number of disconnects so far. */
+  #disconnects = 0;
+  #inFlight: InFlightMessage | undefined;
+  #processing: Promise<unknown> = Promise.resolve();
 
   constructor(options: MqttConnectionOptions) {
     this.#options = options;
@@ -63,19 +63,19 @@ export class MqttConnection {
       keepalive: options.keepAliveS ?? KEEP_ALIVE_S,
       connectTimeout: CONNECT_TIMEOUT_MS,
       reconnectPeriod: 1,
-      // A broker that refuses the login may not have read it yet.
+      // Retry a rejected login: the broker may not have loaded it yet.
       reconnectOnConnackError: true,
       manualConnect: true,
-      // Left to itself, the client takes a session that is still there for one that is still subscribed.
+      // The client would skip resubscribing to a resumed session, so `#handleConnect` subscribes instead.
       resubscribe: false,
     };
     this.#client = connect(clientOptions);
     this.#client.on('connect', () => this.#handleConnect());
     this.#client.on('close', () => this.#handleClose());
-    // Every failure also closes; without a listener it would end the process.
+    // An unhandled error event would end the process. The close handler deals with the failure.
     this.#client.on('error', (error) => options.log.debug({ err: error, client: options.clientId }, 'MQTT error'));
     this.#client.handleMessage = (packet, done) => {
-      this.#underWay = this.#take(packet, done);
+      this.#processing = this.#receive(packet, done);
     };
   }
 
@@ -87,38 +87,38 @@ export class MqttConnection {
     this.#client.connect();
   }
 
-  /** Sent at least once; kept through a reconnect, lost only with the process. */
+  /** Publishes with QoS 1. The message survives a reconnect, but not a process exit. */
   publish(topic: string, payload: string): void {
     this.#client.publish(topic, payload, { qos: 1 }, () => undefined);
   }
 
-  /** Finishes the message under way, if that is possible, and leaves; the session stays with the broker. */
+  /** Finishes the current message if possible and disconnects. The broker retains the session. */
   async close(): Promise<void> {
     this.#stopping = true;
-    await this.#underWay;
+    await this.#processing;
     await this.#client.endAsync(!this.connected);
   }
 
-  async #take(packet: IPublishPacket, done: (error?: Error) => void): Promise<void> {
+  async #receive(packet: IPublishPacket, done: (error?: Error) => void): Promise<void> {
     if (this.#stopping) {
       done(NOT_ACKNOWLEDGED);
       return;
     }
     const payload = typeof packet.payload === 'string' ? Buffer.from(packet.payload) : packet.payload;
-    const breaks = this.#breaks;
+    const disconnects = this.#disconnects;
     const pings = this.#keepAlive();
     try {
-      const isFinal = await this.#decideOnce({ topic: packet.topic, payload });
-      // The numbers of messages are the connection's: the next one has its own.
-      done(isFinal && breaks === this.#breaks ? undefined : NOT_ACKNOWLEDGED);
+      const isFinal = await this.#processOnce({ topic: packet.topic, payload });
+      // Packet ids are per connection, so do not acknowledge after a reconnect.
+      done(isFinal && disconnects === this.#disconnects ? undefined : NOT_ACKNOWLEDGED);
     } finally {
       clearInterval(pings);
     }
   }
 
   /**
-   * Nothing is read while a message is held, the broker's answers to pings neither: the client would give the connection up, and the
-   * message would come again.
+   * Sends pings manually while a message is processed. Ping responses are not read during that time, so the client's
+   * own keep-alive would drop the connection and cause a redelivery.
    */
   #keepAlive(): NodeJS.Timeout {
     return setInterval(
@@ -131,18 +131,21 @@ export class MqttConnection {
     );
   }
 
-  /** After a break the broker sends again what was held: its decision is under way or known. Anything else waits for its turn. */
-  async #decideOnce(message: MqttMessage): Promise<boolean> {
-    for (let held = this.#held; held !== undefined; held = this.#held) {
-      const isFinal = await held.isFinal;
-      if (this.#held === held) this.#held = undefined;
-      if (held.topic === message.topic && Buffer.compare(held.payload, message.payload) === 0) return isFinal;
+  /**
+   * A message redelivered after a reconnect reuses the original's result. Any other message waits for that one to
+   * finish.
+   */
+  async #processOnce(message: MqttMessage): Promise<boolean> {
+    for (let inFlight = this.#inFlight; inFlight !== undefined; inFlight = this.#inFlight) {
+      const isFinal = await inFlight.isFinal;
+      if (this.#inFlight === inFlight) this.#inFlight = undefined;
+      if (inFlight.topic === message.topic && Buffer.compare(inFlight.payload, message.payload) === 0) return isFinal;
     }
-    const breaks = this.#breaks;
+    const disconnects = this.#disconnects;
     const isFinal = this.#options.onMessage(this, message);
-    this.#held = { ...message, isFinal };
+    this.#inFlight = { ...message, isFinal };
     await isFinal;
-    if (breaks === this.#breaks) this.#held = undefined;
+    if (disconnects === this.#disconnects) this.#inFlight = undefined;
     return await isFinal;
   }
 
@@ -150,19 +153,18 @@ export class MqttConnection {
     const { log, clientId, subscription } = this.#options;
     if (this.#failures > 0) log.info({ client: clientId }, 'MQTT connection is back');
     this.#failures = 0;
-    // Also on a session that the broker still knows: Mosquitto 2.0 forgets the shared subscriptions of a session when it
-    // restarts, and no message would ever come.
+    // Subscribe even on a resumed session: Mosquitto 2.0 loses shared subscriptions when it restarts.
     this.#client.subscribe(subscription, { qos: 1, rh: 2 }, (error) => {
-      if (error) log.error({ err: error, client: clientId }, 'the broker refuses the subscription');
+      if (error) log.error({ err: error, client: clientId }, 'the broker rejected the subscription');
     });
   }
 
   #handleClose(): void {
-    this.#breaks += 1;
+    this.#disconnects += 1;
     if (this.#stopping) return;
     this.#failures += 1;
     if (this.#failures === 1) this.#options.log.warn({ client: this.#options.clientId }, 'MQTT connection lost');
-    const longestMs = Math.min(LONGEST_RECONNECT_WAIT_MS, 50 * 2 ** Math.min(this.#failures, 10));
-    this.#client.options.reconnectPeriod = Math.max(1, Math.random() * longestMs);
+    const maxWaitMs = Math.min(MAX_RECONNECT_WAIT_MS, 50 * 2 ** Math.min(this.#failures, 10));
+    this.#client.options.reconnectPeriod = Math.max(1, Math.random() * maxWaitMs);
   }
 }

@@ -10,7 +10,7 @@ export class PoolMetrics {
 
   constructor(registry: Registry) {
     const metrics = new MetricSet(registry);
-    metrics.readings(
+    metrics.labelledGauge(
       'postgres_pool_connections',
       'Database connections by pool and state (`idle` or `used`).',
       ['pool', 'state'],
@@ -20,7 +20,7 @@ export class PoolMetrics {
           [{ pool, state: 'used' }, totalCount - idleCount] as const,
         ]),
     );
-    metrics.readings(
+    metrics.labelledGauge(
       'postgres_pool_waiting_requests',
       'Requests waiting for a database connection, by pool.',
       ['pool'],

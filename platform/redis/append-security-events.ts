@@ -7,7 +7,7 @@ import {
 } from '../../contracts/redis/security-event.ts';
 import type { Redis } from './open-redis.ts';
 
-/** Reports security events, all in one round trip. Rejects when any of them cannot be reported. */
+/** Appends security events in one round trip. Rejects if any append fails. */
 export async function appendSecurityEvents(redis: Redis, events: readonly SecurityEvent[]): Promise<void> {
   if (events.length === 0) return;
   const pipeline = redis.pipeline();

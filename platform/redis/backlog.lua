@@ -1,10 +1,10 @@
--- How much of a stream a group has not dealt with, and how old the oldest of it is.
+-- Measures a consumer group's backlog.
 --
--- KEYS[1]  stream
--- ARGV[1]  group
+-- KEYS[1]: stream
+-- ARGV[1]: group
 --
--- Returns the entries that are unread or not acknowledged, and the age of the oldest of them in milliseconds; nothing when
--- there is no such stream or group.
+-- Returns the number of unread or unacknowledged entries and the age of the oldest in milliseconds, or nil if the
+-- stream or group does not exist.
 
 if redis.call('EXISTS', KEYS[1]) == 0 then
   return false

@@ -1,21 +1,21 @@
--- Blocks a source, unless an envelope of it was admitted a short time ago or another process has changed its block.
+-- Blocks a source, unless it was recently admitted or another process has changed its block.
 --
--- KEYS[1] hash of blocks
--- KEYS[2] sorted set of when they can be forgotten
--- KEYS[3] stream of changes
--- KEYS[4] mark of an admission
--- ARGV[1] source
--- ARGV[2] its block as the caller read it, "" for none
--- ARGV[3] its new block
--- ARGV[4] when that can be forgotten, Unix milliseconds
--- ARGV[5] now, Unix milliseconds
--- ARGV[6] the change for the stream
--- ARGV[7] most blocks that are kept
--- ARGV[8] about how many changes are kept
+-- KEYS[1]: hash of blocks
+-- KEYS[2]: sorted set of block history expiry times
+-- KEYS[3]: stream of changes
+-- KEYS[4]: the source's admission marker
+-- ARGV[1]: source
+-- ARGV[2]: expected block, "" for none
+-- ARGV[3]: new block
+-- ARGV[4]: when its history expires, Unix milliseconds
+-- ARGV[5]: now, Unix milliseconds
+-- ARGV[6]: change entry for the stream
+-- ARGV[7]: maximum number of blocks
+-- ARGV[8]: approximate maximum length of the stream
 --
--- Returns "blocked", "admitted" or "changed"; nothing is written but for the first.
+-- Returns "blocked", or without writing "admitted" or "changed".
 
-local FORGET_AT_ONCE = 100
+local EVICTION_BATCH = 100
 
 if redis.call('EXISTS', KEYS[4]) == 1 then
   return 'admitted'
@@ -24,15 +24,15 @@ if (redis.call('HGET', KEYS[1], ARGV[1]) or '') ~= ARGV[2] then
   return 'changed'
 end
 
-local function forget(sources)
+local function evict(sources)
   for _, source in ipairs(sources) do
     redis.call('HDEL', KEYS[1], source)
     redis.call('ZREM', KEYS[2], source)
   end
 end
-forget(redis.call('ZRANGEBYSCORE', KEYS[2], '-inf', ARGV[5], 'LIMIT', 0, FORGET_AT_ONCE))
+evict(redis.call('ZRANGEBYSCORE', KEYS[2], '-inf', ARGV[5], 'LIMIT', 0, EVICTION_BATCH))
 if redis.call('ZCARD', KEYS[2]) >= tonumber(ARGV[7]) then
-  forget(redis.call('ZRANGE', KEYS[2], 0, 0))
+  evict(redis.call('ZRANGE', KEYS[2], 0, 0))
 end
 
 redis.call('HSET', KEYS[1], ARGV[1], ARGV[3])

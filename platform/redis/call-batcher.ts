@@ -1,65 +1,67 @@
 import { inOneWrite } from './in-one-write.ts';
 import type { Redis } from './open-redis.ts';
 
-interface Waiting<Item, Answer> {
+interface QueuedItem<Item, Reply> {
   readonly item: Item;
-  readonly settle: (answer: Answer) => void;
+  readonly settle: (reply: Reply) => void;
   readonly fail: (error: unknown) => void;
 }
 
-interface Slot<Item, Answer> {
-  waiting: Waiting<Item, Answer>[];
-  /** Calls that Redis has not answered. */
-  callsUnderWay: number;
+interface Slot<Item, Reply> {
+  waiting: QueuedItem<Item, Reply>[];
+  /** Calls awaiting a reply from Redis. */
+  callsInFlight: number;
   scheduled: boolean;
 }
 
-export interface CallBatcherOptions<Item, Answer> {
+export interface CallBatcherOptions<Item, Reply> {
   readonly redis: Redis;
   readonly maxBatch: number;
-  /** Answers for each item of a batch, in order, with an error for an item that failed. A rejection goes to all of them, and to those that wait. */
-  readonly run: (items: readonly Item[]) => Promise<readonly (Answer | Error)[]>;
+  /**
+   * Returns one result per item, in order, with an Error for a failed item. A rejection fails the batch and all queued
+   * items.
+   */
+  readonly run: (items: readonly Item[]) => Promise<readonly (Reply | Error)[]>;
 }
 
 /**
- * Runs together what is asked for in one event-loop turn or while a call is under way (group commit): a call of a script,
- * its two system calls and, where it writes, its fsync cost several times as much as an item in it. In a cluster, keys of
- * different slots cannot be in one call, so that there each slot has its own.
+ * Group commit: batches the items queued in one event-loop tick or while a call is in flight, because a call's system
+ * calls and fsync cost several times as much as one item. In a cluster, each hash slot is batched separately.
  */
-export class CallBatcher<Item, Answer> {
-  readonly #options: CallBatcherOptions<Item, Answer>;
-  readonly #slots = new Map<number, Slot<Item, Answer>>();
+export class CallBatcher<Item, Reply> {
+  readonly #options: CallBatcherOptions<Item, Reply>;
+  readonly #slots = new Map<number, Slot<Item, Reply>>();
 
-  constructor(options: CallBatcherOptions<Item, Answer>) {
+  constructor(options: CallBatcherOptions<Item, Reply>) {
     this.#options = options;
   }
 
-  /** Items without an answer that have not been sent. */
+  /** Number of queued items that have not been sent. */
   get waiting(): number {
     return [...this.#slots.values()].reduce((sum, slot) => sum + slot.waiting.length, 0);
   }
 
-  /** @param number of the slot: what has the same hash tag has the same number */
-  run(number: number, item: Item): Promise<Answer> {
-    const slot = this.#slotOf(this.#options.redis.isCluster ? number : 0);
+  /** @param slotNumber equal for items whose keys share a hash tag */
+  run(slotNumber: number, item: Item): Promise<Reply> {
+    const slot = this.#slotOf(this.#options.redis.isCluster ? slotNumber : 0);
     return new Promise((settle, fail) => {
       slot.waiting.push({ item, settle, fail });
       this.#schedule(slot);
     });
   }
 
-  #slotOf(number: number): Slot<Item, Answer> {
-    let slot = this.#slots.get(number);
+  #slotOf(slotNumber: number): Slot<Item, Reply> {
+    let slot = this.#slots.get(slotNumber);
     if (slot === undefined) {
-      slot = { waiting: [], callsUnderWay: 0, scheduled: false };
-      this.#slots.set(number, slot);
+      slot = { waiting: [], callsInFlight: 0, scheduled: false };
+      this.#slots.set(slotNumber, slot);
     }
     return slot;
   }
 
-  /** The rest of this turn may bring more for the same call. */
-  #schedule(slot: Slot<Item, Answer>): void {
-    if (slot.scheduled || slot.callsUnderWay > 0 || slot.waiting.length === 0) return;
+  /** Flushes after the current tick, which may queue more items. */
+  #schedule(slot: Slot<Item, Reply>): void {
+    if (slot.scheduled || slot.callsInFlight > 0 || slot.waiting.length === 0) return;
     slot.scheduled = true;
     setImmediate(() => {
       slot.scheduled = false;
@@ -67,31 +69,31 @@ export class CallBatcher<Item, Answer> {
     });
   }
 
-  #flush(slot: Slot<Item, Answer>): void {
+  #flush(slot: Slot<Item, Reply>): void {
     const { waiting } = slot;
     slot.waiting = [];
     const { redis, maxBatch } = this.#options;
     inOneWrite(redis, () => {
       for (let start = 0; start < waiting.length; start += maxBatch) {
-        slot.callsUnderWay += 1;
+        slot.callsInFlight += 1;
         void this.#call(slot, waiting.slice(start, start + maxBatch)).finally(() => {
-          slot.callsUnderWay -= 1;
+          slot.callsInFlight -= 1;
           this.#schedule(slot);
         });
       }
     });
   }
 
-  async #call(slot: Slot<Item, Answer>, batch: readonly Waiting<Item, Answer>[]): Promise<void> {
+  async #call(slot: Slot<Item, Reply>, batch: readonly QueuedItem<Item, Reply>[]): Promise<void> {
     try {
-      const answers = await this.#options.run(batch.map(({ item }) => item));
-      if (answers.length !== batch.length) throw new Error('a batch was answered for another number of items');
-      for (const [index, answer] of answers.entries()) {
-        if (answer instanceof Error) batch[index]?.fail(answer);
-        else batch[index]?.settle(answer);
+      const replies = await this.#options.run(batch.map(({ item }) => item));
+      if (replies.length !== batch.length) throw new Error('a batch returned the wrong number of results');
+      for (const [index, reply] of replies.entries()) {
+        if (reply instanceof Error) batch[index]?.fail(reply);
+        else batch[index]?.settle(reply);
       }
     } catch (error) {
-      // What waits has not been sent and would meet the same: a second time-out helps nobody.
+      // Fail the queued items too, rather than let them wait for the same timeout.
       const others = slot.waiting;
       slot.waiting = [];
       for (const waiting of [...batch, ...others]) waiting.fail(error);

@@ -1,11 +1,11 @@
 import { Cluster } from 'ioredis';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { StartupError } from '../lifecycle/startup-error.ts';
-import { findMissingRights, type NeededBy } from './missing-rights.ts';
+import { findMissingRights, type RedisAclScope } from './missing-rights.ts';
 import type { Redis } from './open-redis.ts';
 
-/** Refuses a Redis that could forget what was acknowledged: one that evicts keys or keeps no append-only file. */
-export async function checkRedisIsSafe(redis: Redis, neededBy: NeededBy): Promise<void> {
+/** Throws if Redis lacks required permissions or could lose acknowledged data (key eviction, no append-only file). */
+export async function checkRedisIsSafe(redis: Redis, neededBy: RedisAclScope): Promise<void> {
   if (redis instanceof Cluster) {
     await checkNodesAreSafe(redis, neededBy);
     return;
@@ -18,8 +18,8 @@ export async function checkRedisIsSafe(redis: Redis, neededBy: NeededBy): Promis
   await checkServerIsSafe(redis, neededBy);
 }
 
-/** Those that answer: one that is away must not keep a service from starting. */
-async function checkNodesAreSafe(cluster: Cluster, neededBy: NeededBy): Promise<void> {
+/** Checks the reachable nodes only, so that one node's outage does not prevent startup. */
+async function checkNodesAreSafe(cluster: Cluster, neededBy: RedisAclScope): Promise<void> {
   const checks = await Promise.allSettled(cluster.nodes('all').map((node) => checkServerIsSafe(node, neededBy)));
   const failures = checks.flatMap((check): unknown[] => (check.status === 'rejected' ? [check.reason] : []));
   const unsafe = failures.find((failure) => failure instanceof StartupError);
@@ -29,59 +29,59 @@ async function checkNodesAreSafe(cluster: Cluster, neededBy: NeededBy): Promise<
   }
 }
 
-async function checkServerIsSafe(redis: Redis, neededBy: NeededBy): Promise<void> {
+async function checkServerIsSafe(redis: Redis, neededBy: RedisAclScope): Promise<void> {
   const missing = await findMissingRights(redis, neededBy);
-  if (missing.length > 0) throw new StartupError(`${describeMissingRights(missing)}. ${GIVE_RIGHTS}.`);
+  if (missing.length > 0) throw new StartupError(`${describeMissingRights(missing)}. ${REDIS_ACL_HINT}.`);
   const [unsafe] = await findUnsafeSettings(redis);
   if (unsafe !== undefined) throw new StartupError(`${unsafe.found}. ${unsafe.fix}.`);
 }
 
-export const GIVE_RIGHTS = 'Give it the rights that docs/install.md names under "Redis"';
+export const REDIS_ACL_HINT = 'Give it the rights that docs/install.md names under "Redis"';
 
 export function describeMissingRights(missing: readonly string[]): string {
   return `The user of REDIS_URL may not do what Telltale does: ${missing.join(', ')}`;
 }
 
-/** Scripts say by flags, which older ones do not read, that alerts go out while Redis is full. */
-const OLDEST_VERSION = 7;
+/** Redis 7 added the script flags that let alerts go out when memory is full. */
+const MIN_VERSION = 7;
 
-/** What of a server would lose what was acknowledged, and what to do; both without a full stop. */
+/** A Redis setting that risks data loss, with its fix. Neither text ends in a full stop. */
 export interface UnsafeSetting {
   readonly setting: 'version' | 'maxmemory-policy' | 'appendonly';
   readonly found: string;
   readonly fix: string;
 }
 
-/** @param redis one server, also a node of a cluster */
+/** @param redis a single server or cluster node */
 export async function findUnsafeSettings(redis: Redis): Promise<readonly UnsafeSetting[]> {
   const version = parseInfo(await redis.info('server')).get('redis_version') ?? '';
-  const isOld = Number.parseInt(version, 10) < OLDEST_VERSION;
+  const isOld = Number.parseInt(version, 10) < MIN_VERSION;
   const old: UnsafeSetting = {
     setting: 'version',
     found: `Redis ${version} is too old`,
     fix: 'Upgrade to Redis 7.0 or newer, or to Valkey',
   };
   const policy = parseInfo(await redis.info('memory')).get('maxmemory_policy');
-  const keepsFile = parseInfo(await redis.info('persistence')).get('aof_enabled') === '1';
+  const hasAof = parseInfo(await redis.info('persistence')).get('aof_enabled') === '1';
   const evicts: UnsafeSetting = {
     setting: 'maxmemory-policy',
     found: `Redis evicts keys (maxmemory-policy ${policy ?? 'unknown'}), so acknowledged readings could vanish`,
     fix: 'Set "maxmemory-policy noeviction"',
   };
-  const forgets: UnsafeSetting = {
+  const noAof: UnsafeSetting = {
     setting: 'appendonly',
     found: 'Redis keeps no append-only file, so acknowledged readings would not survive its restart',
     fix: 'Set "appendonly yes" and "appendfsync always"',
   };
-  return [...(isOld ? [old] : []), ...(policy === 'noeviction' ? [] : [evicts]), ...(keepsFile ? [] : [forgets])];
+  return [...(isOld ? [old] : []), ...(policy === 'noeviction' ? [] : [evicts]), ...(hasAof ? [] : [noAof])];
 }
 
-/** Of the sections that `INFO` has. */
+/** Returns the fields of one `INFO` section. */
 export async function readServerInfo(redis: Redis, section: string): Promise<ReadonlyMap<string, string>> {
   return parseInfo(await redis.info(section));
 }
 
-/** Refuses a Redis that cannot say what its disk and those of its replicas have. */
+/** Throws if Redis does not support WAITAOF. */
 export async function checkWaitAof(redis: Redis): Promise<void> {
   const reply: unknown = await redis.call('command', 'info', 'waitaof');
   if (Array.isArray(reply) && reply[0] !== null) return;
@@ -94,16 +94,18 @@ export async function checkWaitAof(redis: Redis): Promise<void> {
 /** Stored in place of the shard count, followed by the source folder, while `telltale move` fills this Redis. */
 export const UNFINISHED_MOVE = 'an unfinished move of ';
 
-/** The first service to start lays down the number of shards; another number would split a device's history. */
+/**
+ * The first service to start records the shard count. A different count is rejected: it would split a device's history.
+ */
 export async function claimShardCount(redis: Redis, shardCount: number): Promise<void> {
   await redis.setnx(redisKeys.shardCount, String(shardCount));
-  const laidDown = await redis.get(redisKeys.shardCount);
-  if (laidDown?.startsWith(UNFINISHED_MOVE) === true) {
+  const recorded = await redis.get(redisKeys.shardCount);
+  if (recorded?.startsWith(UNFINISHED_MOVE) === true) {
     throw new StartupError('"telltale move" has not finished copying into this Redis. Wait for it, or run it again.');
   }
-  if (laidDown !== String(shardCount)) {
+  if (recorded !== String(shardCount)) {
     throw new StartupError(
-      `This Redis holds data in ${laidDown ?? 'no'} shards and TELLTALE_SHARDS is ${shardCount}. Set TELLTALE_SHARDS=${laidDown ?? ''}.`,
+      `This Redis holds data in ${recorded ?? 'no'} shards and TELLTALE_SHARDS is ${shardCount}. Set TELLTALE_SHARDS=${recorded ?? ''}.`,
     );
   }
 }

@@ -20,9 +20,9 @@ export type Exposure = z.infer<typeof exposureSchema>;
 const addressSchema = z.object({ ...listener, machine: z.string() });
 const WILDCARDS = new Set(['0.0.0.0', '::']);
 
-const REPORT_EVERY_MS = 20_000;
+const REPORT_INTERVAL_MS = 20_000;
 /** The report of a killed process disappears after this time. */
-const TTL_MS = 3 * REPORT_EVERY_MS;
+const TTL_MS = 3 * REPORT_INTERVAL_MS;
 
 /** Publishes a process's exposure while it runs, for `doctor`, which may not have its environment or reach its port. */
 export async function reportExposure(
@@ -39,7 +39,7 @@ export async function reportExposure(
       redis.zremrangebyscore(redisKeys.exposure, 0, nowMs),
     ]);
   };
-  const timer = setInterval(() => void report().catch(onError), REPORT_EVERY_MS);
+  const timer = setInterval(() => void report().catch(onError), REPORT_INTERVAL_MS);
   resources.defer('exposure report', async () => {
     clearInterval(timer);
     await redis.zrem(redisKeys.exposure, member).catch(onError);

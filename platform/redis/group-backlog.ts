@@ -3,7 +3,7 @@ import type { Redis } from './open-redis.ts';
 
 const groupsSchema = z.array(z.array(z.unknown()));
 
-/** Entries of a stream that a group has not acknowledged, read or not; undefined when there is no such group. */
+/** Counts a consumer group's unread and unacknowledged entries; undefined if the stream or group does not exist. */
 export async function readGroupBacklog(redis: Redis, stream: string, group: string): Promise<number | undefined> {
   let reply: unknown;
   try {

@@ -2,50 +2,50 @@ import type { Redis } from './open-redis.ts';
 import { readStreams } from './read-streams.ts';
 import type { StreamEntry } from './stream-reply.ts';
 
-const LOOK_BACK_EVERY_MS = 10_000;
+const PENDING_CHECK_INTERVAL_MS = 10_000;
 
 export interface GroupReaderOptions {
-  /** Blocks while it reads, so it is shared with nothing. */
+  /** Dedicated connection, because reads block. */
   readonly reader: Redis;
   readonly group: string;
-  /** The same in every process, so that one that takes over finds the unacknowledged entries as its own. */
+  /** Consumer name. The same in every process, so that a successor inherits the pending entries. */
   readonly consumer: string;
-  /** The field of an entry that is read. */
+  /** Name of the entry field to read. */
   readonly field: string;
-  /** Entries of each stream at once, asked before each time. */
+  /** Returns the maximum entries per stream; called before each read. */
   readonly count: () => number;
   /**
-   * How often what was read and not acknowledged is looked for. A process that had lost a stream without knowing may have
-   * read from it once more and died: what it read is nobody's until somebody looks.
+   * Interval for rechecking pending entries. A process that unknowingly lost its lease may have read entries and then
+   * died.
    */
   readonly pendingCheckIntervalMs?: number;
 }
 
-/** Names of streams to the fencing tokens by which this process may read them. */
+/** Fencing token by stream name, for the streams that this process may read. */
 export type ReadableStreams = ReadonlyMap<string, number>;
 
-/** Reads streams as a consumer group. Acknowledging is the caller's, because it comes after the work. */
+/** Reads streams as a consumer group. The caller acknowledges entries after processing them. */
 export class GroupReader {
   readonly #options: GroupReaderOptions;
-  /** What was read and not acknowledged, by us before a fault or by another before us, comes before anything new. */
+  /** Whether to read pending (delivered but unacknowledged) entries before new ones. */
   #unacknowledgedFirst = true;
-  #lookedBackMs = -Infinity;
+  #pendingCheckedMs = -Infinity;
   #last: ReadableStreams = new Map();
 
   constructor(options: GroupReaderOptions) {
     this.#options = options;
   }
 
-  /** Reads once and hands over what there is. When `handle` rejects, the same entries are read again. */
+  /** Reads one batch and passes it to `handle`. If `handle` rejects, the same entries are read again. */
   async pass(
     streams: ReadableStreams,
     handle: (entries: ReadonlyMap<string, readonly StreamEntry[]>) => Promise<void>,
   ): Promise<void> {
     const nowMs = performance.now();
-    const pendingCheckIntervalMs = this.#options.pendingCheckIntervalMs ?? LOOK_BACK_EVERY_MS;
-    if (hasNew(streams, this.#last) || nowMs - this.#lookedBackMs > pendingCheckIntervalMs) {
+    const pendingCheckIntervalMs = this.#options.pendingCheckIntervalMs ?? PENDING_CHECK_INTERVAL_MS;
+    if (hasNew(streams, this.#last) || nowMs - this.#pendingCheckedMs > pendingCheckIntervalMs) {
       this.#unacknowledgedFirst = true;
-      this.#lookedBackMs = nowMs;
+      this.#pendingCheckedMs = nowMs;
     }
     this.#last = streams;
     try {
@@ -68,7 +68,7 @@ export class GroupReader {
   }
 }
 
-/** Whether any of the streams is one that was not read before, or that has been somebody else's meanwhile. */
+/** Whether any stream was newly acquired, or reacquired under a new fencing token. */
 function hasNew(streams: ReadableStreams, before: ReadableStreams): boolean {
   return [...streams].some(([stream, token]) => before.get(stream) !== token);
 }

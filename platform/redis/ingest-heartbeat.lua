@@ -1,7 +1,7 @@
--- Notes that ingest accepts readings, and records an outage when the previous heartbeat of any ingest process is too old.
+-- Records an ingest heartbeat, and an outage if the previous heartbeat from any ingest process is too old.
 --
--- KEYS[1] hash: `last` heartbeat, and `outages` as "<from>-<to>,", oldest first. Unix milliseconds
--- ARGV[1] milliseconds without a heartbeat that are an outage
+-- KEYS[1]: hash with `last` (heartbeat time) and `outages` ("<from>-<to>," oldest first), in Unix milliseconds
+-- ARGV[1]: gap in milliseconds that counts as an outage
 
 local MAX_OUTAGES_LENGTH = 2800
 local time = redis.call('TIME')

@@ -3,7 +3,7 @@ import { OUTAGE_AFTER_US, type Outage } from '../../core/telemetry/downtime.ts';
 import type { Redis } from './open-redis.ts';
 import { defineScript } from './script.ts';
 
-export const HEARTBEAT_EVERY_MS = 1000;
+export const HEARTBEAT_INTERVAL_MS = 1000;
 
 /** Returns a function that writes one heartbeat. */
 export function createIngestHeartbeat(redis: Redis): () => Promise<void> {
@@ -14,7 +14,7 @@ export function createIngestHeartbeat(redis: Redis): () => Promise<void> {
 }
 
 export interface IngestUptime {
-  /** The last 100 that have ended, oldest first. */
+  /** The last 100 finished outages, oldest first. */
   readonly outages: readonly Outage[];
   /** Unix microseconds by the clock of Redis; undefined if no ingest process has written a heartbeat. */
   readonly lastBeatUs: number | undefined;

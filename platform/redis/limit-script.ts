@@ -1,22 +1,22 @@
 import type { AllowanceUsage } from '../../core/limits/allowance.ts';
 import type { Redis } from './open-redis.ts';
-import { defineScript, type Script } from './script.ts';
+import { defineScript, type RedisScript } from './script.ts';
 
-/** Runs limit.lua for keys of one node. Rejects when Redis does not answer. */
+/** Runs limit.lua for the keys of one node. Rejects if Redis fails. */
 export class LimitScript {
-  readonly #script: Script;
+  readonly #script: RedisScript;
 
   constructor(redis: Redis) {
     this.#script = defineScript(redis, 'ttLimit', 'limit.lua', import.meta.url);
   }
 
-  /** Answers for each key and policy the theoretical arrival time, microseconds from now. */
-  async run(passed: readonly AllowanceUsage[]): Promise<readonly (readonly number[])[]> {
-    const keys = passed.map(({ key }) => key);
-    const values = passed.flatMap(({ usedUs }) => [usedUs.length, ...usedUs]);
+  /** Returns the theoretical arrival time for each key and policy, in microseconds from now. */
+  async run(usage: readonly AllowanceUsage[]): Promise<readonly (readonly number[])[]> {
+    const keys = usage.map(({ key }) => key);
+    const values = usage.flatMap(({ usedUs }) => [usedUs.length, ...usedUs]);
     const reply = await this.#script(keys, values);
     const numbers = Array.isArray(reply) ? reply.map(Number) : [];
     let at = 0;
-    return passed.map(({ usedUs }) => numbers.slice(at, (at += usedUs.length)));
+    return usage.map(({ usedUs }) => numbers.slice(at, (at += usedUs.length)));
   }
 }

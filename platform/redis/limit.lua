@@ -1,18 +1,16 @@
--- Counts what processes have let through, for rate limits by GCRA (core/limits/gcra.ts), so that all processes together know
--- of it.
+-- Adds one process's rate-limit usage to the GCRA state shared by all processes (core/limits/gcra.ts).
 --
--- KEYS[i]  state of whom it counts for
--- ARGV     for each key the number of its policies, and for each policy how many microseconds of the allowance were used
+-- KEYS[i]: state of a device or address: one theoretical arrival time per policy, in Unix microseconds, separated by
+-- spaces
+-- ARGV: per key, the number of policies, then the usage of each in microseconds
 --
--- Returns for each key and policy: theoretical arrival time afterwards, in microseconds from now.
---
--- State: theoretical arrival times, Unix microseconds, one for each policy, separated by spaces.
+-- Returns the new theoretical arrival time for each key and policy, in microseconds from now.
 
--- The state of limits is not worth a write to the disk: who restarts Redis gives everybody a new allowance.
+-- Skip the AOF and replication. A Redis restart merely resets all allowances.
 redis.set_repl(redis.REPL_NONE)
 
--- An expiry is written to the append-only file, so that the state of whoever keeps sending must not expire in between.
-local KEEP_AT_LEAST_MS = 60000
+-- Expiries are still written to the AOF, so use a TTL long enough that an active sender's state never expires.
+local MIN_TTL_MS = 60000
 
 local time = redis.call('TIME')
 local now = tonumber(time[1]) * 1000000 + tonumber(time[2])
@@ -29,8 +27,8 @@ for i, key in ipairs(KEYS) do
     arrivals[p] = string.format('%.0f', arrival)
     out[#out + 1] = arrival - now
   end
-  local keep_ms = math.max(KEEP_AT_LEAST_MS, math.ceil((latest - now) / 1000))
-  redis.call('SET', key, table.concat(arrivals, ' '), 'PX', keep_ms)
+  local ttl_ms = math.max(MIN_TTL_MS, math.ceil((latest - now) / 1000))
+  redis.call('SET', key, table.concat(arrivals, ' '), 'PX', ttl_ms)
   at = at + 1 + policies
 end
 return out

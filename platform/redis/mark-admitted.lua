@@ -1,9 +1,9 @@
--- Tells all processes that envelopes of these sources were admitted.
+-- Marks sources as recently admitted, which exempts them from blocking in all processes.
 --
--- KEYS[i] marks
--- ARGV[1] how long they last, milliseconds
+-- KEYS[i]: marker keys
+-- ARGV[1]: TTL in milliseconds
 
--- Not worth a write to the disk: every process tells it again, and knows itself what it admitted.
+-- Skip the AOF and replication: each process remembers its own admissions and reports them again.
 redis.set_repl(redis.REPL_NONE)
 
 for _, key in ipairs(KEYS) do

@@ -1,8 +1,7 @@
--- What the user of this connection may not do. Redis 6, which has no such question, is refused for its version.
+-- Returns the commands that the connection's ACL user may not run. Redis 6 lacks this check, but fails the version
+-- check.
 --
--- ARGV commands with their arguments, JSON lists
---
--- Returns those that are refused.
+-- ARGV: commands with their arguments, each a JSON array
 
 local missing = {}
 if redis.acl_check_cmd then

@@ -2,31 +2,31 @@ import { Cluster, Redis as RedisConnection, type CommonRedisOptions } from 'iore
 import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
 
-/** One server, or a cluster: the same commands, with keys of one hash tag at a time. */
+/** A single server or a cluster. The keys of each command must share one hash tag. */
 export type Redis = RedisConnection | Cluster;
 export type { RedisConnection };
 
 export interface RedisOptions {
-  /** Of a server; or of several nodes of a cluster, separated by commas. A cluster is waited for no longer than one of its nodes. */
+  /** URL of a server, or comma-separated URLs of cluster nodes. A cluster gets the same timeouts as a single node. */
   readonly url: string;
   readonly name: string;
   /**
-   * `fail-fast`: a command without a connection, or without an answer in time, fails at once, for a service that answers
-   * somebody. `patient`: blocking reads and loops that wait for Redis to come back. `persistent`: the same, and what was under way
-   * when a connection broke is sent again, as BullMQ wants it.
+   * `fail-fast`: commands fail immediately when disconnected and time out quickly; for request handlers.
+   * `offline-queue`: commands queue until Redis reconnects; for blocking reads and background loops.
+   * `persistent`: also resends in-flight commands after a reconnect, as BullMQ requires.
    */
   readonly mode: 'fail-fast' | 'offline-queue' | 'persistent';
 }
 
 const COMMAND_TIMEOUT_MS = 2000;
-/** Above every blocking read. A connection that owes an answer for longer is given up: a network that has parted does not close it. */
-const SILENCE_TIMEOUT_MS = 10_000;
-/** The same of workers of jobs, which wait for up to 10 s. */
-const PERSISTENT_SILENCE_TIMEOUT_MS = 15_000;
-const LONGEST_RECONNECT_WAIT_MS = 1000;
-/** How long a node that has taken over is not known, when nobody tells. */
-const SLOTS_REFRESH_EVERY_MS = 1000;
-const NODE_ERRORS_EVERY_MS = 10_000;
+/** Longer than any blocking read. Detects a network partition, which leaves the socket open. */
+const SOCKET_TIMEOUT_MS = 10_000;
+/** Socket timeout for BullMQ workers, whose reads block for up to 10 s. */
+const PERSISTENT_SOCKET_TIMEOUT_MS = 15_000;
+const MAX_RECONNECT_WAIT_MS = 1000;
+/** Bounds how long a cluster failover goes unnoticed without a redirect. */
+const SLOTS_REFRESH_INTERVAL_MS = 1000;
+const NODE_ERROR_LOG_INTERVAL_MS = 10_000;
 const DEFAULT_PORT = 6379;
 
 export function openRedis(options: RedisOptions, log: Logger): Redis {
@@ -37,24 +37,24 @@ export function openRedis(options: RedisOptions, log: Logger): Redis {
 }
 
 /**
- * A connection for Pub/Sub. What is published on one node of a cluster is told on all of them; when the node is lost, the next
- * one of the list is asked.
+ * Opens a Pub/Sub connection. A cluster broadcasts messages to all nodes, so it connects to one and fails over to the
+ * next.
  */
 export function openSubscriber(options: Omit<RedisOptions, 'mode'>, log: Logger): RedisConnection {
   const urls = urlsOf(options.url);
   const [first = ''] = urls;
   const subscriber = openConnection({ url: first, name: options.name, mode: 'offline-queue' });
-  let turn = 0;
+  let nodeIndex = 0;
   subscriber.on('close', () => {
-    turn += 1;
-    // Read at each connecting.
-    if (urls.length > 1) Object.assign(subscriber.options, addressOf(urls[turn % urls.length] ?? first));
+    nodeIndex += 1;
+    // ioredis rereads the options on each reconnect.
+    if (urls.length > 1) Object.assign(subscriber.options, addressOf(urls[nodeIndex % urls.length] ?? first));
   });
   reportOutages(subscriber, options.name, log);
   return subscriber;
 }
 
-/** A password may have a comma in it. */
+/** Splits only at commas before a URL scheme, because a password may contain commas. */
 function urlsOf(text: string): readonly string[] {
   return text.split(/,(?=rediss?:)/);
 }
@@ -63,12 +63,12 @@ function openConnection({ url, name, mode }: RedisOptions): RedisConnection {
   return new RedisConnection(url, {
     ...commonOptions(name, mode),
     enableOfflineQueue: mode !== 'fail-fast',
-    retryStrategy: waitBefore,
+    retryStrategy: reconnectDelayMs,
     reconnectOnError: (error) => error.message.startsWith('READONLY'),
   });
 }
 
-/** The time of a command is that of its node; one that waits for a cluster that is away altogether would have none. */
+/** Adds a command timeout at cluster level. The per-node timeout does not apply while the whole cluster is down. */
 class TimedCluster extends Cluster {
   override sendCommand(...[command, ...others]: Parameters<Cluster['sendCommand']>): unknown {
     command.setTimeout(COMMAND_TIMEOUT_MS);
@@ -80,18 +80,18 @@ function openCluster(urls: readonly string[], { name, mode }: RedisOptions): Clu
   const { credentials, tls } = readUrl(urls[0] ?? '');
   const isPersistent = mode === 'persistent';
   return new (isPersistent ? Cluster : TimedCluster)(urls.map(addressOf), {
-    // But for jobs no command waits for long: streams of a cluster are read without blocking.
+    // Only BullMQ blocks on a cluster; streams are polled, so other commands can fail fast.
     redisOptions: {
       ...commonOptions(name, isPersistent ? mode : 'fail-fast'),
       ...credentials,
       ...(tls && { tls: {} }),
     },
     enableOfflineQueue: mode !== 'fail-fast',
-    // Certificates are for names.
+    // Skip DNS resolution, so that certificates are verified against host names.
     ...(tls && { dnsLookup: (host, callback) => callback(null, host) }),
-    clusterRetryStrategy: waitBefore,
-    slotsRefreshInterval: SLOTS_REFRESH_EVERY_MS,
-    // As with one server: what was under way when a connection broke has an outcome that is not known, and is its caller's.
+    clusterRetryStrategy: reconnectDelayMs,
+    slotsRefreshInterval: SLOTS_REFRESH_INTERVAL_MS,
+    // Do not retry in-flight commands after a failover: their outcome is unknown, so the caller must decide.
     retryDelayOnFailover: 0,
   });
 }
@@ -105,21 +105,21 @@ function commonOptions(
 > {
   return {
     connectionName: name,
-    socketTimeout: mode === 'persistent' ? PERSISTENT_SILENCE_TIMEOUT_MS : SILENCE_TIMEOUT_MS,
+    socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
     ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
-    ...(mode === 'persistent' ? SENT_AGAIN : SENT_ONCE),
+    ...(mode === 'persistent' ? RESEND : NO_RESEND),
   };
 }
 
 /**
- * A command that was under way when the connection broke must fail: with more retries and nothing sent again, ioredis forgets it when
- * the connection is back soon, and whoever waits for it waits for ever.
+ * Fails in-flight commands on disconnect. With retries but no resend, ioredis would drop them after a quick reconnect
+ * and their promises would never settle.
  */
-const SENT_ONCE = { autoResendUnfulfilledCommands: false, maxRetriesPerRequest: 0 };
-const SENT_AGAIN = { autoResendUnfulfilledCommands: true, maxRetriesPerRequest: null };
+const NO_RESEND = { autoResendUnfulfilledCommands: false, maxRetriesPerRequest: 0 };
+const RESEND = { autoResendUnfulfilledCommands: true, maxRetriesPerRequest: null };
 
-function waitBefore(attempt: number): number {
-  return Math.random() * Math.min(LONGEST_RECONNECT_WAIT_MS, 50 * 2 ** Math.min(attempt, 10));
+function reconnectDelayMs(attempt: number): number {
+  return Math.random() * Math.min(MAX_RECONNECT_WAIT_MS, 50 * 2 ** Math.min(attempt, 10));
 }
 
 interface Address {
@@ -150,7 +150,7 @@ function readUrl(text: string): Address & { readonly credentials: Credentials; r
   };
 }
 
-/** Once for each outage. Of the nodes of a cluster, which are tried again and again, now and then. */
+/** Logs each outage once. Errors of cluster nodes, which recur with every retry, are rate-limited. */
 function reportOutages(redis: Redis, name: string, log: Logger): void {
   let reported = false;
   const onError = (error: Error): void => {
@@ -165,7 +165,7 @@ function reportOutages(redis: Redis, name: string, log: Logger): void {
   if (!(redis instanceof Cluster)) return;
   let reportedAtMs = -Infinity;
   redis.on('node error', (error: Error, node: string) => {
-    if (performance.now() - reportedAtMs < NODE_ERRORS_EVERY_MS) return;
+    if (performance.now() - reportedAtMs < NODE_ERROR_LOG_INTERVAL_MS) return;
     reportedAtMs = performance.now();
     log.warn(
       { err: { message: error.message }, connection: name, node },
@@ -174,7 +174,7 @@ function reportOutages(redis: Redis, name: string, log: Logger): void {
   });
 }
 
-/** Resolves when the connection can be used; rejects when it cannot within the time. */
+/** Resolves when the connection is ready; rejects with a StartupError on timeout. */
 export async function waitForRedis(redis: Redis, timeoutMs: number): Promise<void> {
   if (redis.status === 'ready') return;
   await new Promise<void>((resolve, reject) => {

@@ -1,38 +1,38 @@
 import { evictOldest } from '../../core/memory/evict-oldest.ts';
 import { ScanResistantCache } from '../../core/memory/scan-resistant-cache.ts';
 
-/** How long something unknown stays unknown without asking again: a guesser costs one look-up a second, a new device waits at most that. */
-const UNKNOWN_FOR_MS = 1000;
-const MAX_UNKNOWN = 10_000;
+/** Negative-cache TTL. A guessed id costs one lookup a second, and a new device waits at most this long. */
+const NEGATIVE_TTL_MS = 1000;
+const MAX_NEGATIVE_ENTRIES = 10_000;
 
 export interface ProjectionCacheOptions<V> {
-  /** Undefined when the projection has no such thing. */
+  /** Resolves to undefined if the projection has no such record. */
   readonly read: (id: string) => Promise<V | undefined>;
   readonly maxKnown: number;
 }
 
-/** Parts of the registry's projection, read when first needed, kept until the registry changes. */
+/** Read-through cache of registry projection records. Cleared whenever the registry changes. */
 export class ProjectionCache<V> {
   readonly #options: ProjectionCacheOptions<V>;
-  readonly #known: ScanResistantCache<V>;
+  readonly #records: ScanResistantCache<V>;
   readonly #unknownUntilMs = new Map<string, number>();
   readonly #loading = new Map<string, Promise<V | undefined>>();
-  /** Grows with each change: what was read before a change is not kept after it. */
+  /** Incremented by `clear`, so that reads started earlier are not cached. */
   #generation = 0;
 
   constructor(options: ProjectionCacheOptions<V>) {
     this.#options = options;
-    this.#known = new ScanResistantCache(options.maxKnown);
+    this.#records = new ScanResistantCache(options.maxKnown);
   }
 
   get size(): number {
-    return this.#known.size;
+    return this.#records.size;
   }
 
-  /** Answers at once when the id is known; rejects when Redis does not answer. */
+  /** Returns synchronously on a cache hit. The promise rejects if Redis fails. */
   find(id: string): V | undefined | Promise<V | undefined> {
-    const known = this.#known.find(id);
-    if (known !== undefined) return known;
+    const cached = this.#records.find(id);
+    if (cached !== undefined) return cached;
     const unknownUntilMs = this.#unknownUntilMs.get(id);
     if (unknownUntilMs !== undefined && unknownUntilMs > Date.now()) return undefined;
     return this.#loading.get(id) ?? this.#load(id);
@@ -40,7 +40,7 @@ export class ProjectionCache<V> {
 
   clear(): void {
     this.#generation += 1;
-    this.#known.clear();
+    this.#records.clear();
     this.#unknownUntilMs.clear();
     this.#loading.clear();
   }
@@ -50,7 +50,7 @@ export class ProjectionCache<V> {
     const loading = this.#options
       .read(id)
       .then((value) => {
-        if (generation === this.#generation) this.#keep(id, value);
+        if (generation === this.#generation) this.#store(id, value);
         return value;
       })
       .finally(() => {
@@ -60,16 +60,16 @@ export class ProjectionCache<V> {
     return loading;
   }
 
-  #keep(id: string, value: V | undefined): void {
+  #store(id: string, value: V | undefined): void {
     if (value === undefined) {
-      this.#noteUnknown(id);
+      this.#storeMiss(id);
     } else {
-      this.#known.offer(id, value);
+      this.#records.offer(id, value);
     }
   }
 
-  #noteUnknown(id: string): void {
-    evictOldest(this.#unknownUntilMs, MAX_UNKNOWN);
-    this.#unknownUntilMs.set(id, Date.now() + UNKNOWN_FOR_MS);
+  #storeMiss(id: string): void {
+    evictOldest(this.#unknownUntilMs, MAX_NEGATIVE_ENTRIES);
+    this.#unknownUntilMs.set(id, Date.now() + NEGATIVE_TTL_MS);
   }
 }

@@ -1,11 +1,11 @@
 #!lua flags=allow-oom
--- Keeps everybody with an older token from speaking under a lease.
--- Also while Redis is full, as append-transition.lua.
+-- Raises a lease's fencing token, which rejects further writes with older ones. Runs even when Redis is out of memory.
 --
--- KEYS[1]  hash of the highest fencing tokens
--- ARGV[1]  lease, ARGV[2] fencing token of the caller
+-- KEYS[1]: hash of the highest fencing tokens
+-- ARGV[1]: lease
+-- ARGV[2]: the caller's fencing token
 --
--- Returns 1, or 0 when somebody with a newer token was here.
+-- Returns 1, or 0 if a newer token is already recorded.
 
 local highest = tonumber(redis.call('HGET', KEYS[1], ARGV[1]) or '0')
 if tonumber(ARGV[2]) < highest then

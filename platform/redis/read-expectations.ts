@@ -7,7 +7,10 @@ import type { Redis } from './open-redis.ts';
 
 const intervalsSchema = z.array(z.tuple([z.string(), z.number()]));
 
-/** What decides whether a device is offline. An ongoing outage is left out: nobody is online while ingest is down. */
+/**
+ * Returns each device's expected report interval and past ingest outages, which decide whether it is offline. An
+ * ongoing outage is excluded: no device is online while ingest is down.
+ */
 export async function readExpectations(redis: Redis): Promise<(device: string) => ExpectedReporting> {
   const [json, { outages }] = await Promise.all([redis.get(redisKeys.reportIntervals), readIngestUptime(redis)]);
   const learned = { downtime: new Downtime(outages) };

@@ -3,12 +3,12 @@ import { Cluster } from 'ioredis';
 import type { Redis } from './open-redis.ts';
 import { parseStreamReply, type StreamEntry } from './stream-reply.ts';
 
-export interface ReadOptions {
-  /** Blocks while it reads from one server, so it is shared with nothing. */
+export interface StreamReadOptions {
+  /** Dedicated connection, because reads from a single server block. */
   readonly reader: Redis;
-  /** Entries of each stream at once. */
+  /** Maximum entries per stream. */
   readonly count: number;
-  /** The field of an entry that is read. */
+  /** Name of the entry field to read. */
   readonly field: string;
   /** Reads as a consumer of this group. */
   readonly group?: { readonly name: string; readonly consumer: string };
@@ -16,14 +16,14 @@ export interface ReadOptions {
 
 const BLOCK_MS = 500;
 /**
- * How often the streams of a cluster are looked at: one command cannot wait for streams of different slots. It adds half of
- * that to the time that an alert takes.
+ * Poll interval in a cluster, where one command cannot block on streams in different slots. Adds half of it to the mean
+ * alert latency.
  */
 const POLL_MS = 20;
 
-/** @param from the names of streams to the id after which they are read */
+/** @param from the id to read after, by stream name */
 export async function readStreams(
-  options: ReadOptions,
+  options: StreamReadOptions,
   from: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
   const { reader, field } = options;
@@ -33,7 +33,7 @@ export async function readStreams(
     reply.status === 'fulfilled' ? [...parseStreamReply(reply.value, field)] : [],
   );
   if (streams.every(([, entries]) => entries.length === 0)) {
-    // What others have goes on while a node does not answer.
+    // Report a node's failure only if no other stream returned entries.
     const failed = replies.find((reply) => reply.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
     await delay(POLL_MS);
@@ -42,7 +42,7 @@ export async function readStreams(
 }
 
 async function read(
-  { reader, count, group }: ReadOptions,
+  { reader, count, group }: StreamReadOptions,
   from: ReadonlyMap<string, string>,
   blockMs?: number,
 ): Promise<unknown> {
@@ -51,7 +51,7 @@ async function read(
     ...(blockMs === undefined ? [] : ['BLOCK', blockMs]),
     ...['STREAMS', ...from.keys(), ...from.values()],
   ];
-  // The client types these commands argument by argument, and the reply as unknown.
+  // Uses `call`, because ioredis's typed overloads do not accept a dynamic argument list.
   return await (group === undefined
     ? reader.call('xread', args)
     : reader.call('xreadgroup', ['GROUP', group.name, group.consumer, ...args]));

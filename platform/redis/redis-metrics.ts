@@ -1,13 +1,13 @@
 import type { Counter, Registry } from 'prom-client';
 import { MetricSet } from '../metrics/metric-set.ts';
 
-/** What is asked of a connection: it may be another thread's. */
+/** The minimal connection interface, so that a proxy for another thread's connection also fits. */
 interface WatchedConnection {
   readonly status: string;
   on(event: 'end' | 'close', listener: () => void): unknown;
 }
 
-/** How the connections to Redis are. */
+/** Prometheus metrics for the state of Redis connections. */
 export class RedisMetrics {
   readonly #connections = new Map<string, WatchedConnection>();
   readonly #lost: Counter<'connection'>;
@@ -19,15 +19,14 @@ export class RedisMetrics {
       'Connections to Redis that were lost, including failed attempts to reconnect.',
       ['connection'],
     );
-    metrics.readings('redis_connection_up', '1 for a working connection to Redis, else 0.', ['connection'], () =>
+    metrics.labelledGauge('redis_connection_up', '1 for a working connection to Redis, else 0.', ['connection'], () =>
       [...this.#connections].map(([connection, redis]) => [{ connection }, redis.status === 'ready' ? 1 : 0]),
     );
   }
 
   /**
-   * Answers the connection.
-   *
-   * @param connection its name, by which `CLIENT LIST` knows it, too
+   * Starts tracking a connection and returns it.
+   * @param connection its name, as in `CLIENT LIST`
    */
   watch<Connection extends WatchedConnection>(connection: string, redis: Connection): Connection {
     this.#connections.set(connection, redis);
@@ -35,7 +34,7 @@ export class RedisMetrics {
     let isEnded = false;
     redis.on('end', () => (isEnded = true));
     redis.on('close', () => {
-      // What we end ourselves is ended by then.
+      // Deferred so that a deliberate disconnect, which emits `end` next, is not counted.
       setImmediate(() => {
         if (!isEnded) this.#lost.inc({ connection });
       });

@@ -12,27 +12,27 @@ import {
 } from '../../contracts/redis/source-block.ts';
 import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../core/limits/block-term.ts';
 import type { Redis } from './open-redis.ts';
-import { defineScript, type Script } from './script.ts';
+import { defineScript, type RedisScript } from './script.ts';
 import { parseStreamReply } from './stream-reply.ts';
 
-/** About 150 bytes each: attackers at a million addresses must not fill Redis. The block that ends first makes room. */
+/** Bounds Redis memory under a distributed attack (about 150 bytes per block). The earliest to expire is evicted. */
 const MAX_BLOCKS = 100_000;
-/** What a process that was cut off may have missed before it misses some for good. */
+/** Length of the change stream. A process that falls further behind misses changes. */
 const MAX_CHANGES = 20_000;
 const READ_COUNT = 1000;
 const SCAN_COUNT = 1000;
 const MAX_KEYS_PER_CALL = 256;
-/** Processes that meet at one source settle one of them each time. */
+/** Compare-and-set retries; one of the competing processes wins each round. */
 const MAX_ATTEMPTS = 5;
 
 export type BlockVerdict = BlockTerm | 'admitted';
 
-/** The blocks that the processes of ingest share. */
-export class SourceBlocks {
+/** Stores the blocks that all ingest processes share in Redis. */
+export class SourceBlockStore {
   readonly #redis: Redis;
-  readonly #block: Script;
-  readonly #mark: Script;
-  /** Of the last change that was read. */
+  readonly #block: RedisScript;
+  readonly #mark: RedisScript;
+  /** Stream id of the last change read. */
   #cursor = '0-0';
 
   constructor(redis: Redis) {
@@ -41,7 +41,7 @@ export class SourceBlocks {
     this.#mark = defineScript(redis, 'ttMarkAdmitted', 'mark-admitted.lua', import.meta.url);
   }
 
-  /** The blocks that are in force or not forgotten yet. Changes are read from here on. */
+  /** Loads all active blocks and retained block history. `readChanges` continues from this point. */
   async load(): Promise<readonly BlockChange[]> {
     const newest = await this.#redis.xrevrange(redisKeys.blockChanges, '+', '-', 'COUNT', 1);
     this.#cursor = newest[0]?.[0] ?? '0-0';
@@ -59,7 +59,7 @@ export class SourceBlocks {
     return blocks;
   }
 
-  /** What has changed since the last call. */
+  /** Returns the changes since the last call. */
   async readChanges(): Promise<readonly BlockChange[]> {
     const reply: unknown = await this.#redis.xread(
       'COUNT',
@@ -73,15 +73,15 @@ export class SourceBlocks {
     return entries.flatMap(({ value }) => parseBlockChange(value ?? '') ?? []);
   }
 
-  /** Blocks the source for as long as its history asks for, unless an envelope of it was admitted a short time ago. */
+  /** Blocks a source for a duration based on its earlier offences, unless it was recently admitted. */
   async block(source: BlockedSource, policy: BlockPolicy, nowMs: number): Promise<BlockVerdict> {
     const field = formatBlockedSource(source);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const before = (await this.#redis.hget(redisKeys.blocks, field)) ?? '';
       const record = parseBlockRecord(before);
-      const known = record === undefined ? undefined : { offence: record.offence, untilMs: record.until_ms };
-      const term = nextBlockTerm(known, policy, nowMs);
-      if (term === known) return term;
+      const previous = record === undefined ? undefined : { offence: record.offence, untilMs: record.until_ms };
+      const term = nextBlockTerm(previous, policy, nowMs);
+      if (term === previous) return term;
       const next = { offence: term.offence, until_ms: Math.ceil(term.untilMs) };
       const reply = await this.#block(
         [redisKeys.blocks, redisKeys.blocksEnd, redisKeys.blockChanges, redisKeys.admittedFrom(field)],
@@ -102,7 +102,7 @@ export class SourceBlocks {
     throw new Error(`the block of ${field} kept changing under ${MAX_ATTEMPTS} attempts`);
   }
 
-  /** Ends blocks and forgets their history. */
+  /** Lifts blocks and deletes their history. */
   async end(sources: readonly BlockedSource[]): Promise<void> {
     for (const source of sources) {
       const field = formatBlockedSource(source);
@@ -118,11 +118,11 @@ export class SourceBlocks {
     }
   }
 
-  /** For this time none of the sources is blocked, whichever process counts its failures. */
-  async markAdmitted(sources: readonly string[], forMs: number): Promise<void> {
+  /** Exempts sources from blocking by any process for `ttlMs`. */
+  async markAdmitted(sources: readonly string[], ttlMs: number): Promise<void> {
     for (let start = 0; start < sources.length; start += MAX_KEYS_PER_CALL) {
       const part = sources.slice(start, start + MAX_KEYS_PER_CALL);
-      await this.#mark(part.map(redisKeys.admittedFrom), [forMs]);
+      await this.#mark(part.map(redisKeys.admittedFrom), [ttlMs]);
     }
   }
 }

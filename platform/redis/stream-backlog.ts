@@ -2,16 +2,16 @@ import { z } from 'zod';
 import type { Redis } from './open-redis.ts';
 import { defineScript } from './script.ts';
 
-/** What a group has not dealt with. */
+/** A consumer group's unread and unacknowledged entries. */
 export interface StreamBacklog {
   readonly entries: number;
-  /** Of the oldest of them; 0 when there is none. */
+  /** Age of the oldest such entry; 0 if there is none. */
   readonly ageS: number;
 }
 
 const replySchema = z.tuple([z.number(), z.number()]).nullable();
 
-/** Undefined where there is no such stream or group. */
+/** Resolves to undefined if the stream or group does not exist. */
 export type BacklogReader = (stream: string, group: string) => Promise<StreamBacklog | undefined>;
 
 export function openBacklogReader(redis: Redis): BacklogReader {

@@ -1,17 +1,17 @@
 import { streamFieldValue } from '../../contracts/redis/stream-fields.ts';
 
-/** One entry of a stream: its id, the value of one field of it, and all its fields. */
+/** A stream entry, with the value of the requested field. */
 export interface StreamEntry {
   readonly id: string;
-  /** Undefined when the entry has no such field, or was deleted. */
+  /** Undefined if the entry lacks the field or was deleted. */
   readonly value: string | undefined;
-  /** Names and values in turn; none when the entry was deleted. */
+  /** Alternating field names and values; empty if the entry was deleted. */
   readonly fields: readonly string[];
 }
 
 /**
- * Reads the reply of XREAD and XREADGROUP, `[[stream, [[id, [field, value, ...]], ...]], ...]` or null, in one place: the
- * client types it as unknown.
+ * Parses an XREAD or XREADGROUP reply, `[[stream, [[id, [field, value, ...]], ...]], ...]` or null, which ioredis
+ * leaves untyped.
  */
 export function parseStreamReply(reply: unknown, field: string): ReadonlyMap<string, readonly StreamEntry[]> {
   const streams = new Map<string, readonly StreamEntry[]>();
@@ -33,6 +33,6 @@ function parseEntry(entry: unknown, field: string): StreamEntry {
 }
 
 function arrayOf(value: unknown): readonly unknown[] {
-  if (!Array.isArray(value)) throw new Error('Redis answered a stream command with something else than a list');
+  if (!Array.isArray(value)) throw new Error('Redis returned a non-array reply to a stream command');
   return value;
 }

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { AddressResults } from '../../core/notifications/delivery.ts';
-import { failed, type SendFailure, type Sent } from './sent.ts';
+import { sendFailure, type SendFailure, type Sent } from './sent.ts';
 
-/** Tracks one message to several addresses across attempts, so that none gets it twice and no refusal is lost. */
+/** Tracks one message to several addresses across attempts, so that none gets it twice and no rejection is lost. */
 export class AddressTracker {
   readonly #messageId: string;
   readonly #accepted: string[];
@@ -16,7 +16,7 @@ export class AddressTracker {
     this.#refused = { ...earlier?.refused };
   }
 
-  /** Those that still need an attempt. */
+  /** Returns the addresses that still need an attempt. */
   pending(addresses: readonly string[]): string[] {
     return [...new Set(addresses)].filter((address) => {
       const key = this.#keyOf(address);
@@ -44,12 +44,12 @@ export class AddressTracker {
       const [reason, ...others] = Object.values(this.#refused);
       if (reason === undefined) return { ok: true };
       const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
-      return failed(`${reason}${more}`, 'recipient', { isFinal: true, addresses });
+      return sendFailure(`${reason}${more}`, 'recipient', { isFinal: true, addresses });
     }
     const retryAfterS = Math.max(...failures.map((failure) => failure.retryAfterS ?? 0));
     // The channel works if any address has just accepted the message.
     const concerns = this.#hasProgressed ? 'recipient' : worst.concerns;
-    return failed(worst.failure, concerns, {
+    return sendFailure(worst.failure, concerns, {
       addresses,
       ...(concerns === 'channel' && worst.isAtConnect === true && { isAtConnect: true }),
       ...(failures.every(({ isFinal }) => isFinal === true) && { isFinal: true }),
@@ -64,6 +64,6 @@ export class AddressTracker {
   }
 }
 
-/** Operators find a fixed recipient by its position in the channel's list. */
-export const labelOf = (address: string, all: readonly string[]): string | undefined =>
+/** Names a recipient by its position in the channel's list, so that errors need not reveal the address. */
+export const recipientLabel = (address: string, all: readonly string[]): string | undefined =>
   all.length === 1 ? undefined : `recipient ${all.indexOf(address) + 1} of ${all.length}`;

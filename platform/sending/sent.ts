@@ -2,7 +2,7 @@ import type { SendFailure, SendResult } from '../../core/notifications/delivery.
 
 export type { SendFailure, SendResult as Sent };
 
-export const failed = (
+export const sendFailure = (
   failure: string,
   concerns: SendFailure['concerns'],
   more: Partial<SendFailure> = {},

@@ -1,7 +1,7 @@
 import { DEMO_STATUS_TTL_S, SHAKE_NOW, STOP_DEMO, type DemoStatus } from '../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { channelIn } from '../../platform/redis/channel-in.ts';
+import { scopedChannel } from '../../platform/redis/scoped-channel.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';
 
 const HEARTBEAT_INTERVAL_MS = (DEMO_STATUS_TTL_S * 1000) / 3;
@@ -27,7 +27,7 @@ export class DemoControls implements AsyncDisposable {
       if (message === STOP_DEMO) void simulator.stop().then(close, close);
     });
     // The client resubscribes automatically after a reconnect.
-    this.#subscriber.subscribe(channelIn(this.#subscriber, redisChannels.demo)).catch(() => undefined);
+    this.#subscriber.subscribe(scopedChannel(this.#subscriber, redisChannels.demo)).catch(() => undefined);
     const heartbeat = (): void => {
       this.#redis.set(redisKeys.demo, JSON.stringify(demo), 'EX', DEMO_STATUS_TTL_S).catch(() => undefined);
     };

@@ -1,13 +1,13 @@
 import { open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isAlive } from '../../platform/lifecycle/is-alive.ts';
+import { isProcessAlive } from '../../platform/lifecycle/is-alive.ts';
 import { CommandFailure } from '../process/failure.ts';
 
 /** Locks the data folder, because a second instance would corrupt the embedded database. */
 export async function lockFolder(folder: string): Promise<AsyncDisposable> {
   const path = join(folder, 'start.lock');
   const holder = Number(await readFile(path, 'utf8').catch(() => ''));
-  if (holder > 0 && holder !== process.pid && isAlive(holder)) {
+  if (holder > 0 && holder !== process.pid && isProcessAlive(holder)) {
     throw new CommandFailure(
       `Another Telltale (process ${holder}) uses ${folder}. Stop it, or set TELLTALE_DEV_DIR to another folder and the TELLTALE_*_PORT variables to other ports.`,
     );

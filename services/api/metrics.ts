@@ -46,7 +46,7 @@ export function createTrafficMetrics(registry: Registry): TrafficMetrics {
 }
 
 export function registerTrafficGauges(registry: Registry, sizes: { readonly blocks: () => number }): void {
-  new MetricSet(registry).reading(
+  new MetricSet(registry).gauge(
     'api_visitor_blocks',
     'Addresses, accounts and countries that the API blocks.',
     sizes.blocks,
@@ -54,7 +54,7 @@ export function registerTrafficGauges(registry: Registry, sizes: { readonly bloc
 }
 
 export function registerApiGauges(registry: Registry, sizes: ApiGauges): void {
-  new MetricSet(registry).reading('api_alert_sockets', 'Open console connections to the alert stream.', sizes.sockets);
+  new MetricSet(registry).gauge('api_alert_sockets', 'Open console connections to the alert stream.', sizes.sockets);
 }
 
 /** Records request durations. Unrouted paths share the label `none` to bound cardinality. */

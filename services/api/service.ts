@@ -11,9 +11,9 @@ import { PasswordHasher } from '../../platform/crypto/password-hashes.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
-import { ClientAddress } from '../../platform/http/client-address.ts';
-import { cannotListen } from '../../platform/http/listen.ts';
-import { signRequest } from '../../platform/http/service-signature.ts';
+import { ClientAddressResolver } from '../../platform/http/client-address.ts';
+import { listenError } from '../../platform/http/listen.ts';
+import { signServiceRequest } from '../../platform/http/service-signature.ts';
 import { openJobQueue } from '../../platform/jobs/job-queues.ts';
 import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
@@ -102,7 +102,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     config.TELLTALE_API_ALERTS_AUDIENCE,
   );
   const permissions = new PermissionsCache();
-  const clients = new ClientAddress(config.TELLTALE_API_TRUSTED_PROXIES);
+  const clients = new ClientAddressResolver(config.TELLTALE_API_TRUSTED_PROXIES);
   const addressOf = ({ socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>): string | null =>
     clients.find(socket.remoteAddress ?? '', String(headers['x-forwarded-for'] ?? ''))?.toString() ?? null;
   const sourceOf = ({ raw: { socket, headers } }: Pick<FastifyRequest, 'raw'>): string | null =>
@@ -193,7 +193,8 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     ...{ broadcaster, certificate, tokens, addressOf, log },
     sign:
       keys &&
-      ((forwardedFor) => signRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_PATH, forwardedFor })),
+      ((forwardedFor) =>
+        signServiceRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_PATH, forwardedFor })),
     explainDenial: (request) => explainDenial(request) ?? traffic.guard.checkConnection(sourceOf({ raw: request })),
     findPermissions: async ({ session }) =>
       await permissions.find(session, async () => await findSessionPermissions(stores, session)),
@@ -234,6 +235,6 @@ async function listen(server: FastifyInstance, host: string, port: number): Prom
     await server.listen({ host, port });
   } catch (error) {
     if (!['EADDRINUSE', 'EACCES', 'EADDRNOTAVAIL'].includes(String((error as NodeJS.ErrnoException).code))) throw error;
-    throw cannotListen({ host, port, setting: 'TELLTALE_API_PORT' });
+    throw listenError({ host, port, setting: 'TELLTALE_API_PORT' });
   }
 }

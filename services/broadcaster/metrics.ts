@@ -1,4 +1,4 @@
-import { UNREAD } from '../../platform/metrics/unread.ts';
+import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { gapReasonSchema } from '../../contracts/alerts/alert-stream.ts';
 import { MetricSet } from '../../platform/metrics/metric-set.ts';
@@ -68,7 +68,7 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
     resumes: metrics.counter('ws_resume_total', 'Subscribers that resumed: `complete`, or the reason for a gap.', [
       'outcome',
     ]),
-    gaps: metrics.counterOf(
+    gaps: metrics.initialisedCounter(
       'alert_gaps_total',
       'Gaps reported to subscribers, by reason.',
       'reason',
@@ -80,13 +80,13 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
 /** Registers gauges that are computed at scrape time. */
 export function registerBroadcasterGauges(registry: Registry, gauges: BroadcasterGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.reading('ws_connections', 'WebSocket subscribers connected.', gauges.sockets);
-  metrics.reading('sse_connections', 'Subscribers of server-sent events connected.', gauges.eventStreams);
-  metrics.reading('ws_waiting_connections', 'Connections queued for admission.', gauges.waiting);
-  metrics.reading('ws_filter_sets', 'Distinct filter sets in use.', gauges.filterSets);
-  metrics.reading('alert_window_transitions', 'Alert transitions retained for resuming subscribers.', gauges.window);
-  metrics.reading('alerts_active', 'Alerts that are active.', gauges.active);
-  metrics.reading('alert_stream_up', '1 while this broadcaster is connected to the alert stream, else 0.', () =>
+  metrics.gauge('ws_connections', 'WebSocket subscribers connected.', gauges.sockets);
+  metrics.gauge('sse_connections', 'Subscribers of server-sent events connected.', gauges.eventStreams);
+  metrics.gauge('ws_waiting_connections', 'Connections queued for admission.', gauges.waiting);
+  metrics.gauge('ws_filter_sets', 'Distinct filter sets in use.', gauges.filterSets);
+  metrics.gauge('alert_window_transitions', 'Alert transitions retained for resuming subscribers.', gauges.window);
+  metrics.gauge('alerts_active', 'Alerts that are active.', gauges.active);
+  metrics.gauge('alert_stream_up', '1 while this broadcaster is connected to the alert stream, else 0.', () =>
     gauges.isAlive() ? 1 : 0,
   );
 }
@@ -94,5 +94,5 @@ export function registerBroadcasterGauges(registry: Registry, gauges: Broadcaste
 /** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createBroadcasterMetrics(registry);
-  registerBroadcasterGauges(registry, UNREAD);
+  registerBroadcasterGauges(registry, PLACEHOLDER_GAUGES);
 }

@@ -1,8 +1,8 @@
 import { AdminServer } from '../../platform/http/admin-server.ts';
-import { ClientAddress } from '../../platform/http/client-address.ts';
-import { reportBinding } from '../../platform/http/load-binding.ts';
-import { ServiceDoor } from '../../platform/http/service-door.ts';
-import { ServiceRequests } from '../../platform/http/service-signature.ts';
+import { ClientAddressResolver } from '../../platform/http/client-address.ts';
+import { logUwsFallback } from '../../platform/http/load-binding.ts';
+import { MutualTlsProxy } from '../../platform/http/mutual-tls-proxy.ts';
+import { ServiceRequestVerifier } from '../../platform/http/service-signature.ts';
 import { createApp, listenExclusively, stopListening } from '../../platform/http/uws.ts';
 import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
@@ -43,7 +43,7 @@ const BATCH_MS_PER_CONNECTION = 0.0005;
 const SPREAD_MARGIN = 1.5;
 
 export async function startBroadcaster({ config, log, resources }: ServiceContext<BroadcasterConfig>): Promise<void> {
-  reportBinding(log);
+  logUwsFallback(log);
   const registry = createMetricsRegistry('broadcaster');
   const connections = new RedisMetrics(registry);
   const subscriber = connections.watch(
@@ -82,8 +82,8 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     tokens: openTokens(config, log),
     limits,
     queue,
-    services: keys && new ServiceRequests(keys, redis, 'broadcaster'),
-    clientAddress: new ClientAddress(config.TELLTALE_BROADCASTER_TRUSTED_PROXIES),
+    services: keys && new ServiceRequestVerifier(keys, redis, 'broadcaster'),
+    clientAddress: new ClientAddressResolver(config.TELLTALE_BROADCASTER_TRUSTED_PROXIES),
     origins: config.TELLTALE_BROADCASTER_ORIGINS,
     spreadS: RECONNECT.max_ms / 1000 / 3,
     metrics,
@@ -164,7 +164,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const listening = await listenExclusively(app, host, port, 'TELLTALE_BROADCASTER_PORT');
   const servicePort = config.TELLTALE_BROADCASTER_SERVICE_PORT;
   if (certificate !== undefined && servicePort !== undefined) {
-    const serviceListener = new ServiceDoor(certificate, { host, port });
+    const serviceListener = new MutualTlsProxy(certificate, { host, port });
     resources.defer('services', () => serviceListener.close());
     await serviceListener.listen({ host, port: servicePort, setting: 'TELLTALE_BROADCASTER_SERVICE_PORT' });
   }

@@ -3,7 +3,7 @@ import { loadConfig } from '../../platform/config/load-config.ts';
 import type { Environment } from '../../platform/config/read-values.ts';
 import type { TlsFiles } from '../../platform/http/tls-files.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
-import type { SafetyWait } from '../../platform/redis/until-safe.ts';
+import type { DurabilityRequirement } from '../../platform/redis/wait-for-durability.ts';
 import type { AdmitOptions } from './admit/admit-script.ts';
 import type { SourceBlockerOptions } from './blocking/source-blocker.ts';
 import type { FreshnessWindow } from './identify/check-claim.ts';
@@ -113,7 +113,7 @@ function configOf(settings: IngestSettings): IngestConfig {
 }
 
 /** Returns undefined if acknowledgements wait for neither replicas nor fsync. */
-function durabilityOf(settings: IngestSettings): SafetyWait | undefined {
+function durabilityOf(settings: IngestSettings): DurabilityRequirement | undefined {
   const { TELLTALE_INGEST_WAIT_REPLICAS: replicas, TELLTALE_INGEST_WAIT_MS: timeoutMs } = settings;
   const onDisk = settings.TELLTALE_INGEST_WAIT_FOR === 'disk';
   return replicas === 0 && !onDisk ? undefined : { replicas, onDisk, timeoutMs };

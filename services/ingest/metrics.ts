@@ -1,4 +1,4 @@
-import { UNREAD } from '../../platform/metrics/unread.ts';
+import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { MetricSet } from '../../platform/metrics/metric-set.ts';
@@ -60,13 +60,13 @@ export function createIngestMetrics(registry: Registry): IngestMetrics {
       'Messages rejected with `quota-exceeded`, by policy: `burst` and `sustained` (per device), `address` or `overall`.',
       ['policy'],
     ),
-    reducedCapacity: metrics.counterOf(
+    reducedCapacity: metrics.initialisedCounter(
       'ingest_reduced_capacity_total',
       'Messages rejected with `temporary-reduced-capacity`, by cause.',
       'cause',
       CAPACITY_CAUSES,
     ),
-    floodRejections: metrics.counterOf(
+    floodRejections: metrics.initialisedCounter(
       'ingest_flood_rejections_total',
       'Rejections of flooding senders: `delayed`, or `overflow` if sent immediately because too many were held.',
       'result',
@@ -94,38 +94,38 @@ export function createIngestMetrics(registry: Registry): IngestMetrics {
 /** Registers the gauges, which are evaluated at scrape time. */
 export function registerIngestGauges(registry: Registry, gauges: IngestGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.reading('ingest_connections', 'Open device connections.', gauges.connections);
-  metrics.reading('ingest_in_flight_requests', 'Requests awaiting a response.', gauges.inFlight);
-  metrics.reading('ingest_full_shards', 'Shards rejecting messages due to a full backlog.', gauges.fullShards);
-  metrics.reading(
+  metrics.gauge('ingest_connections', 'Open device connections.', gauges.connections);
+  metrics.gauge('ingest_in_flight_requests', 'Requests awaiting a response.', gauges.inFlight);
+  metrics.gauge('ingest_full_shards', 'Shards rejecting messages due to a full backlog.', gauges.fullShards);
+  metrics.gauge(
     'ingest_behind_shards',
     'Shards whose detection lag is high enough to throttle heavy senders.',
     gauges.behindShards,
   );
-  metrics.reading('verify_threads', 'Signature verification threads.', gauges.verifyThreads);
-  metrics.reading('verify_queue_depth', 'Envelopes queued for verification.', gauges.verifyWaiting);
-  metrics.reading('admit_queue_depth', 'Envelopes queued for writing to the log.', gauges.admitWaiting);
-  metrics.reading('ingest_registry_version', 'Version of the registry that this process uses.', gauges.registryVersion);
+  metrics.gauge('verify_threads', 'Signature verification threads.', gauges.verifyThreads);
+  metrics.gauge('verify_queue_depth', 'Envelopes queued for verification.', gauges.verifyWaiting);
+  metrics.gauge('admit_queue_depth', 'Envelopes queued for writing to the log.', gauges.admitWaiting);
+  metrics.gauge('ingest_registry_version', 'Version of the registry that this process uses.', gauges.registryVersion);
   if (gauges.mqttConnected !== undefined) {
-    metrics.reading('ingest_mqtt_connections', 'Established broker connections.', gauges.mqttConnected);
+    metrics.gauge('ingest_mqtt_connections', 'Established broker connections.', gauges.mqttConnected);
   }
-  metrics.reading('ingest_known_identities', 'API keys and devices in the registry cache.', gauges.knownIdentities);
-  metrics.reading(
+  metrics.gauge('ingest_known_identities', 'API keys and devices in the registry cache.', gauges.knownIdentities);
+  metrics.gauge(
     'ingest_rate_limit_allowances',
     'Devices and addresses that have used some of their allowance.',
     gauges.knownAllowances,
   );
-  metrics.reading(
+  metrics.gauge(
     'ingest_blocked_sources',
     'Addresses, and devices at addresses, that are blocked for failures.',
     gauges.blocks,
   );
-  metrics.reading(
+  metrics.gauge(
     'ingest_suspects',
     'Addresses, and devices at addresses, with a non-zero failure score.',
     gauges.suspects,
   );
-  metrics.reading(
+  metrics.gauge(
     'ingest_blocked_networks',
     'Networks that operators have blocked, including expired blocks.',
     gauges.blockedNetworks,
@@ -139,5 +139,5 @@ export function registerIngestGauges(registry: Registry, gauges: IngestGauges): 
 export function registerUnread(registry: Registry): void {
   createIngestMetrics(registry);
   createBlockingMetrics(registry);
-  registerIngestGauges(registry, UNREAD);
+  registerIngestGauges(registry, PLACEHOLDER_GAUGES);
 }

@@ -3,16 +3,16 @@ import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 import { createVerifier } from '../../platform/crypto/create-verifier.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
-import { reportBinding } from '../../platform/http/load-binding.ts';
-import { ClientAddress } from '../../platform/http/client-address.ts';
+import { logUwsFallback } from '../../platform/http/load-binding.ts';
+import { ClientAddressResolver } from '../../platform/http/client-address.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { appendSecurityEvents } from '../../platform/redis/append-security-events.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
-import { createIngestHeartbeat, HEARTBEAT_EVERY_MS } from '../../platform/redis/ingest-heartbeat.ts';
+import { createIngestHeartbeat, HEARTBEAT_INTERVAL_MS } from '../../platform/redis/ingest-heartbeat.ts';
 import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
-import { SourceBlocks } from '../../platform/redis/source-blocks.ts';
+import { SourceBlockStore } from '../../platform/redis/source-blocks.ts';
 import { AdmissionQueue } from './admit/admission-queue.ts';
 import { requireCompleteTls, type IngestConfig } from './config.ts';
 import { watchChunkSwitch } from './chunk-switch.ts';
@@ -53,7 +53,7 @@ type Context = ServiceContext<IngestConfig>;
 
 export async function startIngest(context: Context): Promise<void> {
   const { config, log, resources } = context;
-  reportBinding(log);
+  logUwsFallback(log);
   const registry = createMetricsRegistry('ingest');
   const metrics = createIngestMetrics(registry);
   const connections = await openRedisConnections(context, registry);
@@ -143,7 +143,7 @@ export async function startIngest(context: Context): Promise<void> {
   // Skip the heartbeat while ingest rejects everything, so that devices are not reported offline for it. Errors are
   // ignored: the missing heartbeat is the signal, and the connection logs its own outage.
   const pass = async (): Promise<void> => (admissions.isRejectingAll ? undefined : await beat().catch(() => undefined));
-  const heartbeat = new RunLoop({ name: 'heartbeat', log, pass, pauseMs: HEARTBEAT_EVERY_MS });
+  const heartbeat = new RunLoop({ name: 'heartbeat', log, pass, pauseMs: HEARTBEAT_INTERVAL_MS });
   // Not awaited: an unresponsive Redis must not delay shutdown.
   resources.defer('heartbeat', () => void heartbeat.close());
   heartbeat.start();
@@ -202,7 +202,7 @@ async function startSourceBlocker(
   const metrics = createBlockingMetrics(registry);
   const append = (events: readonly SecurityEvent[]): Promise<void> => appendSecurityEvents(redis, events);
   const reporter = new SecurityReporter({ append, metrics, log });
-  const parts = { blocks: new SourceBlocks(redis), networks, reporter, metrics };
+  const parts = { blocks: new SourceBlockStore(redis), networks, reporter, metrics };
   const blocker = new SourceBlocker(parts, { ...config.blocking, log });
   resources.defer('source blocker', () => blocker.close());
   await blocker.start();
@@ -225,7 +225,7 @@ function createServer(
   unready: () => readonly string[],
 ): HttpServer {
   const { host, port, tls } = config.public;
-  const clientAddress = new ClientAddress(config.trustedProxies);
+  const clientAddress = new ClientAddressResolver(config.trustedProxies);
   const tarpit = {
     maxDelayMs: config.maxRejectionDelayMs,
     observe: (result: string) => floodRejections.inc({ result }),

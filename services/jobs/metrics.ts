@@ -27,8 +27,8 @@ export function createJobsMetrics(registry: Registry): JobsMetrics {
 
 export function registerJobsGauges(registry: Registry, { running, waiting }: JobsGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.reading('jobs_running', 'Jobs running in this process.', running);
-  metrics.reading('jobs_waiting', 'Jobs waiting to run.', waiting);
+  metrics.gauge('jobs_running', 'Jobs running in this process.', running);
+  metrics.gauge('jobs_waiting', 'Jobs waiting to run.', waiting);
 }
 
 /** Registers all metrics of the service without values, for generating docs/metrics.md. @public */

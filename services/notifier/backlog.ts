@@ -1,7 +1,7 @@
 import type { DatabaseStore } from '../../control/stores.ts';
 import { parseCursor } from '../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import type { Samples } from '../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { NotifierGauges } from './metrics.ts';
 import { logFields } from './store/notifier-store.ts';
@@ -26,9 +26,9 @@ export class BacklogMetrics implements NotifierGauges {
     this.#redis = redis;
   }
 
-  readonly waiting = (): Samples<'channel'> => this.#read('waiting');
-  readonly oldestSeconds = (): Samples<'channel'> => this.#read('oldest_s');
-  readonly failing = (): Samples<'channel'> => this.#read('failing');
+  readonly waiting = (): GaugeSamples<'channel'> => this.#read('waiting');
+  readonly oldestSeconds = (): GaugeSamples<'channel'> => this.#read('oldest_s');
+  readonly failing = (): GaugeSamples<'channel'> => this.#read('failing');
   readonly streamLagSeconds = (): number => this.#streamLagS;
 
   readonly historyLagSeconds = (): number => this.#historyLagS;
@@ -55,7 +55,7 @@ export class BacklogMetrics implements NotifierGauges {
     return atMs === undefined ? 0 : Math.max(0, Date.now() - atMs) / 1000;
   }
 
-  #read(field: 'waiting' | 'oldest_s' | 'failing'): Samples<'channel'> {
+  #read(field: 'waiting' | 'oldest_s' | 'failing'): GaugeSamples<'channel'> {
     return this.#channels.map((channel) => [{ channel: channel.id }, channel[field]]);
   }
 }

@@ -1,7 +1,7 @@
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
-import { MetricSet, type Samples } from '../../platform/metrics/metric-set.ts';
-import { UNREAD } from '../../platform/metrics/unread.ts';
+import { MetricSet, type GaugeSamples } from '../../platform/metrics/metric-set.ts';
+import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 
 export interface NotifierMetrics {
   readonly planned: Counter;
@@ -11,16 +11,16 @@ export interface NotifierMetrics {
 
 /** Gauge values that are read at scrape time. */
 export interface NotifierGauges {
-  readonly waiting: () => Samples<'channel'>;
-  readonly oldestSeconds: () => Samples<'channel'>;
-  readonly failing: () => Samples<'channel'>;
+  readonly waiting: () => GaugeSamples<'channel'>;
+  readonly oldestSeconds: () => GaugeSamples<'channel'>;
+  readonly failing: () => GaugeSamples<'channel'>;
   readonly streamLagSeconds: () => number;
   readonly historyLagSeconds: () => number;
 }
 
 export interface HealthGauges {
-  readonly status: () => Samples<'status'>;
-  readonly findings: () => Samples<'code' | 'level'>;
+  readonly status: () => GaugeSamples<'status'>;
+  readonly findings: () => GaugeSamples<'code' | 'level'>;
 }
 
 const DELIVERY_BUCKETS_S = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600];
@@ -29,7 +29,7 @@ export function createNotifierMetrics(registry: Registry): NotifierMetrics {
   const metrics = new MetricSet(registry);
   return {
     planned: metrics.counter('notify_deliveries_total', 'Alert notifications planned.'),
-    attempts: metrics.counterOf('notify_attempts_total', 'Attempts to deliver a message.', 'outcome', [
+    attempts: metrics.initialisedCounter('notify_attempts_total', 'Attempts to deliver a message.', 'outcome', [
       'delivered',
       'failed',
     ]),
@@ -43,25 +43,30 @@ export function createNotifierMetrics(registry: Registry): NotifierMetrics {
 
 export function registerNotifierGauges(registry: Registry, readings: NotifierGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.readings(
+  metrics.labelledGauge(
     'notify_waiting_deliveries',
     'Messages that are due and not delivered.',
     ['channel'],
     readings.waiting,
   );
-  metrics.readings(
+  metrics.labelledGauge(
     'notify_oldest_seconds',
     'Age of the oldest message that is due and not delivered.',
     ['channel'],
     readings.oldestSeconds,
   );
-  metrics.readings('notify_channel_failing', '1 if the channel is failing, else 0.', ['channel'], readings.failing);
-  metrics.reading(
+  metrics.labelledGauge(
+    'notify_channel_failing',
+    '1 if the channel is failing, else 0.',
+    ['channel'],
+    readings.failing,
+  );
+  metrics.gauge(
     'notify_stream_lag_seconds',
     'Age of the oldest alert transition that the notifier has not processed; 0 if there is none.',
     readings.streamLagSeconds,
   );
-  metrics.reading(
+  metrics.gauge(
     'notify_history_lag_seconds',
     'Age of the oldest delivery history that is in Redis and not yet in PostgreSQL; 0 if there is none.',
     readings.historyLagSeconds,
@@ -70,13 +75,13 @@ export function registerNotifierGauges(registry: Registry, readings: NotifierGau
 
 export function registerHealthGauges(registry: Registry, readings: HealthGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.readings(
+  metrics.labelledGauge(
     'notify_health_status',
     '1 for the current health status (ok, warning, setup, unknown or problem), else 0.',
     ['status'],
     readings.status,
   );
-  metrics.readings(
+  metrics.labelledGauge(
     'notify_health_findings',
     'Health findings, as `doctor` lists them.',
     ['code', 'level'],
@@ -87,7 +92,7 @@ export function registerHealthGauges(registry: Registry, readings: HealthGauges)
 /** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createNotifierMetrics(registry);
-  registerNotifierGauges(registry, UNREAD);
-  registerHealthGauges(registry, UNREAD);
+  registerNotifierGauges(registry, PLACEHOLDER_GAUGES);
+  registerHealthGauges(registry, PLACEHOLDER_GAUGES);
   new LoopMetrics(registry);
 }

@@ -1,6 +1,6 @@
 import { Cluster } from 'ioredis';
-import type { Samples } from '../../platform/metrics/metric-set.ts';
-import type { SafetyWait } from '../../platform/redis/until-safe.ts';
+import type { GaugeSamples } from '../../platform/metrics/metric-set.ts';
+import type { DurabilityRequirement } from '../../platform/redis/wait-for-durability.ts';
 import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';
 import type { WorkerConfig } from './config.ts';
 import { AssociateLoop } from './associate/associate-loop.ts';
@@ -18,11 +18,11 @@ export interface Detection {
   readonly loops: readonly WorkerLoop[];
   /** Saves detection state for the shards' next owner. Call after the loops have stopped. */
   readonly checkpoint: () => Promise<void>;
-  readonly lagSeconds: () => Samples<'shard'>;
+  readonly lagSeconds: () => GaugeSamples<'shard'>;
   /** Age of the oldest unevaluated log entry across this worker's shards. */
   readonly maxLagMs: () => number;
   /** Empty unless this worker holds the lease on the trigger stream. */
-  readonly associateLagSeconds: () => Samples<never>;
+  readonly associateLagSeconds: () => GaugeSamples<never>;
 }
 
 /**
@@ -70,7 +70,7 @@ export function createDetection(context: WorkerContext, registry: RegistryView):
   };
 }
 
-function safetyWaitOf(config: WorkerConfig): SafetyWait | undefined {
+function safetyWaitOf(config: WorkerConfig): DurabilityRequirement | undefined {
   const { TELLTALE_WORKER_WAIT_REPLICAS: replicas, TELLTALE_WORKER_WAIT_MS: timeoutMs } = config;
   return replicas === 0 ? undefined : { replicas, onDisk: false, timeoutMs };
 }

@@ -1,10 +1,10 @@
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
-import { UNREAD } from '../../platform/metrics/unread.ts';
+import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 import { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { DEAD_LETTER_REASONS } from '../../contracts/redis/dead-letter.ts';
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
-import { MetricSet, type Samples } from '../../platform/metrics/metric-set.ts';
+import { MetricSet, type GaugeSamples } from '../../platform/metrics/metric-set.ts';
 
 export interface WorkerMetrics {
   readonly readingsStored: Counter;
@@ -30,13 +30,13 @@ export interface WorkerMetrics {
 /** Callbacks that supply gauge values at scrape time. */
 export interface WorkerGauges {
   /** Leases held by this worker, by kind. */
-  readonly leases: () => Samples<'lease'>;
-  readonly pendingEntries: () => Samples<'stream' | 'shard'>;
-  readonly lagSeconds: () => Samples<'stream' | 'shard'>;
-  readonly deadLetters: () => Samples<'shard'>;
-  readonly detectLagSeconds: () => Samples<'shard'>;
+  readonly leases: () => GaugeSamples<'lease'>;
+  readonly pendingEntries: () => GaugeSamples<'stream' | 'shard'>;
+  readonly lagSeconds: () => GaugeSamples<'stream' | 'shard'>;
+  readonly deadLetters: () => GaugeSamples<'shard'>;
+  readonly detectLagSeconds: () => GaugeSamples<'shard'>;
   /** Empty unless this worker holds the lease on the trigger stream. */
-  readonly associateLagSeconds: () => Samples<never>;
+  readonly associateLagSeconds: () => GaugeSamples<never>;
   readonly projectionStaleSeconds: () => number;
   readonly registryVersion: () => number;
   readonly shards: () => number;
@@ -54,7 +54,7 @@ export function createWorkerMetrics(registry: Registry): WorkerMetrics {
     readingsKnown: metrics.counter('persist_known_rows_total', 'Readings that were already stored.'),
     persistSeconds: metrics.histogram('persist_batch_duration_seconds', 'Time to store a batch.', PERSIST_S),
     persistRows: metrics.histogram('persist_batch_rows', 'Readings per batch.', PERSIST_ROWS),
-    deadLetters: metrics.counterOf(
+    deadLetters: metrics.initialisedCounter(
       'dlq_entries_total',
       'Entries that cannot be stored, by reason.',
       'reason',
@@ -95,49 +95,54 @@ export function createWorkerMetrics(registry: Registry): WorkerMetrics {
 
 export function registerWorkerGauges(registry: Registry, gauges: WorkerGauges): void {
   const metrics = new MetricSet(registry);
-  metrics.readings(
+  metrics.labelledGauge(
     'leases_held',
     'Leases held by this worker: shards (`shard`) and global streams.',
     ['lease'],
     gauges.leases,
   );
-  metrics.readings(
+  metrics.labelledGauge(
     'stream_pending_entries',
     'Unprocessed entries in the streams that this worker holds.',
     ['stream', 'shard'],
     gauges.pendingEntries,
   );
-  metrics.readings(
+  metrics.labelledGauge(
     'stream_lag_seconds',
     'Age of the oldest unprocessed entry; 0 if there is none.',
     ['stream', 'shard'],
     gauges.lagSeconds,
   );
-  metrics.readings('dlq_waiting_entries', 'Dead letters in the shards of this worker.', ['shard'], gauges.deadLetters);
-  metrics.readings(
+  metrics.labelledGauge(
+    'dlq_waiting_entries',
+    'Dead letters in the shards of this worker.',
+    ['shard'],
+    gauges.deadLetters,
+  );
+  metrics.labelledGauge(
     'detect_lag_seconds',
     'Time since rule evaluation last caught up with a shard, or since this worker acquired it; normally below 2.',
     ['shard'],
     gauges.detectLagSeconds,
   );
-  metrics.readings(
+  metrics.labelledGauge(
     'associate_lag_seconds',
     'Time since quorum evaluation last caught up with the triggers; reported only by the worker that runs it.',
     [],
     gauges.associateLagSeconds,
   );
-  metrics.reading(
+  metrics.gauge(
     'device_clocks_off',
     'Devices seen in the last day whose clock is off by more than 10 s; every worker reports the same value.',
     gauges.clocksOff,
   );
-  metrics.reading('log_shards', 'Number of shards.', gauges.shards);
-  metrics.reading(
+  metrics.gauge('log_shards', 'Number of shards.', gauges.shards);
+  metrics.gauge(
     'projection_stale_seconds',
     'Time since the copy of the registry in Redis was last up to date.',
     gauges.projectionStaleSeconds,
   );
-  metrics.reading('registry_version', 'Version of the registry in the database, as last read.', gauges.registryVersion);
+  metrics.gauge('registry_version', 'Version of the registry in the database, as last read.', gauges.registryVersion);
 }
 
 /**
@@ -156,7 +161,7 @@ export function observeTransition(
 /** Registers all of the worker's metrics without values, for generating docs/metrics.md. @public */
 export function registerUnread(registry: Registry): void {
   createWorkerMetrics(registry);
-  registerWorkerGauges(registry, UNREAD);
+  registerWorkerGauges(registry, PLACEHOLDER_GAUGES);
   new LoopMetrics(registry);
   new PoolMetrics(registry);
 }

@@ -14,12 +14,12 @@ export class BrokerLoginMetrics {
   constructor(registry: Registry) {
     const metrics = new MetricSet(registry);
     this.failures = metrics.counter('broker_logins_failures_total', 'Failed attempts to sync the broker logins.');
-    metrics.reading(
+    metrics.gauge(
       'broker_logins_stale_seconds',
       'Time since the logins last matched the registry; compared at least every ten seconds.',
       () => this.#staleSeconds(),
     );
-    metrics.reading('broker_logins_devices', 'Devices that can log in to the broker.', () => this.#devices);
+    metrics.gauge('broker_logins_devices', 'Devices that can log in to the broker.', () => this.#devices);
   }
 
   /** Records that the login files match the registry. */

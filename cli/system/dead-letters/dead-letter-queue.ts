@@ -4,7 +4,7 @@ import { parseDeadLetter } from '../../../contracts/redis/dead-letter.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 /** Identifies a dead letter. Printed as `<shard>/<stream entry id>`. */
 export interface DeadLetterId {
@@ -37,7 +37,7 @@ export function parseDeadLetterId(text: string): DeadLetterId {
 /** Reads, replays and deletes the dead letters of all shards. */
 export class DeadLetterQueue {
   readonly #redis: Redis;
-  readonly #replay: Script;
+  readonly #replay: RedisScript;
 
   constructor(redis: Redis) {
     this.#redis = redis;

@@ -1,4 +1,4 @@
-import { tryBroker } from '../../../platform/mqtt/try-broker.ts';
+import { probeBroker } from '../../../platform/mqtt/probe-broker.ts';
 import type { StoreUrls } from '../../stores/find-stores.ts';
 import { ok, problem, type Finding } from './finding.ts';
 
@@ -7,7 +7,7 @@ const TIMEOUT_MS = 4000;
 export async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly Finding[]> {
   if (mqttUrl === undefined) return [ok('broker', 'no MQTT broker is set (MQTT_URL): devices send over HTTP')];
   const { host } = new URL(mqttUrl);
-  const result = await tryBroker(mqttUrl, TIMEOUT_MS);
+  const result = await probeBroker(mqttUrl, TIMEOUT_MS);
   switch (result.is) {
     case 'connected':
       return [ok('broker', `the broker at ${host} accepts the login`)];

@@ -3,7 +3,7 @@ import { readSettingValues, type Environment } from '../../../platform/config/re
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 import { explainUnreadable } from '../../../platform/files/read-text-file.ts';
 import { GEOIP_FIX, parseGeoIpDatabase } from '../../../platform/geoip/geoip-database.ts';
-import { explainUnusable } from '../../../platform/http/tls-files.ts';
+import { validateTlsFiles } from '../../../platform/http/tls-files.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { requireCompleteTls, tlsFilesFromSettings } from '../../../services/ingest/config.ts';
@@ -77,7 +77,7 @@ function checkGeoIp(path: string): readonly Finding[] {
 function checkTls(values: Readonly<Record<string, string>>): readonly Finding[] {
   try {
     const files = requireCompleteTls(tlsFilesFromSettings(values));
-    const unusable = files && explainUnusable(files);
+    const unusable = files && validateTlsFiles(files);
     if (unusable === undefined) return [];
     return [
       problem(

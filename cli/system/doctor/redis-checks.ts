@@ -5,7 +5,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import {
   describeMissingRights,
   findUnsafeSettings,
-  GIVE_RIGHTS,
+  REDIS_ACL_HINT,
   readServerInfo,
   UNFINISHED_MOVE,
 } from '../../../platform/redis/check-redis.ts';
@@ -69,7 +69,7 @@ function hostOf(url: string): string {
 async function inspect(redis: Redis, shardsSetting: string | undefined): Promise<RedisCheck> {
   const missing = await findMissingRights(redis);
   if (missing.length > 0) {
-    return { findings: [problem('redis', describeMissingRights(missing), GIVE_RIGHTS)], projected: undefined };
+    return { findings: [problem('redis', describeMissingRights(missing), REDIS_ACL_HINT)], projected: undefined };
   }
   const version = (await readServerInfo(redis, 'server')).get('redis_version') ?? 'of an unknown version';
   const shards = await checkShards(redis, shardsSetting);

@@ -10,7 +10,7 @@ import {
   settingsFileIn,
 } from '../../../platform/config/settings-file.ts';
 import { explainIgnoredDotenv } from '../../../platform/config/dotenv-warning.ts';
-import { isAlive } from '../../../platform/lifecycle/is-alive.ts';
+import { isProcessAlive } from '../../../platform/lifecycle/is-alive.ts';
 import { configurations } from '../../../services/configurations.ts';
 import type { StoreUrls } from '../../stores/find-stores.ts';
 import { checkFiles } from './files-check.ts';
@@ -26,7 +26,7 @@ const GENERATED_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 /** Checks the settings of the running `npm start` installation if there is one, or else this command's environment. */
 export function checkSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
   const { running } = stores;
-  if (running?.settings === undefined || !isAlive(running.pid)) return validateSettings(environment, stores);
+  if (running?.settings === undefined || !isProcessAlive(running.pid)) return validateSettings(environment, stores);
   const files = checkFiles(running.settings.paths);
   const findings = files.length === 0 ? [ok('settings', 'the running services accepted their settings')] : files;
   const folder = dataFolderOf(environment);

@@ -4,7 +4,7 @@ import type { BlockChange } from '../../../contracts/redis/source-block.ts';
 import { accept } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
+import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
@@ -114,8 +114,8 @@ export async function unblockNetwork(
 }
 
 async function endSourcesIn(redis: Redis, network: Network): Promise<readonly BlockChange[]> {
-  const blocks = (await new SourceBlocks(redis).load()).filter(({ address }) => networkContains(network, address));
-  await new SourceBlocks(redis).end(blocks.map(({ address, claimant }) => ({ address, claimant })));
+  const blocks = (await new SourceBlockStore(redis).load()).filter(({ address }) => networkContains(network, address));
+  await new SourceBlockStore(redis).end(blocks.map(({ address, claimant }) => ({ address, claimant })));
   return blocks.filter(({ until_ms: untilMs }) => untilMs > Date.now());
 }
 

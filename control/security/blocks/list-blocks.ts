@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
+import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -35,7 +35,7 @@ export async function listIngestBlocks(
 ): Promise<Outcome<{ readonly networks: readonly NetworkBlock[]; readonly sources: readonly AutomaticBlock[] }>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const sources = stores.redis === undefined ? [] : await new SourceBlocks(stores.redis).load();
+  const sources = stores.redis === undefined ? [] : await new SourceBlockStore(stores.redis).load();
   return accept({
     networks: await listBlockedNetworks(stores.database),
     sources: sources

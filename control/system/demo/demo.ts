@@ -9,7 +9,7 @@ import {
 } from '../../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { accept } from '../../../core/result.ts';
-import { channelIn } from '../../../platform/redis/channel-in.ts';
+import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -24,7 +24,7 @@ export async function findDemo({ redis }: Pick<Stores, 'redis'>): Promise<DemoSt
 
 /** Asks the simulator to stop, if one is listening, and waits a short time until it has. */
 export async function stopDemoFleet({ redis }: Pick<Stores, 'redis'>): Promise<void> {
-  await redis.publish(channelIn(redis, redisChannels.demo), STOP_DEMO);
+  await redis.publish(scopedChannel(redis, redisChannels.demo), STOP_DEMO);
   const deadlineMs = performance.now() + STOP_TIMEOUT_MS;
   while ((await redis.exists(redisKeys.demo)) === 1 && performance.now() < deadlineMs) await delay(POLL_MS);
 }
@@ -39,7 +39,7 @@ export const nextDemoQuakeMs = nextQuakeMs;
 export async function startDemoQuake({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const listeners = await redis.publish(channelIn(redis, redisChannels.demo), SHAKE_NOW);
+  const listeners = await redis.publish(scopedChannel(redis, redisChannels.demo), SHAKE_NOW);
   if (listeners === 0) return rejectWith('not-found', 'the demo is not running: start it with "npm start -- --demo"');
   return accept(Date.now() + MAX_QUAKE_START_DELAY_MS);
 }

@@ -3,7 +3,7 @@ import { publishedTransitionSchema } from '../../../contracts/alerts/alert-trans
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
-import { channelIn } from '../../../platform/redis/channel-in.ts';
+import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Acknowledgement } from './sensor-load.ts';
 
 interface Alert {
@@ -35,7 +35,7 @@ export class AlertLatencyMonitor implements Disposable {
   static async open(redisUrl: string): Promise<AlertLatencyMonitor> {
     const watch = new AlertLatencyMonitor(new Redis(redisUrl));
     watch.#subscriber.on('message', (_channel: string, message: string) => watch.#onMessage(message));
-    await watch.#subscriber.subscribe(channelIn(watch.#subscriber, redisChannels.alerts));
+    await watch.#subscriber.subscribe(scopedChannel(watch.#subscriber, redisChannels.alerts));
     return watch;
   }
 

@@ -6,7 +6,7 @@ import { parseEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { parseSigningKeyName } from '../../../core/identity/ids.ts';
 import { parseNonce } from '../../../core/identity/nonce.ts';
 import { parseNewKey } from '../../../services/ingest/registry-requests/new-key.ts';
-import { ClientAddress, parseNetwork, sourceOf } from '../../../platform/http/client-address.ts';
+import { ClientAddressResolver, parseNetwork, sourceOf } from '../../../platform/http/client-address.ts';
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
@@ -98,7 +98,10 @@ export const addressTarget = createFuzzTarget('addresses', chains, ([peer, forwa
   const network = parseNetwork(peer);
   const ours = parseNetwork('10.0.0.0/8');
   assert.ok(ours);
-  for (const who of [new ClientAddress(network === undefined ? [] : [network]), new ClientAddress([ours])]) {
+  for (const who of [
+    new ClientAddressResolver(network === undefined ? [] : [network]),
+    new ClientAddressResolver([ours]),
+  ]) {
     const address = who.find(peer, forwardedFor);
     const source = who.sourceOf(peer, forwardedFor);
     assert.equal(source, address === undefined ? undefined : sourceOf(address));

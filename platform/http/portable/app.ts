@@ -5,32 +5,32 @@ import { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { HttpHandler, HttpResponse, TemplatedApp, WebSocketBehavior } from '../server-types.ts';
 import type { TlsFiles } from '../tls-files.ts';
-import { closeSoon } from './close-soon.ts';
-import { refuse, refuseVersion } from './refuse.ts';
+import { lingeringClose } from './close-soon.ts';
+import { rejectConnection, rejectHttpVersion } from './reject-connection.ts';
 import { PortableRequest, type RequestHead } from './request.ts';
 import { PortableResponse } from './response.ts';
 import { Routes } from './routes.ts';
-import { listen, type Listening } from './shared-port.ts';
-import { frameOf } from './socket.ts';
+import { listenOnSharedPort, type PortRegistration } from './shared-port.ts';
+import { encodeWebSocketFrame } from './socket.ts';
 import { PortableSocketRoute, type SocketRoute } from './socket-route.ts';
 import { Topics } from './topics.ts';
 
-/** For the head of the next request on a connection. */
-const HEAD_WITHIN_MS = 10_000;
-const LOOK_EVERY_MS = 1000;
-/** Of a head; services have narrower limits of their own. */
+/** Time allowed for the headers of the next request on a connection. */
+const HEADERS_TIMEOUT_MS = 10_000;
+const SWEEP_INTERVAL_MS = 1000;
+/** Header size limit. Services apply stricter limits of their own. */
 const MAX_HEAD_BYTES = 16 * 1024;
 const MAX_FIELDS = 100;
 
 interface ParserError extends Error {
   readonly code?: string;
-  /** What was read last. */
+  /** The bytes that the parser read last. */
   readonly rawPacket?: Buffer;
 }
 
 /**
- * uWebSockets.js as we use it, over node:http and ws. It is as strict: one request at a time on a connection, HTTP/1.1 alone, and what
- * follows a last reply is not served.
+ * Implements the subset of uWebSockets.js that we use on node:http and ws, with the same strictness: HTTP/1.1 only, no
+ * pipelining, and nothing served after a closing response.
  */
 export class PortableApp implements TemplatedApp {
   readonly #server: Server;
@@ -38,20 +38,20 @@ export class PortableApp implements TemplatedApp {
   readonly #socketRoutes = new Map<string, SocketRoute>();
   readonly #topics = new Topics();
   readonly #connections = new Set<Socket>();
-  /** Of the request that came last. */
+  /** The latest response on each connection. */
   readonly #responses = new WeakMap<Socket, PortableResponse>();
-  /** Since when a connection owes a head. */
-  readonly #awaited = new Map<Socket, number>();
-  readonly #refused = new WeakSet<Socket>();
+  /** Monotonic time since which each connection has been waiting for request headers. */
+  readonly #idleSinceMs = new Map<Socket, number>();
+  readonly #rejected = new WeakSet<Socket>();
   readonly #timer: NodeJS.Timeout;
-  #watch: ((response: HttpResponse, change: unknown) => void) | undefined;
+  #onConnectionChange: ((response: HttpResponse, change: unknown) => void) | undefined;
 
   constructor(tls?: TlsFiles) {
     const server = openServer(tls);
     this.#server = server;
-    // Nothing is dropped in silence: more fields than we take are counted below.
+    // Disables Node's silent truncation of headers; `#receive` enforces MAX_FIELDS instead.
     server.maxHeadersCount = 0;
-    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => this.#welcome(socket));
+    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => this.#onConnection(socket));
     server.on('request', (request: IncomingMessage, response: ServerResponse) => this.#receive(request, response));
     server.on('checkExpectation', (request: IncomingMessage, response: ServerResponse) =>
       this.#receive(request, response),
@@ -59,7 +59,7 @@ export class PortableApp implements TemplatedApp {
     server.on('clientError', (error: ParserError, socket) => {
       if (socket instanceof Socket) this.#handleError(error, socket);
     });
-    this.#timer = setInterval(() => this.#look(), LOOK_EVERY_MS);
+    this.#timer = setInterval(() => this.#sweep(), SWEEP_INTERVAL_MS);
     this.#timer.unref();
   }
 
@@ -86,24 +86,24 @@ export class PortableApp implements TemplatedApp {
   }
 
   publish(topic: string, message: string, isBinary = false): boolean {
-    return this.#topics.publish(topic, () => frameOf(message, isBinary));
+    return this.#topics.publish(topic, () => encodeWebSocketFrame(message, isBinary));
   }
 
   filter(callback: (response: HttpResponse, change: unknown) => void): this {
-    this.#watch = callback;
+    this.#onConnectionChange = callback;
     return this;
   }
 
-  /** @param options 1 to have the port alone */
-  listen(host: string, port: number, options: number, callback: (listening: Listening | false) => void): this {
-    listen(host, port, options === 1, (socket) => this.#server.emit('connection', socket), callback);
+  /** @param options 1 for exclusive use of the port */
+  listen(host: string, port: number, options: number, callback: (listening: PortRegistration | false) => void): this {
+    listenOnSharedPort(host, port, options === 1, (socket) => this.#server.emit('connection', socket), callback);
     return this;
   }
 
   close(): this {
     clearInterval(this.#timer);
     for (const route of this.#socketRoutes.values()) route.close();
-    for (const socket of this.#connections) closeSoon(socket);
+    for (const socket of this.#connections) lingeringClose(socket);
     return this;
   }
 
@@ -112,45 +112,45 @@ export class PortableApp implements TemplatedApp {
     return this;
   }
 
-  #welcome(socket: Socket): void {
+  #onConnection(socket: Socket): void {
     this.#connections.add(socket);
-    this.#awaited.set(socket, performance.now());
-    // node:http calls it after the last reply, and would cut off who still sends.
-    socket.destroySoon = () => closeSoon(socket);
+    this.#idleSinceMs.set(socket, performance.now());
+    // node:http calls this after a closing response. The default would reset a client that is still sending.
+    socket.destroySoon = () => lingeringClose(socket);
     socket.on('error', () => undefined);
-    // Nobody of ours asks who it was.
-    const told = {} as HttpResponse;
-    this.#watch?.(told, 1);
+    // Placeholder: our filter callbacks ignore the response argument.
+    const placeholder = {} as HttpResponse;
+    this.#onConnectionChange?.(placeholder, 1);
     socket.once('close', () => {
       this.#connections.delete(socket);
-      this.#awaited.delete(socket);
-      this.#watch?.(told, -1);
+      this.#idleSinceMs.delete(socket);
+      this.#onConnectionChange?.(placeholder, -1);
     });
   }
 
   #receive(request: IncomingMessage, reply: ServerResponse): void {
     const { socket } = request;
-    const before = this.#responses.get(socket);
-    if (before?.isLast === true || this.#refused.has(socket)) {
+    const previous = this.#responses.get(socket);
+    if (previous?.isLast === true || this.#rejected.has(socket)) {
       request.resume();
       return;
     }
-    // Who sends on without waiting for a reply could not tell which one it is.
-    if (before?.isOver === false) {
+    // Pipelining is not supported.
+    if (previous?.isFinished === false) {
       socket.destroy();
       return;
     }
-    this.#awaited.delete(socket);
+    this.#idleSinceMs.delete(socket);
     reply.once('finish', () => {
-      if (!socket.destroyed) this.#awaited.set(socket, performance.now());
+      if (!socket.destroyed) this.#idleSinceMs.set(socket, performance.now());
     });
     if (request.httpVersion !== '1.1') {
-      this.#refused.add(socket);
-      refuseVersion(socket);
+      this.#rejected.add(socket);
+      rejectHttpVersion(socket);
     } else if (request.url?.startsWith('/') !== true) {
-      this.#refuse(socket, 'malformed-request', 'the target of a request begins with a slash');
+      this.#reject(socket, 'malformed-request', 'the target of a request begins with a slash');
     } else if (request.rawHeaders.length > 2 * MAX_FIELDS) {
-      this.#refuse(socket, 'headers-too-large', `at most ${MAX_FIELDS} header fields`);
+      this.#reject(socket, 'headers-too-large', `at most ${MAX_FIELDS} header fields`);
     } else this.#serve(request, new PortableResponse(request, reply));
   }
 
@@ -167,17 +167,17 @@ export class PortableApp implements TemplatedApp {
   }
 
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
-    this.#awaited.delete(socket);
+    this.#idleSinceMs.delete(socket);
     const reply = openReply(request, socket);
     const path = new PortableRequest(request).getUrl();
     const route = request.method === 'GET' ? this.#socketRoutes.get(path) : undefined;
     if (route === undefined) this.#serve(request, new PortableResponse(request, reply));
-    else route.ask({ request, reply, socket, head });
+    else route.handleUpgrade({ request, reply, socket, head });
   }
 
   #handleError(error: ParserError, socket: Socket): void {
-    if (this.#refused.has(socket) || this.#responses.get(socket)?.isLast === true) return;
-    if (!socket.writable || this.#responses.get(socket)?.isOver === false) {
+    if (this.#rejected.has(socket) || this.#responses.get(socket)?.isLast === true) return;
+    if (!socket.writable || this.#responses.get(socket)?.isFinished === false) {
       socket.destroy();
       return;
     }
@@ -186,56 +186,56 @@ export class PortableApp implements TemplatedApp {
         this.#serveUnknownMethod(error, socket);
         return;
       case 'HPE_HEADER_OVERFLOW':
-        this.#refuse(socket, 'headers-too-large', `at most ${MAX_HEAD_BYTES} bytes of header fields`);
+        this.#reject(socket, 'headers-too-large', `at most ${MAX_HEAD_BYTES} bytes of header fields`);
         return;
       case 'HPE_INVALID_VERSION':
-        this.#refused.add(socket);
-        refuseVersion(socket);
+        this.#rejected.add(socket);
+        rejectHttpVersion(socket);
         return;
       default:
         if (error.code?.startsWith('HPE_') !== true) socket.destroy();
-        else this.#refuse(socket, 'malformed-request', 'this is not HTTP/1.1 as RFC 9112 has it');
+        else this.#reject(socket, 'malformed-request', 'this is not HTTP/1.1 as RFC 9112 has it');
     }
   }
 
-  /** The parser knows a list of methods; which ones a resource has is for the route to say. */
+  /** Node's parser rejects unknown methods. Pass them to the route instead, so that it can respond with 405. */
   #serveUnknownMethod({ rawPacket }: ParserError, socket: Socket): void {
     const line = /^([\w!#$%&'*+.^`|~-]+) (\/\S*) HTTP\/1\.1\r\n/.exec(
       rawPacket?.toString('latin1', 0, MAX_HEAD_BYTES) ?? '',
     );
     if (line === null) {
-      this.#refuse(socket, 'malformed-request', 'this is not HTTP/1.1 as RFC 9112 has it');
+      this.#reject(socket, 'malformed-request', 'this is not HTTP/1.1 as RFC 9112 has it');
       return;
     }
     const request = Object.assign(new IncomingMessage(socket), {
       ...{ method: line[1], url: line[2], httpVersion: '1.1', httpVersionMajor: 1, httpVersionMinor: 1 },
     });
-    this.#refused.add(socket);
+    this.#rejected.add(socket);
     this.#serve(request, new PortableResponse(request, openReply(request, socket)));
   }
 
-  #refuse(socket: Socket, code: 'malformed-request' | 'headers-too-large', detail: string): void {
-    this.#refused.add(socket);
-    refuse(socket, code, detail);
+  #reject(socket: Socket, code: 'malformed-request' | 'headers-too-large', detail: string): void {
+    this.#rejected.add(socket);
+    rejectConnection(socket, code, detail);
   }
 
-  #look(): void {
-    const beforeMs = performance.now() - HEAD_WITHIN_MS;
-    for (const [socket, sinceMs] of this.#awaited) {
-      // The oldest come first.
+  #sweep(): void {
+    const beforeMs = performance.now() - HEADERS_TIMEOUT_MS;
+    for (const [socket, sinceMs] of this.#idleSinceMs) {
+      // The map is in insertion order, so the remaining connections are newer.
       if (sinceMs > beforeMs) break;
       socket.destroy();
     }
-    for (const route of this.#socketRoutes.values()) route.look();
+    for (const route of this.#socketRoutes.values()) route.checkIdle();
   }
 }
 
-/** A reply outside of what node:http has parsed; the last one of its connection. */
+/** Creates a response outside node:http's request handling. The connection closes after it. */
 function openReply(request: IncomingMessage, socket: Socket): ServerResponse {
   const reply = new ServerResponse(request);
   reply.shouldKeepAlive = false;
   reply.assignSocket(socket);
-  reply.once('finish', () => closeSoon(socket));
+  reply.once('finish', () => lingeringClose(socket));
   return reply;
 }
 
@@ -251,7 +251,7 @@ function openServer(tls: TlsFiles | undefined): Server {
     key: readFileSync(keyPath),
     ...(clientCaPath !== undefined && { ca: readFileSync(clientCaPath), requestCert: true, rejectUnauthorized: false }),
   });
-  // A client may come without a certificate, and not with one of somebody else.
+  // A client certificate is optional, but one from an untrusted CA is rejected.
   server.prependListener('secureConnection', (socket: TLSSocket) => {
     if (clientCaPath === undefined || socket.authorized) return;
     if (Object.keys(socket.getPeerCertificate()).length > 0) socket.destroy();

@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net';
 
-const LONGEST_MS = 1000;
+const LINGER_MS = 1000;
 
 /**
- * Ends a connection so that the client gets what was written: whoever still sends is read for a moment, because to close a socket with
- * something unread resets it, and the last reply with it.
+ * Lingering close: discards input for up to a second, because closing a socket with unread data sends a reset, which
+ * can destroy the last response.
  */
-export function closeSoon(socket: Socket): void {
+export function lingeringClose(socket: Socket): void {
   if (socket.destroyed) return;
   socket.end();
   socket.removeAllListeners('data');
   socket.on('data', () => undefined);
   socket.resume();
-  const timer = setTimeout(() => socket.destroy(), LONGEST_MS);
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
   timer.unref();
   socket.once('close', () => clearTimeout(timer));
 }

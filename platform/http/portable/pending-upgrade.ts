@@ -1,4 +1,4 @@
-/** A client that has asked for a WebSocket, until somebody has decided. */
+/** A WebSocket upgrade request that has not been accepted or rejected yet. */
 export class PendingUpgrade {
   readonly accept: (userData: unknown, protocol: string) => void;
 

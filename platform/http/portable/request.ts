@@ -3,7 +3,7 @@ import type { HttpRequest } from '../server-types.ts';
 export interface RequestHead {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
-  /** Names and values in turn, as they came. */
+  /** Alternating header names and values, as received. */
   readonly rawHeaders: readonly string[];
 }
 
@@ -11,7 +11,7 @@ export class PortableRequest implements HttpRequest {
   readonly #head: RequestHead;
   readonly #path: string;
   readonly #query: string | undefined;
-  /** Of the route that was found. */
+  /** Path parameters of the matched route. */
   parameters: readonly string[] = [];
 
   constructor(head: RequestHead) {

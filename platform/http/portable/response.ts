@@ -2,15 +2,15 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { HttpResponse, UpgradeContext } from '../server-types.ts';
 import { PendingUpgrade } from './pending-upgrade.ts';
 
-const NOTHING = new ArrayBuffer(0);
+const EMPTY_CHUNK = new ArrayBuffer(0);
 
 export class PortableResponse implements HttpResponse {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
-  readonly #whenAborted: (() => void)[] = [];
+  readonly #abortHandlers: (() => void)[] = [];
   #status = '200 OK';
   readonly #fields: string[] = [];
-  #isOver = false;
+  #isFinished = false;
   #isLast = false;
 
   constructor(request: IncomingMessage, response: ServerResponse) {
@@ -18,18 +18,18 @@ export class PortableResponse implements HttpResponse {
     this.#response = response;
     response.sendDate = false;
     response.once('close', () => {
-      if (this.#isOver) return;
-      this.#isOver = true;
-      for (const handler of this.#whenAborted) handler();
+      if (this.#isFinished) return;
+      this.#isFinished = true;
+      for (const handler of this.#abortHandlers) handler();
     });
   }
 
-  /** Ended, or nobody is there any more. */
-  get isOver(): boolean {
-    return this.#isOver;
+  /** Whether the response has ended or the client has disconnected. */
+  get isFinished(): boolean {
+    return this.#isFinished;
   }
 
-  /** Nothing that follows on the connection is served. */
+  /** Whether this response closes the connection. */
   get isLast(): boolean {
     return this.#isLast;
   }
@@ -55,7 +55,7 @@ export class PortableResponse implements HttpResponse {
   }
 
   end(body: string | Uint8Array = '', closeConnection = false): this {
-    this.#isOver = true;
+    this.#isFinished = true;
     if (this.#response.headersSent) {
       this.#response.end(body);
       return this;
@@ -68,7 +68,7 @@ export class PortableResponse implements HttpResponse {
   }
 
   endWithoutBody(_reportedContentLength?: number, closeConnection = false): this {
-    this.#isOver = true;
+    this.#isFinished = true;
     this.#isLast = closeConnection;
     this.#writeHead(closeConnection ? ['Connection', 'close'] : []);
     this.#response.end();
@@ -82,12 +82,12 @@ export class PortableResponse implements HttpResponse {
 
   onData(handler: (chunk: ArrayBuffer, isLast: boolean) => void): this {
     this.#request.on('data', (chunk: Buffer) => handler(new Uint8Array(chunk).buffer, false));
-    this.#request.once('end', () => handler(NOTHING, true));
+    this.#request.once('end', () => handler(EMPTY_CHUNK, true));
     return this;
   }
 
   onAborted(handler: () => void): this {
-    this.#whenAborted.push(handler);
+    this.#abortHandlers.push(handler);
     return this;
   }
 
@@ -102,7 +102,7 @@ export class PortableResponse implements HttpResponse {
 
   upgrade(userData: unknown, _key: string, protocol: string, _extensions: string, context: UpgradeContext): void {
     if (!(context instanceof PendingUpgrade)) throw new Error('this context is of another server');
-    this.#isOver = true;
+    this.#isFinished = true;
     context.accept(userData, protocol);
   }
 

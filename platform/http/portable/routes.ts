@@ -1,7 +1,7 @@
 import type { HttpHandler } from '../server-types.ts';
 
 interface Route {
-  /** Undefined for all. */
+  /** Undefined matches every method. */
   readonly method: string | undefined;
   readonly segments: readonly string[];
   readonly handler: HttpHandler;
@@ -12,7 +12,7 @@ export interface FoundRoute {
   readonly parameters: readonly string[];
 }
 
-/** The order in which routes are tried: those of a method first, then by their segments: text, `:parameter`, `*`. */
+/** Sort key for route precedence: method-specific routes first, then per segment literal, `:parameter`, `*`. */
 function rankOf({ method, segments }: Route): string {
   const kinds = segments.map((segment) => (segment === '*' ? 'c' : segment.startsWith(':') ? 'b' : 'a'));
   return `${method === undefined ? 'b' : 'a'}${kinds.join('')}`;

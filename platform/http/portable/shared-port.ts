@@ -1,65 +1,65 @@
 import { createServer, type Server, type Socket } from 'node:net';
 
-type Take = (socket: Socket) => void;
+type ConnectionHandler = (socket: Socket) => void;
 
-/** Ports are the process's, whoever asks for them. */
+/** Process-wide registry of listening ports. */
 const ports = new Map<string, SharedPort>();
 
-/** One listener for the apps of an address: a connection goes to the app that came last. */
+/** One listener shared by several apps. New connections go to the most recently added app. */
 class SharedPort {
-  readonly takers: Take[] = [];
+  readonly handlers: ConnectionHandler[] = [];
   readonly server: Server;
 
   constructor() {
     this.server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
-      const take = this.takers.at(-1);
-      if (take === undefined) socket.destroy();
-      else take(socket);
+      const handler = this.handlers.at(-1);
+      if (handler === undefined) socket.destroy();
+      else handler(socket);
     });
   }
 }
 
-/** The right of one app to the connections of a port. */
-export class Listening {
+/** One app's registration on a shared port. */
+export class PortRegistration {
   readonly #name: string;
-  readonly #take: Take;
+  readonly #handler: ConnectionHandler;
 
-  constructor(name: string, take: Take) {
+  constructor(name: string, handler: ConnectionHandler) {
     this.#name = name;
-    this.#take = take;
+    this.#handler = handler;
   }
 
   close(): void {
     const port = ports.get(this.#name);
-    const at = port?.takers.indexOf(this.#take) ?? -1;
+    const at = port?.handlers.indexOf(this.#handler) ?? -1;
     if (port === undefined || at < 0) return;
-    port.takers.splice(at, 1);
-    if (port.takers.length > 0) return;
+    port.handlers.splice(at, 1);
+    if (port.handlers.length > 0) return;
     port.server.close();
     ports.delete(this.#name);
   }
 }
 
-/** Calls back with false when the port is not to be had. */
-export function listen(
+/** Calls back with false if the port is unavailable. */
+export function listenOnSharedPort(
   host: string,
   port: number,
   isExclusive: boolean,
-  take: Take,
-  callback: (listening: Listening | false) => void,
+  handler: ConnectionHandler,
+  callback: (listening: PortRegistration | false) => void,
 ): void {
   const name = `${host} ${port}`;
-  const known = ports.get(name);
-  if (known !== undefined) {
-    if (!isExclusive) known.takers.push(take);
-    callback(!isExclusive && new Listening(name, take));
+  const existing = ports.get(name);
+  if (existing !== undefined) {
+    if (!isExclusive) existing.handlers.push(handler);
+    callback(!isExclusive && new PortRegistration(name, handler));
     return;
   }
   const opened = new SharedPort();
-  opened.takers.push(take);
+  opened.handlers.push(handler);
   opened.server.once('error', () => callback(false));
   opened.server.listen({ host, port }, () => {
     ports.set(name, opened);
-    callback(new Listening(name, take));
+    callback(new PortRegistration(name, handler));
   });
 }

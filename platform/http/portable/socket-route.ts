@@ -8,26 +8,26 @@ import { PortableResponse } from './response.ts';
 import { PortableSocket } from './socket.ts';
 import type { Topics } from './topics.ts';
 
-/** For the client's last word; a connection that is broken says none. */
-const CLOSE_WITHIN_MS = 5000;
+/** Time to wait for the client's close frame, which a broken connection never sends. */
+const CLOSE_TIMEOUT_MS = 5000;
 
-/** Somebody who asks for a WebSocket, on a connection that node:http has let go of. */
-export interface Asking {
+/** A WebSocket upgrade request on a socket that node:http has released. */
+export interface UpgradeRequest {
   readonly request: IncomingMessage;
   readonly reply: ServerResponse;
   readonly socket: Socket;
-  /** What came behind the request. */
+  /** Bytes received after the request headers. */
   readonly head: Buffer;
 }
 
-/** Whatever its sockets keep. */
+/** A WebSocket route, with its user data type erased. */
 export interface SocketRoute {
-  ask(asking: Asking): void;
-  look(): void;
+  handleUpgrade(upgrade: UpgradeRequest): void;
+  checkIdle(): void;
   close(): void;
 }
 
-/** One path at which clients may ask for a WebSocket. */
+/** Accepts WebSocket upgrades on one path. */
 export class PortableSocketRoute<UserData> implements SocketRoute {
   readonly #behavior: WebSocketBehavior<UserData>;
   readonly #topics: Topics;
@@ -39,38 +39,38 @@ export class PortableSocketRoute<UserData> implements SocketRoute {
     this.#behavior = behavior;
     this.#topics = topics;
     this.#server = new WebSocketServer({
-      ...{ noServer: true, clientTracking: false, perMessageDeflate: false, closeTimeout: CLOSE_WITHIN_MS },
+      ...{ noServer: true, clientTracking: false, perMessageDeflate: false, closeTimeout: CLOSE_TIMEOUT_MS },
       maxPayload: behavior.maxPayloadLength,
       handleProtocols: (_offered, request) => this.#protocols.get(request) ?? false,
     });
   }
 
-  ask(asking: Asking): void {
-    const { request, reply } = asking;
-    const context = new PendingUpgrade((userData, protocol) => this.#accept(asking, userData as UserData, protocol));
+  handleUpgrade(upgrade: UpgradeRequest): void {
+    const { request, reply } = upgrade;
+    const context = new PendingUpgrade((userData, protocol) => this.#accept(upgrade, userData as UserData, protocol));
     this.#behavior.upgrade(new PortableResponse(request, reply), new PortableRequest(request), context);
   }
 
-  look(): void {
+  checkIdle(): void {
     const nowMs = performance.now();
-    for (const socket of this.#open) socket.look(nowMs);
+    for (const socket of this.#open) socket.checkIdle(nowMs);
   }
 
   close(): void {
     for (const socket of this.#open) socket.closed();
   }
 
-  #accept({ request, reply, socket, head }: Asking, userData: UserData, protocol: string): void {
+  #accept({ request, reply, socket, head }: UpgradeRequest, userData: UserData, protocol: string): void {
     reply.detachSocket(socket);
     if (protocol !== '') this.#protocols.set(request, protocol);
-    const ours = new PortableSocket(this.#behavior, socket, userData, this.#topics);
-    this.#open.add(ours);
+    const webSocket = new PortableSocket(this.#behavior, socket, userData, this.#topics);
+    this.#open.add(webSocket);
     socket.once('close', () => {
-      this.#open.delete(ours);
-      // Also of a client that has gone before it was one.
-      ours.closed();
+      this.#open.delete(webSocket);
+      // Also runs if the client disconnected before the upgrade completed.
+      webSocket.closed();
     });
-    this.#server.handleUpgrade(request, socket, head, (connection) => ours.open(connection));
-    if (socket.destroyed) ours.closed();
+    this.#server.handleUpgrade(request, socket, head, (connection) => webSocket.open(connection));
+    if (socket.destroyed) webSocket.closed();
   }
 }

@@ -7,10 +7,10 @@ const SENT = 1;
 const DROPPED = 2;
 const FINAL_TEXT = 0x81;
 const FINAL_BINARY = 0x82;
-const BROKEN = 1006;
+const ABNORMAL_CLOSURE = 1006;
 
-/** A whole message as one frame of a server (RFC 6455, section 5.2). */
-export function frameOf(message: string, isBinary = false): Buffer {
+/** Encodes a message as a single unmasked server frame (RFC 6455 section 5.2). */
+export function encodeWebSocketFrame(message: string, isBinary = false): Buffer {
   const length = Buffer.byteLength(message);
   const head = length < 126 ? 2 : length < 65_536 ? 4 : 10;
   const frame = Buffer.allocUnsafe(head + length);
@@ -22,17 +22,20 @@ export function frameOf(message: string, isBinary = false): Buffer {
   return frame;
 }
 
-/** Reads and controls by the package ws; what it sends it frames itself, so that a message to many is framed once. */
+/**
+ * Uses the ws package for reading and control frames, but frames outgoing messages itself, so that a broadcast is
+ * framed once.
+ */
 export class PortableSocket<UserData> implements WebSocket<UserData> {
   readonly #behavior: WebSocketBehavior<UserData>;
   readonly #socket: Socket;
   readonly #userData: UserData;
   readonly #topics: Topics;
   #connection: Connection | undefined;
-  #heardMs = performance.now();
+  #lastSeenMs = performance.now();
   #isCorked = false;
-  /** Somebody was told that the client is behind, and waits for `drain`. */
-  #owesDrain = false;
+  /** Backpressure was reported to the caller, which is waiting for `drain`. */
+  #needsDrain = false;
   #isDropped = false;
   #isClosed = false;
 
@@ -45,48 +48,48 @@ export class PortableSocket<UserData> implements WebSocket<UserData> {
 
   open(connection: Connection): void {
     this.#connection = connection;
-    const heard = (): void => {
-      this.#heardMs = performance.now();
+    const touch = (): void => {
+      this.#lastSeenMs = performance.now();
     };
     connection.on('message', (data: Buffer, isBinary) => {
-      heard();
+      touch();
       if (!this.#isClosed) this.#behavior.message(this, new Uint8Array(data).buffer, isBinary);
     });
     connection.on('ping', () => {
-      heard();
+      touch();
       if (!this.#isClosed) this.#behavior.ping(this);
     });
-    connection.on('pong', heard);
-    // A close follows it.
+    connection.on('pong', touch);
+    // Ignored: a close event always follows.
     connection.on('error', () => undefined);
     connection.on('close', (code) => this.closed(code));
     this.#behavior.open(this);
   }
 
-  /** The connection has ended, or never became one. */
-  closed(code = BROKEN): void {
+  /** Runs the close handler once, whether or not the upgrade completed. */
+  closed(code = ABNORMAL_CLOSURE): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#topics.leave(this);
     this.#behavior.close(this, code);
   }
 
-  /** Asks a client that is silent, and gives up one that stays it. */
-  look(nowMs: number): void {
-    const silentMs = nowMs - this.#heardMs;
-    const mostMs = this.#behavior.idleTimeout * 1000;
-    if (silentMs > mostMs) this.#socket.destroy();
-    else if (silentMs > mostMs / 2) this.#connection?.ping();
+  /** Pings a client after half the idle timeout, and disconnects it after the full timeout. */
+  checkIdle(nowMs: number): void {
+    const idleMs = nowMs - this.#lastSeenMs;
+    const timeoutMs = this.#behavior.idleTimeout * 1000;
+    if (idleMs > timeoutMs) this.#socket.destroy();
+    else if (idleMs > timeoutMs / 2) this.#connection?.ping();
   }
 
   send(message: string, isBinary = false): number {
-    return this.write(frameOf(message, isBinary));
+    return this.write(encodeWebSocketFrame(message, isBinary));
   }
 
   write(frame: Buffer): number {
     if (this.#isClosed) return DROPPED;
-    const most = this.#behavior.maxBackpressure;
-    if (this.#socket.writableLength > most && this.#flush() > most) {
+    const limit = this.#behavior.maxBackpressure;
+    if (this.#socket.writableLength > limit && this.#flush() > limit) {
       this.#drop();
       return DROPPED;
     }
@@ -101,7 +104,7 @@ export class PortableSocket<UserData> implements WebSocket<UserData> {
 
   getBufferedAmount(): number {
     const waiting = this.#flush();
-    this.#owesDrain ||= waiting > 0;
+    this.#needsDrain ||= waiting > 0;
     return waiting;
   }
 
@@ -124,7 +127,7 @@ export class PortableSocket<UserData> implements WebSocket<UserData> {
     return this.#userData;
   }
 
-  /** Gives the kernel what this turn has written. Answers what it does not take. */
+  /** Flushes this tick's writes to the kernel. Returns the number of bytes still buffered. */
   #flush(): number {
     if (this.#isCorked) {
       this.#isCorked = false;
@@ -134,8 +137,8 @@ export class PortableSocket<UserData> implements WebSocket<UserData> {
   }
 
   readonly #onWritten = (): void => {
-    if (!this.#owesDrain || this.#isClosed || this.#socket.writableLength > 0) return;
-    this.#owesDrain = false;
+    if (!this.#needsDrain || this.#isClosed || this.#socket.writableLength > 0) return;
+    this.#needsDrain = false;
     this.#behavior.drain(this);
   };
 
@@ -143,7 +146,7 @@ export class PortableSocket<UserData> implements WebSocket<UserData> {
     this.#behavior.dropped(this);
     if (this.#isDropped) return;
     this.#isDropped = true;
-    // Whoever sends to many is in the middle of them.
+    // Deferred, because a broadcast may be iterating over the subscribers.
     setImmediate(() => this.#socket.destroy());
   }
 }

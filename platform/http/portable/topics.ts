@@ -1,20 +1,20 @@
-/** What a message to many is written to. */
-export interface Subscriber {
+/** A socket that published frames are written to. */
+export interface TopicSubscriber {
   write(frame: Buffer): number;
 }
 
 export class Topics {
-  readonly #subscribers = new Map<string, Set<Subscriber>>();
+  readonly #subscribers = new Map<string, Set<TopicSubscriber>>();
 
-  join(subscriber: Subscriber, topic: string): boolean {
+  join(subscriber: TopicSubscriber, topic: string): boolean {
     const subscribers = this.#subscribers.get(topic);
     if (subscribers === undefined) this.#subscribers.set(topic, new Set([subscriber]));
     else subscribers.add(subscriber);
     return true;
   }
 
-  /** @param topic all of them when it is not given */
-  leave(subscriber: Subscriber, topic?: string): boolean {
+  /** @param topic omit to leave all topics */
+  leave(subscriber: TopicSubscriber, topic?: string): boolean {
     let hasLeft = false;
     for (const name of topic === undefined ? [...this.#subscribers.keys()] : [topic]) {
       const subscribers = this.#subscribers.get(name);
@@ -24,7 +24,7 @@ export class Topics {
     return hasLeft;
   }
 
-  /** Whether anybody listens. */
+  /** Returns whether the topic had subscribers. */
   publish(topic: string, createFrame: () => Buffer): boolean {
     const subscribers = this.#subscribers.get(topic);
     if (subscribers === undefined) return false;

@@ -15,54 +15,54 @@ import {
 } from '../../../core/alerts/alert-state.ts';
 import { retainWarnedArea } from '../../../core/alerts/warned-area.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
-import { channelIn } from '../channel-in.ts';
-import { defineScript, type Script } from '../script.ts';
+import { scopedChannel } from '../scoped-channel.ts';
+import { defineScript, type RedisScript } from '../script.ts';
 import type { Redis } from '../open-redis.ts';
-import { untilSafe, type SafetyWait } from '../until-safe.ts';
+import { waitForDurability, type DurabilityRequirement } from '../wait-for-durability.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
-/** A transition that a rule asks for; identity and version are the log's to give. */
+/** A transition requested by a rule. The log assigns the alert id and version. */
 export interface TransitionRequest {
   readonly cause: TransitionCause;
   readonly transition: Omit<Transition, 'alert_id' | 'version' | 'decided_us'>;
 }
 
-/** The right to speak for what lies under a lease. */
+/** A lease and its fencing token, which authorise writes. */
 export interface Fence {
   readonly lease: FenceTag;
   readonly token: number;
 }
 
-/** Somebody else has the lease by now. */
+/** Another worker has since acquired the lease. */
 export class FencedError extends Error {
   constructor({ lease }: Fence) {
     super(`another worker has the lease ${lease}`);
   }
 }
 
-export interface SafetyOptions {
-  /** A connection of its own: who waits on it holds up what comes after. */
+export interface DurabilityOptions {
+  /** Dedicated connection: WAIT would stall other commands. */
   readonly redis: Redis;
-  readonly wait: SafetyWait;
+  readonly wait: DurabilityRequirement;
 }
 
-export interface StandingAlerts {
+export interface AlertStatuses {
   readonly active: ReadonlySet<string>;
   readonly cancelled: ReadonlySet<string>;
 }
 
 export interface OperatorAction {
-  /** `<rule>|<subject>` of the alert. */
+  /** The alert's hash field, `<rule>|<subject>`. */
   readonly field: string;
   readonly alertId: string;
-  /** `updated`: somebody looks after it. */
+  /** `updated` acknowledges the alert or releases its acknowledgement. */
   readonly kind: 'updated' | 'cancelled';
-  /** Who it is. */
+  /** The operator's name. */
   readonly name: string;
   readonly note?: string | undefined;
-  /** Of `updated`: from when on somebody is needed again, Unix microseconds; `released` when nobody looks after it any more. */
+  /** For `updated`: when the acknowledgement expires, in Unix microseconds, or `released` to withdraw it. */
   readonly until?: number | 'released' | undefined;
-  /** For the audit. */
+  /** Request context for the audit log. */
   readonly asked?: TransitionAuditContext | undefined;
 }
 
@@ -71,39 +71,39 @@ type Decide = (
   record: AlertRecord | undefined,
 ) => { readonly next: NextTransition; readonly transition: TransitionRequest['transition'] } | undefined;
 
-/** What Redis keeps of an alert, as it is there; empty for nothing. */
-interface KeptAlert {
+/** An alert's raw values in Redis; empty strings if absent. */
+interface StoredAlert {
   readonly state: string;
   readonly record: string;
 }
 
-const NEVER_RAISED: KeptAlert = { state: '', record: '' };
-/** About a kilobyte each. */
-const MOST_REMEMBERED = 10_000;
-/** Two workers can meet at one alert only while a shard changes hands; each meeting settles one of them. */
+const NEVER_RAISED: StoredAlert = { state: '', record: '' };
+/** Cache size; an entry takes about 1 kB. */
+const MAX_CACHED_ALERTS = 10_000;
+/** Compare-and-set retries. Workers conflict only during a shard handover, and one of them wins each round. */
 const MAX_ATTEMPTS = 5;
 const SCAN_COUNT = 1000;
 
-/** The stream of transitions: every change of an alert is appended, kept as state and published in one step, or not at all. */
+/** The stream of alert transitions. Each one is appended, saved as state and published atomically. */
 export class AlertLog {
   readonly #redis: Redis;
-  readonly #append: Script;
-  readonly #raiseFence: Script;
-  readonly #confirm: Script;
-  readonly #safety: SafetyOptions | undefined;
+  readonly #append: RedisScript;
+  readonly #raiseFence: RedisScript;
+  readonly #confirm: RedisScript;
+  readonly #durability: DurabilityOptions | undefined;
   #confirming: Promise<boolean> | undefined;
-  /** Of the last transition that this process appended and nobody has lost. */
+  /** Cursor of this process's last appended transition, until it is confirmed or found lost. */
   #cursor: string | undefined;
   #losses = 0;
-  /** Alerts as this process left them, the latest last: mostly nobody has changed them since. */
-  readonly #remembered = new Map<string, KeptAlert>();
+  /** Each alert's state as this process last wrote it, oldest first. Usually still current, which saves a read. */
+  readonly #cache = new Map<string, StoredAlert>();
 
-  /** @param safety where transitions have to be before what caused them may be forgotten */
-  constructor(redis: Redis, safety?: SafetyOptions) {
+  /** @param durability replication and fsync to wait for before a transition's cause may be checkpointed */
+  constructor(redis: Redis, durability?: DurabilityOptions) {
     this.#redis = redis;
-    this.#safety = safety;
+    this.#durability = durability;
     this.#confirm = defineScript(
-      safety?.redis ?? redis,
+      durability?.redis ?? redis,
       'ttConfirmTransition',
       'confirm-transition.lua',
       import.meta.url,
@@ -112,30 +112,30 @@ export class AlertLog {
     this.#raiseFence = defineScript(redis, 'ttRaiseFence', '../raise-fence.lua', import.meta.url);
   }
 
-  /** How often the stream has lost what this process had appended: what was evaluated since the last checkpoint counts no more. */
+  /**
+   * How often the stream has lost this process's transitions. A loss invalidates all evaluation since the last
+   * checkpoint.
+   */
   get losses(): number {
     return this.#losses;
   }
 
-  /**
-   * Whether every transition that was appended is on the stream and safe. Rejects when the stream has gone back, or does not
-   * answer.
-   */
+  /** Returns whether every appended transition is durable. Rejects if the stream was rolled back or Redis fails. */
   async confirm(): Promise<boolean> {
-    // One at a time; what is under way may have begun before the last transition.
+    // Wait for a running confirmation first: it may not cover the latest transition.
     if (this.#confirming !== undefined && !(await this.#confirming)) return false;
     if (this.#cursor === undefined) return true;
     this.#confirming ??= this.#confirmUpTo(this.#cursor).finally(() => (this.#confirming = undefined));
     return await this.#confirming;
   }
 
-  /** The alerts that are active, as `<rule>|<subject>`. */
+  /** Returns the active alerts, as `<rule>|<subject>`. */
   async readActive(): Promise<ReadonlySet<string>> {
-    return (await this.readStanding()).active;
+    return (await this.readStatuses()).active;
   }
 
-  /** The alerts that are active, and those that were taken back, as `<rule>|<subject>`. */
-  async readStanding(): Promise<StandingAlerts> {
+  /** Returns the active and the cancelled alerts, as `<rule>|<subject>`. */
+  async readStatuses(): Promise<AlertStatuses> {
     const active = new Set<string>();
     const cancelled = new Set<string>();
     let cursor = '0';
@@ -154,26 +154,26 @@ export class AlertLog {
     return { active, cancelled };
   }
 
-  /** From now on nobody with an older token can append. Rejects with a FencedError when somebody with a newer one has done that. */
+  /** Fences out older tokens. Rejects with a FencedError if a newer token has already taken over. */
   async takeOver(fence: Fence): Promise<void> {
     const raised = await this.#raiseFence([redisKeys.alertFence], [fence.lease, fence.token]);
     if (raised !== 1) throw new FencedError(fence);
   }
 
   /**
-   * The transition as it went out, or undefined when it has no place in the alert's life. Rejects with a FencedError when
-   * somebody with a newer token has taken over.
+   * Returns the published transition, or undefined if it does not apply to the alert's current state. Rejects with a
+   * FencedError if a newer token has taken over.
    */
   async append({ cause, transition: given }: TransitionRequest, fence: Fence): Promise<Transition | undefined> {
     const field = `${given.rule}|${given.subject}`;
     const decide: Decide = (state, record) => {
-      // An operator cancelled what the earthquake seemed to be. If it turns out worse, that is a new alert.
-      const hasOutgrown =
+      // An earthquake alert that an operator cancelled is raised again as a new alert if its severity increases.
+      const exceedsCancelled =
         state?.cancelled === true &&
         given.kind === 'updated' &&
         given.evidence.shaking !== undefined &&
         !isSeverityAtLeast(record?.transition.severity ?? 'Extreme', given.severity);
-      const transition = hasOutgrown ? { ...given, kind: 'raised' as const } : given;
+      const transition = exceedsCancelled ? { ...given, kind: 'raised' as const } : given;
       const next = decideTransition(transition, state, transition.kind, cause);
       const before = transition.kind === 'raised' ? undefined : record?.transition;
       // A higher severity needs a new acknowledgement.
@@ -184,15 +184,15 @@ export class AlertLog {
       const keepsSeverity =
         before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
       const severity = keepsSeverity ? before.severity : transition.severity;
-      const acknowledgement = takenOn(last?.acknowledged_by, last?.acknowledged_until_us);
+      const acknowledgement = acknowledgementFields(last?.acknowledged_by, last?.acknowledged_until_us);
       return next && { next, transition: { ...transition, severity, evidence, ...acknowledgement } };
     };
-    return await this.#write(field, fence, decide, { guess: this.#remembered.get(field) ?? NEVER_RAISED });
+    return await this.#write(field, fence, decide, { guess: this.#cache.get(field) ?? NEVER_RAISED });
   }
 
   /**
-   * What an operator says of an active alert, or undefined when it is over. Detection goes on: an alert that was cancelled is
-   * raised again once what it was about has ended and come back.
+   * Appends an operator's action on an active alert; returns undefined if the alert has ended. A cancelled alert is
+   * raised again only after its condition clears and recurs.
    */
   async appendByOperator(action: OperatorAction): Promise<Transition | undefined> {
     const { field, alertId, kind, name, note, until, asked } = action;
@@ -205,7 +205,11 @@ export class AlertLog {
         kind,
         actor: `operator:${name}`,
         at_us: Date.now() * 1000,
-        ...(kind === 'cancelled' ? takenOn(by, byUntil) : until === 'released' ? {} : takenOn(name, until)),
+        ...(kind === 'cancelled'
+          ? acknowledgementFields(by, byUntil)
+          : until === 'released'
+            ? {}
+            : acknowledgementFields(name, until)),
         ...(note !== undefined && { note }),
       };
       return { next, transition };
@@ -214,14 +218,15 @@ export class AlertLog {
   }
 
   /**
-   * @param guess how the alert probably is: a question to Redis waits for its disk as long as the transition does. Redis says how the
-   *              alert is when the guess was wrong
+   * Writes a transition by compare-and-set.
+   * @param guess the alert's probable state, which saves a read that would also wait for fsync. If it is wrong, the
+   * script returns the actual state
    */
   async #write(
     field: string,
     fence: Fence,
     decide: Decide,
-    { guess, asked }: { readonly guess?: KeptAlert; readonly asked?: TransitionAuditContext | undefined },
+    { guess, asked }: { readonly guess?: StoredAlert; readonly asked?: TransitionAuditContext | undefined },
   ): Promise<Transition | undefined> {
     let isGuess = guess !== undefined;
     let before = guess ?? (await this.#read(field));
@@ -249,7 +254,7 @@ export class AlertLog {
           before.state,
           after.state,
           JSON.stringify(complete),
-          channelIn(this.#redis, redisChannels.alerts),
+          scopedChannel(this.#redis, redisChannels.alerts),
           fence.lease,
           fence.token,
           after.record,
@@ -260,7 +265,7 @@ export class AlertLog {
       if (outcome === 'fenced') throw new FencedError(fence);
       if (outcome === 'appended') {
         this.#cursor = details[0];
-        this.#remember(field, after);
+        this.#updateCache(field, after);
         return complete;
       }
       isGuess = false;
@@ -269,7 +274,7 @@ export class AlertLog {
     throw new Error(`the alert ${field} kept changing under ${MAX_ATTEMPTS} attempts`);
   }
 
-  async #read(field: string): Promise<KeptAlert> {
+  async #read(field: string): Promise<StoredAlert> {
     const [state, record] = await Promise.all([
       this.#redis.hget(redisKeys.alertState, field),
       this.#redis.hget(redisKeys.alertRecords, field),
@@ -277,10 +282,10 @@ export class AlertLog {
     return { state: state ?? '', record: record ?? '' };
   }
 
-  #remember(field: string, kept: KeptAlert): void {
-    this.#remembered.delete(field);
-    evictOldest(this.#remembered, MOST_REMEMBERED);
-    this.#remembered.set(field, kept);
+  #updateCache(field: string, stored: StoredAlert): void {
+    this.#cache.delete(field);
+    evictOldest(this.#cache, MAX_CACHED_ALERTS);
+    this.#cache.set(field, stored);
   }
 
   async #confirmUpTo(cursor: string): Promise<boolean> {
@@ -288,23 +293,23 @@ export class AlertLog {
     if (found !== 1) {
       this.#cursor = undefined;
       this.#losses += 1;
-      throw new Error('the alerts have gone back: what caused the last of them is evaluated again');
+      throw new Error('the alert stream was rolled back: re-evaluating from the last checkpoint');
     }
-    if (this.#safety !== undefined) {
-      const { redis, wait } = this.#safety;
-      const isSafe = await untilSafe(redis, redisKeys.alerts, false, wait).then(
+    if (this.#durability !== undefined) {
+      const { redis, wait } = this.#durability;
+      const isDurable = await waitForDurability(redis, redisKeys.alerts, false, wait).then(
         () => true,
         () => false,
       );
-      if (!isSafe) return false;
+      if (!isDurable) return false;
     }
     if (this.#cursor === cursor) this.#cursor = undefined;
     return true;
   }
 }
 
-/** Who looks after an alert, as transitions tell it. */
-function takenOn(
+/** Builds a transition's acknowledgement fields. */
+function acknowledgementFields(
   by: string | undefined,
   until: number | undefined,
 ): Pick<Transition, 'acknowledged_by' | 'acknowledged_until_us'> {

@@ -1,24 +1,25 @@
 #!lua flags=allow-oom
--- Appends a transition, keeps the state and the record of its alert, and publishes it: all or none.
--- Also while Redis is full: an alert has to go out, and what is not evaluated is not deleted.
+-- Atomically appends a transition, saves its alert's state and record, and publishes it. Runs even when Redis is out of
+-- memory: alerts must go out, and readings are only trimmed once evaluated.
 --
--- KEYS[1] stream of transitions
--- KEYS[2] hash of alert states
--- KEYS[3] hash of the highest fencing tokens
--- KEYS[4] hash of alert records
--- ARGV[1] field of the alert in the hash, <rule>|<subject>
--- ARGV[2] its state as the caller expects it, "" for none
--- ARGV[3] its state after this transition
--- ARGV[4] the transition, a JSON object
--- ARGV[5] channel of the transitions, contracts/alerts/alert-transition.ts
--- ARGV[6] lease under which the caller speaks, ARGV[7] its fencing token
--- ARGV[8] record of the alert after this transition
--- ARGV[9] how an operator has asked for it, contracts/alerts/alert-transition.ts: for the stream alone, "" for none
+-- KEYS[1]: stream of transitions
+-- KEYS[2]: hash of alert states
+-- KEYS[3]: hash of the highest fencing tokens
+-- KEYS[4]: hash of alert records
+-- ARGV[1]: the alert's hash field, <rule>|<subject>
+-- ARGV[2]: expected state, "" for none
+-- ARGV[3]: new state
+-- ARGV[4]: the transition, a JSON object
+-- ARGV[5]: Pub/Sub channel
+-- ARGV[6]: the caller's lease
+-- ARGV[7]: the caller's fencing token
+-- ARGV[8]: new alert record
+-- ARGV[9]: audit context of an operator's request, or ""; written to the stream but not published
 --
--- Returns {"appended", <cursor>}; or does nothing and returns {"fenced"} when somebody with a newer token has the lease, and
--- {"changed", <state>, <record>} as they are, "" for none, when the state is not what the caller expected.
+-- Returns {"appended", <cursor>}. Otherwise writes nothing and returns {"fenced"} if a newer token holds the lease, or
+-- {"changed", <state>, <record>} ("" for none) if the state differs from the expected one.
 
--- Redis undoes nothing of a script that fails: what an ACL could refuse is asked first.
+-- Redis does not roll back a failed script, so check the ACL before writing anything.
 if redis.acl_check_cmd and not redis.acl_check_cmd('PUBLISH', ARGV[5], '') then
   return redis.error_reply('NOPERM this user may not publish on the channel ' .. ARGV[5])
 end

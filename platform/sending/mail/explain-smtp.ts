@@ -1,6 +1,6 @@
 import { ProxyError } from '../outbound-proxy.ts';
 import { quoteReply } from '../quote-reply.ts';
-import { failed, type Sent } from '../sent.ts';
+import { sendFailure, type Sent } from '../sent.ts';
 
 /** The fields that nodemailer adds to an error. */
 export interface SmtpError {
@@ -18,9 +18,9 @@ export interface SmtpContext {
   readonly secrets: readonly (string | null | undefined)[];
 }
 
-/** For a failure before any message was offered: connecting, TLS or logging in. */
+/** Explains a failure before any message was offered: connecting, TLS or logging in. */
 export function explainConnectFailure(error: SmtpError, context: SmtpContext): Sent {
-  return failed(describeConnectFailure(error, context), 'channel', { isAtConnect: true });
+  return sendFailure(describeConnectFailure(error, context), 'channel', { isAtConnect: true });
 }
 
 function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext): string {
@@ -41,19 +41,19 @@ function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext
   return `${host} ${code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer'}`;
 }
 
-/** For a failure after the login. */
+/** Explains a failure after the login. */
 export function explainMessageFailure(error: SmtpError, { host, secrets }: SmtpContext): Sent {
   const { command, response, responseCode } = error;
   if (response === undefined || responseCode === undefined) {
-    if (command === 'API') return failed(quoteReply(error.message, secrets), 'recipient', { isFinal: true });
-    return failed(`${host} stopped answering during the message`, 'channel', { mayHaveArrived: true });
+    if (command === 'API') return sendFailure(quoteReply(error.message, secrets), 'recipient', { isFinal: true });
+    return sendFailure(`${host} stopped answering during the message`, 'channel', { mayHaveArrived: true });
   }
   const what = command === 'MAIL FROM' ? 'the sender' : command === 'RCPT TO' ? 'the recipient' : 'the message';
   const failure = `${host} ${responseCode < 500 ? 'defers' : 'rejects'} ${what}: ${quoteReply(response, secrets)}`;
-  // Without addresses, whose words would otherwise be read as the server's.
+  // Redact addresses first, so that words in them cannot match the patterns.
   return concernsChannel(command, responseCode, quoteReply(response))
-    ? failed(failure, 'channel')
-    : failed(failure, 'recipient', { isFinal: responseCode >= 500 });
+    ? sendFailure(failure, 'channel')
+    : sendFailure(failure, 'recipient', { isFinal: responseCode >= 500 });
 }
 
 /** Whether the server would give this reply for any recipient. Enhanced status codes are those of RFC 3463. */
@@ -61,7 +61,7 @@ function concernsChannel(command: string | undefined, code: number, reply: strin
   if (command !== 'RCPT TO' && command !== 'DATA') return true;
   if ([421, 432, 530].includes(code)) return true;
   const status = /^\d{3}[ -]([45]\.\d{1,3}\.\d{1,3})\b/.exec(reply)?.[1] ?? '';
-  // Sender's address; sending quota (Gmail).
+  // Bad sender address, or sending quota exceeded (Gmail).
   if (/^\d\.(?:1\.[78]|4\.5)$/.test(status)) return true;
   // Microsoft reports its sending quota as 5.2.0.
   if (command === 'DATA') return /^(?:5\.2\.0|\d\.7\.\d+|\d\.3\.[0-25])$/.test(status) || reply.includes('STOREDRV');

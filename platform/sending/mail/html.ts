@@ -1,4 +1,4 @@
-/** Text that is HTML already. */
+/** Trusted HTML that is inserted without escaping. */
 export class Html {
   readonly text: string;
 
@@ -17,9 +17,9 @@ const ESCAPED: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** HTML in which everything that is put in stays text. */
-export function html(pieces: TemplateStringsArray, ...parts: readonly Part[]): Html {
-  return new Html(pieces.reduce((text, piece, index) => text + write(parts[index - 1]) + piece));
+/** Template tag that HTML-escapes every interpolated value except `Html` instances. */
+export function html(literals: TemplateStringsArray, ...parts: readonly Part[]): Html {
+  return new Html(literals.reduce((text, piece, index) => text + write(parts[index - 1]) + piece));
 }
 
 function write(part: Part): string {

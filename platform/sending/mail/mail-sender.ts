@@ -1,15 +1,15 @@
 import { domainToASCII } from 'node:url';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
-import { AddressTracker, labelOf } from '../address-results.ts';
+import { AddressTracker, recipientLabel } from '../address-results.ts';
 import type { Sent } from '../sent.ts';
 import { explainConnectFailure, explainMessageFailure, type SmtpContext, type SmtpError } from './explain-smtp.ts';
 import { LoginSchedule } from './login-schedule.ts';
 import { openTransport, type MailServer } from './open-transport.ts';
 
 export interface Mail {
-  /** The local part of its `Message-ID`, the same at each attempt. */
+  /** Local part of the `Message-ID`; the same for every attempt. */
   readonly id: string;
-  /** The domain of its `Message-ID`. */
+  /** Domain of the `Message-ID`. */
   readonly domain: string;
   readonly from: { readonly name: string; readonly address: string };
   readonly to: readonly string[];
@@ -30,10 +30,10 @@ type Transport = ReturnType<typeof openTransport>;
 export class MailSender implements Disposable {
   readonly #server: MailServer;
   readonly #transport: Transport;
-  /** Without credentials, for health checks. */
+  /** Transport without credentials, for health checks. */
   readonly #probe: Transport;
   readonly #logins = new LoginSchedule();
-  /** Message-IDs in flight whose connection is past the login. nodemailer's errors do not tell. */
+  /** Message-IDs in flight whose connection is past the login, which nodemailer's errors do not indicate. */
   readonly #offered = new Set<unknown>();
   #wasUnreachable = false;
 
@@ -72,14 +72,14 @@ export class MailSender implements Disposable {
     for (const address of pending) {
       const rejection = rejections.find(({ recipient = '' }) => normalize(recipient) === normalize(address));
       const sent = rejection === undefined ? { ok: true as const } : explainMessageFailure(rejection, this.#context);
-      tracker.record(address, sent, labelOf(address, mail.to));
+      tracker.record(address, sent, recipientLabel(address, mail.to));
     }
     return tracker.result();
   }
 
   /**
-   * Connects at each call, but logs in only when that is due. Undefined if it learned nothing: a connection without a
-   * login must not clear a login failure that another process has met.
+   * Connects on every call, but logs in only when due. Returns undefined if the result is inconclusive: connecting
+   * without a login must not clear a login failure that another process saw.
    */
   async check(): Promise<Sent | undefined> {
     const logsIn = this.#server.user === null || this.#logins.isDue;
@@ -89,9 +89,9 @@ export class MailSender implements Disposable {
       return this.#recordConnectFailure(error as SmtpError);
     }
     if (logsIn) this.#logins.record({ ok: true });
-    const isNews = logsIn || this.#wasUnreachable;
+    const isConclusive = logsIn || this.#wasUnreachable;
     this.#wasUnreachable = false;
-    return this.#logins.failure ?? (isNews ? { ok: true } : undefined);
+    return this.#logins.failure ?? (isConclusive ? { ok: true } : undefined);
   }
 
   [Symbol.dispose](): void {

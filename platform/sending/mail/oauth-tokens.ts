@@ -1,4 +1,4 @@
-import { failed } from '../sent.ts';
+import { sendFailure } from '../sent.ts';
 import type { GuardedPoster } from '../web/guarded-poster.ts';
 import { isSuccess, classifyReply } from '../web/http-reply.ts';
 
@@ -50,7 +50,7 @@ export class OAuthTokens {
     const sent = await this.#poster.post({ url, headers, body: body.toString(), secrets: this.secrets }, (reply) => {
       if (!isSuccess(reply)) return classifyReply(reply);
       const { access_token: token, expires_in: expiresInS, refresh_token: rotated } = reply.json;
-      if (typeof token !== 'string') return failed(`${reply.host} returned no access token`, 'channel');
+      if (typeof token !== 'string') return sendFailure(`${reply.host} returned no access token`, 'channel');
       value = token;
       this.#token = { value, renewAtMs: Date.now() + ((Number(expiresInS) || 3600) - RENEW_EARLY_S) * 1000 };
       if (typeof rotated === 'string' && this.#refreshToken !== undefined) this.#refreshToken = rotated;

@@ -10,7 +10,7 @@ export interface MailServer {
   readonly ca?: string | null | undefined;
   readonly user: string | null;
   readonly password: string | null;
-  /** Used instead of the password. */
+  /** OAuth 2 tokens to use instead of the password. */
   readonly tokens: OAuthTokens | undefined;
   /** Our name in EHLO. */
   readonly clientName: string;
@@ -26,7 +26,7 @@ export function openTransport(server: MailServer) {
   const transport = createTransport({
     pool: true,
     maxConnections: server.connections,
-    // One is for a pooled connection that the server has just closed. Other retries are the caller's.
+    // One requeue covers a pooled connection that the server has just closed. The caller handles other retries.
     maxRequeues: 1,
     name: server.clientName,
     host,

@@ -1,6 +1,6 @@
 import { Agent, request } from 'undici';
 import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
-import { failed, type Sent } from '../sent.ts';
+import { sendFailure, type Sent } from '../sent.ts';
 import { ForbiddenAddressError, type AddressGuard } from './address-guard.ts';
 import { ConnectError, createGuardedConnector } from './guarded-connector.ts';
 import { classifyReply, type HttpReply } from './http-reply.ts';
@@ -50,10 +50,10 @@ export class GuardedPoster {
       reply = { host, status: response.statusCode, retryAfter, text, json: parseObject(text), secrets };
     } catch (error) {
       if (error instanceof ConnectError || error instanceof ForbiddenAddressError) {
-        return failed(explainConnectError(host, error.cause ?? error), 'channel', { isAtConnect: true });
+        return sendFailure(explainConnectError(host, error.cause ?? error), 'channel', { isAtConnect: true });
       }
       const reason = signal.aborted ? 'does not answer in time' : 'closed the connection without a valid response';
-      return failed(`${host} ${reason}`, 'channel', { mayHaveArrived: true });
+      return sendFailure(`${host} ${reason}`, 'channel', { mayHaveArrived: true });
     } finally {
       clearTimeout(timer);
     }
@@ -78,7 +78,7 @@ export class GuardedPoster {
       return { ok: true };
     } catch (error) {
       const cause = error instanceof ConnectError ? error.cause : error;
-      return failed(explainConnectError(host, cause), 'channel', { isAtConnect: true });
+      return sendFailure(explainConnectError(host, cause), 'channel', { isAtConnect: true });
     }
   }
 

@@ -1,5 +1,5 @@
 import { quoteReply } from '../quote-reply.ts';
-import { failed, type Sent } from '../sent.ts';
+import { sendFailure, type Sent } from '../sent.ts';
 
 const MAX_RETRY_AFTER_S = 3600;
 
@@ -21,8 +21,8 @@ export const isSuccess = ({ status }: HttpReply): boolean => status >= 200 && st
 export function classifyReply(reply: HttpReply): Sent {
   if (isSuccess(reply)) return { ok: true };
   const { host, status } = reply;
-  if (status >= 300 && status < 400) return failed(`${host} redirects (${status}): use the final URL`, 'channel');
-  return failed(describeReply(reply), 'channel', retryAfterOf(reply));
+  if (status >= 300 && status < 400) return sendFailure(`${host} redirects (${status}): use the final URL`, 'channel');
+  return sendFailure(describeReply(reply), 'channel', retryAfterOf(reply));
 }
 
 /** Summarises an error response as host, status and the reason from its body. */

@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { LocalAttemptCounter } from './local-attempt-counter.ts';
 
 export interface AttemptOptions {
@@ -24,7 +24,7 @@ const SIGNED_IN_FACTOR = 2;
  */
 export class AttemptLimiter {
   readonly #options: AttemptOptions;
-  readonly #script: Script;
+  readonly #script: RedisScript;
   readonly #fallback = new LocalAttemptCounter();
 
   constructor(options: AttemptOptions) {

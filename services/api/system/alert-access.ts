@@ -1,5 +1,5 @@
 import { TtlCache } from '../../../control/ttl-cache.ts';
-import { askService } from '../../../platform/http/request-service.ts';
+import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../platform/http/service-certificate.ts';
 
 const CACHE_TTL_MS = 60_000;
@@ -21,7 +21,7 @@ export class BroadcasterAuthCheck {
   async needsToken(): Promise<boolean> {
     try {
       this.#last = await this.#cache.get('', async () => {
-        const status = await askService(this.#url, { withinMs: TIMEOUT_MS }, this.#certificate);
+        const status = await fetchServiceStatus(this.#url, { withinMs: TIMEOUT_MS }, this.#certificate);
         if (status === undefined) throw new Error('the broadcaster is not responding');
         return status === 401;
       });

@@ -1,6 +1,6 @@
 import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
-import { SERVICE_FIELD, type ServiceRequests } from '../../../platform/http/service-signature.ts';
-import type { ClientAddress } from '../../../platform/http/client-address.ts';
+import { SERVICE_SIGNATURE_HEADER, type ServiceRequestVerifier } from '../../../platform/http/service-signature.ts';
+import type { ClientAddressResolver } from '../../../platform/http/client-address.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { Audience } from '../views/audience.ts';
 import type { ConnectQueue } from './connect-queue.ts';
@@ -14,9 +14,9 @@ export interface ConnectionPolicyOptions {
   readonly tokens: TokenVerifier | undefined;
   readonly limits: ConnectionLimits;
   readonly queue: ConnectQueue;
-  readonly clientAddress: ClientAddress;
+  readonly clientAddress: ClientAddressResolver;
   /** Verifies requests signed by other Telltale services; undefined without service keys. */
-  readonly services: Pick<ServiceRequests, 'verify'> | undefined;
+  readonly services: Pick<ServiceRequestVerifier, 'verify'> | undefined;
   /** Browser origins allowed in addition to this host's; `*` allows all. */
   readonly origins: readonly string[];
   /** Rejected clients get a random `Retry-After` of up to this many seconds. */
@@ -127,7 +127,7 @@ export class ConnectionPolicy {
     const { services } = this.#options;
     const known = this.#signed.get(request);
     if (known !== undefined) return known;
-    const signature = request.getHeader(SERVICE_FIELD);
+    const signature = request.getHeader(SERVICE_SIGNATURE_HEADER);
     if (services === undefined || signature === '') return undefined;
     const query = request.getQuery();
     const signedRequest = {

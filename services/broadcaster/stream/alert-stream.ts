@@ -7,7 +7,7 @@ import { compareCursors, FIRST_CURSOR, parseCursor, type Cursor } from '../../..
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { channelIn } from '../../../platform/redis/channel-in.ts';
+import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
@@ -84,7 +84,7 @@ export class AlertStream {
   /** Resolves once the stream has been loaded. */
   async start(): Promise<void> {
     const { subscriber, log } = this.#options;
-    const alerts = channelIn(subscriber, redisChannels.alerts);
+    const alerts = scopedChannel(subscriber, redisChannels.alerts);
     subscriber.on('message', (channel, message) => {
       if (channel === alerts) this.#addToBatch(message);
     });

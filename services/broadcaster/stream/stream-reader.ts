@@ -4,7 +4,7 @@ import { TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts'
 import { parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 export interface StreamEnd {
   readonly epoch: string;
@@ -28,7 +28,7 @@ const EPOCH_BYTES = 9;
 /** Reads the alert stream in Redis. Methods reject if Redis is unavailable. */
 export class AlertStreamReader {
   readonly #redis: Redis;
-  readonly #settle: Script;
+  readonly #settle: RedisScript;
 
   constructor(redis: Redis) {
     this.#redis = redis;

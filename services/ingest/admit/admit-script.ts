@@ -2,8 +2,8 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import { MAX_CLOCK_AHEAD_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
-import { untilSafe, type SafetyWait } from '../../../platform/redis/until-safe.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { waitForDurability, type DurabilityRequirement } from '../../../platform/redis/wait-for-durability.ts';
 
 /** Unit by metric name; null for a unitless metric. */
 export type UnitsByMetric = ReadonlyMap<string, string | null>;
@@ -66,13 +66,13 @@ export interface AdmitOptions {
   /** Maximum number of unstored entries per shard. */
   readonly maxBacklog: number;
   /** Replication and fsync to wait for before an admission is acknowledged. */
-  readonly safety?: SafetyWait | undefined;
+  readonly safety?: DurabilityRequirement | undefined;
 }
 
 /** Runs admit.lua for the shards of one Redis node. If Redis does not respond, rejects with the outcome unknown. */
 export class AdmitScript {
   readonly #redis: Redis;
-  readonly #script: Script;
+  readonly #script: RedisScript;
   readonly #options: AdmitOptions;
 
   constructor(redis: Redis, options: AdmitOptions) {
@@ -119,7 +119,7 @@ export class AdmitScript {
     const [first] = requests;
     if (safety === undefined || first === undefined) return;
     const hasWritten = replies.some((reply) => reply.kind === 'decided' && reply.newest !== undefined);
-    await untilSafe(this.#redis, redisKeys.barrier(first.shard), !hasWritten, safety);
+    await waitForDurability(this.#redis, redisKeys.barrier(first.shard), !hasWritten, safety);
   }
 }
 

@@ -4,7 +4,7 @@ import type { BlockPolicy, BlockTerm } from '../../../core/limits/block-term.ts'
 import type { FailurePolicy } from '../../../core/limits/failure-score.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { SourceBlocks } from '../../../platform/redis/source-blocks.ts';
+import type { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { rejected, type Rejected } from '../outcome.ts';
 import { ActiveBlocks, type ExpiredBlock } from './active-blocks.ts';
 import type { AuthFailure } from './failure.ts';
@@ -15,7 +15,7 @@ import type { SecurityReporter } from './security-reporter.ts';
 import { FailureTracker } from './failure-tracker.ts';
 
 export interface SourceBlockerParts {
-  readonly blocks: SourceBlocks;
+  readonly blocks: SourceBlockStore;
   readonly networks: NetworkBlocks;
   readonly reporter: SecurityReporter;
   readonly metrics: BlockingMetrics;

@@ -4,7 +4,7 @@ import { accept, reject, type Result } from '../../../core/result.ts';
 import type { OutcomeObserver } from '../outcome-observer.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from '../outcome.ts';
 import { BodyCollector } from './body-collector.ts';
-import type { ClientAddress } from '../../../platform/http/client-address.ts';
+import type { ClientAddressResolver } from '../../../platform/http/client-address.ts';
 import { readHeaders } from './read-headers.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
 import { writeResponse } from './reply.ts';
@@ -35,7 +35,7 @@ interface Exchange {
 /** Validates HTTP framing and size, then passes the request to its resource. */
 export class HttpEndpoint {
   readonly #findResource: FindResource;
-  readonly #clientAddress: ClientAddress;
+  readonly #clientAddress: ClientAddressResolver;
   readonly #observer: OutcomeObserver;
   readonly #tarpit: Tarpit;
   /** Exchanges whose body is still being received. */
@@ -45,7 +45,12 @@ export class HttpEndpoint {
   #draining = false;
   #whenIdle: (() => void) | undefined;
 
-  constructor(findResource: FindResource, clientAddress: ClientAddress, observer: OutcomeObserver, tarpit: Tarpit) {
+  constructor(
+    findResource: FindResource,
+    clientAddress: ClientAddressResolver,
+    observer: OutcomeObserver,
+    tarpit: Tarpit,
+  ) {
     this.#tarpit = tarpit;
     this.#findResource = findResource;
     this.#clientAddress = clientAddress;

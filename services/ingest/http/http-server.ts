@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { fingerprintOf, explainUnusable, type TlsFiles } from '../../../platform/http/tls-files.ts';
+import { tlsFilesFingerprint, validateTlsFiles, type TlsFiles } from '../../../platform/http/tls-files.ts';
 import {
   createApp,
   listenExclusively,
@@ -70,9 +70,9 @@ export class HttpServer {
       await this.#open((app) => listenExclusively(app, host, port, portSetting));
       return;
     }
-    const unusable = explainUnusable(tls);
+    const unusable = validateTlsFiles(tls);
     if (unusable !== undefined) throw new StartupError(`The TLS files cannot be used: ${unusable}.`);
-    this.#fingerprint = fingerprintOf(tls);
+    this.#fingerprint = tlsFilesFingerprint(tls);
     // Generations share the port (SO_REUSEPORT), so first check that no other process is using it.
     stopListening(await listenExclusively(createApp(), host, port, portSetting));
     await this.#open((app) => listenShared(app, host, port));
@@ -110,11 +110,11 @@ export class HttpServer {
   }
 
   async #renew(tls: TlsFiles): Promise<void> {
-    const fingerprint = fingerprintOf(tls);
+    const fingerprint = tlsFilesFingerprint(tls);
     if (fingerprint === this.#fingerprint) return;
     this.#fingerprint = fingerprint;
     const { log, host, port } = this.#options;
-    const unusable = explainUnusable(tls);
+    const unusable = validateTlsFiles(tls);
     if (unusable !== undefined) {
       log.error({ reason: unusable }, 'the renewed TLS files cannot be used; still using the old certificate');
       return;

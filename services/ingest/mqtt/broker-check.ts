@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { tryBroker } from '../../../platform/mqtt/try-broker.ts';
+import { probeBroker } from '../../../platform/mqtt/probe-broker.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 export const BROKER_CHECK_INTERVAL_MS = 10_000;
@@ -14,7 +14,7 @@ const FAILURE_TTL_MS = 30_000;
 export function createBrokerCheck(url: string, redis: Redis): () => Promise<void> {
   let hasFailed = false;
   return async () => {
-    const result = await tryBroker(url, CONNECT_TIMEOUT_MS);
+    const result = await probeBroker(url, CONNECT_TIMEOUT_MS);
     if (result.is !== 'connected') await redis.set(redisKeys.brokerFailure, result.why, 'PX', FAILURE_TTL_MS);
     // Clear the failure only if this process reported one: another ingest process may still be disconnected.
     else if (hasFailed) await redis.del(redisKeys.brokerFailure);

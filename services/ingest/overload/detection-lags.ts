@@ -1,6 +1,6 @@
 import { parseDetectionLag, type DetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { getOfShards } from '../../../platform/redis/asked-together.ts';
+import { mgetAcrossShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Reads the detection lag that workers report per shard. Unowned and newly acquired shards have no report. */
@@ -14,7 +14,7 @@ export class DetectionLags {
   }
 
   async read(): Promise<ReadonlyMap<number, DetectionLag>> {
-    const reports = await getOfShards(this.#redis, this.#shards.map(redisKeys.detectLag));
+    const reports = await mgetAcrossShards(this.#redis, this.#shards.map(redisKeys.detectLag));
     return new Map(
       this.#shards.flatMap((shard, index) => {
         const text = reports[index] ?? null;

@@ -4,7 +4,7 @@ import { MAX_REJECTION_DETAIL_LENGTH, MAX_REJECTED_DEVICES } from '../../../cont
 import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { Rejected } from '../outcome.ts';
 import { RejectionCounts } from './rejection-counts.ts';
 import { resolveSenders, rejectedSenderOf, type RejectedSender, type SenderHints } from './rejected-sender.ts';
@@ -34,7 +34,7 @@ interface Series {
 export class RejectionLog {
   readonly #redis: Redis;
   readonly #log: Logger;
-  readonly #script: Script;
+  readonly #script: RedisScript;
   readonly #counts: RejectionCounts;
   readonly #series = new Map<string, Series>();
   #unauthenticatedSeries = 0;

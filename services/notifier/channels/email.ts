@@ -4,7 +4,7 @@ import { parseMailbox } from '../../../contracts/operations/channel-types/email.
 import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { MailSender } from '../../../platform/sending/mail/mail-sender.ts';
 import { OAuthTokens } from '../../../platform/sending/mail/oauth-tokens.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { EmailContext, RenderedEmail } from '../messages/alert-email.ts';
 import { renderAlertEmail } from '../messages/alert-email.ts';
 import { renderNoticeEmail } from '../messages/notice-email.ts';
@@ -44,9 +44,13 @@ class EmailSender implements ChannelTypeSender<'email'> {
   async send(channel: ChannelOf<'email'>, message: OutgoingMessage): Promise<Sent> {
     const to = recipientsOf(channel.configuration, message);
     if (to.length === 0)
-      return failed('the account has no confirmed email address: add one in Settings, Profile or People', 'recipient', {
-        isFinal: true,
-      });
+      return sendFailure(
+        'the account has no confirmed email address: add one in Settings, Profile or People',
+        'recipient',
+        {
+          isFinal: true,
+        },
+      );
     const { name = 'Telltale', address } = parseMailbox(channel.configuration.from);
     const map = await message.drawMap?.();
     const images = map && [{ id: MAP_ID, name: 'map.png', png: map.png }];

@@ -1,5 +1,5 @@
 import { pagerdutyPolicy } from '../../../contracts/operations/channel-types/pagerduty.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
@@ -84,4 +84,4 @@ function testEvent(message: OutgoingMessage, source: string): Event {
 }
 
 const classifyResponse = (reply: HttpReply): Sent =>
-  reply.status === 400 ? failed(describeReply(reply), 'channel', { isFinal: true }) : classifyReply(reply);
+  reply.status === 400 ? sendFailure(describeReply(reply), 'channel', { isFinal: true }) : classifyReply(reply);

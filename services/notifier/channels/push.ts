@@ -1,7 +1,7 @@
 import { generateRequestDetails, getVapidHeaders } from 'web-push';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { AddressTracker } from '../../../platform/sending/address-results.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { writePushBody, type PushBody } from './push-body.ts';
@@ -53,7 +53,9 @@ class PushSender implements ChannelTypeSender<'push'> {
     );
     const sent = tracker.result();
     if (sent.ok)
-      return isReached ? sent : failed('push is not enabled in any browser or app', 'recipient', { isFinal: true });
+      return isReached
+        ? sent
+        : sendFailure('push is not enabled in any browser or app', 'recipient', { isFinal: true });
     // One service's Retry-After must hold up neither the channel nor the recipient's other devices.
     const { retryAfterS: _retryAfterS, ...withoutWait } = sent;
     if (isReached) return withoutWait;
@@ -71,7 +73,7 @@ class PushSender implements ChannelTypeSender<'push'> {
         topic: content.tag.replaceAll('-', ''),
       });
     } catch {
-      return failed("the browser's subscription has an invalid key", 'recipient', { isFinal: true });
+      return sendFailure("the browser's subscription has an invalid key", 'recipient', { isFinal: true });
     }
     const { origin, pathname } = new URL(endpoint);
     const headers = {
@@ -104,9 +106,11 @@ class PushSender implements ChannelTypeSender<'push'> {
 }
 
 function classifyResponse(reply: HttpReply): Sent {
-  if (reply.status === 404 || reply.status === 410) return failed(describeReply(reply), 'recipient', { isGone: true });
+  if (reply.status === 404 || reply.status === 410)
+    return sendFailure(describeReply(reply), 'recipient', { isGone: true });
   // Usually a subscription that was made with another VAPID key.
-  if ([400, 401, 403, 413].includes(reply.status)) return failed(describeReply(reply), 'recipient', { isFinal: true });
+  if ([400, 401, 403, 413].includes(reply.status))
+    return sendFailure(describeReply(reply), 'recipient', { isFinal: true });
   return classifyReply(reply);
 }
 

@@ -1,6 +1,6 @@
 import { pushoverPolicy } from '../../../contracts/operations/channel-types/pushover.ts';
 import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, isSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
@@ -60,5 +60,9 @@ function classifyResponse(reply: HttpReply): Sent {
   if (isSuccess(reply) && reply.json['status'] === 1) return { ok: true };
   // Pushover blocks clients that repeat a request after a 4xx.
   const isRejected = reply.status >= 400 && reply.status < 500;
-  return failed(describeReply(reply), 'channel', isRejected ? { isFinal: true } : { retryAfterS: SERVER_ERROR_WAIT_S });
+  return sendFailure(
+    describeReply(reply),
+    'channel',
+    isRejected ? { isFinal: true } : { retryAfterS: SERVER_ERROR_WAIT_S },
+  );
 }

@@ -1,4 +1,4 @@
-import { AddressTracker, labelOf } from '../../../platform/sending/address-results.ts';
+import { AddressTracker, recipientLabel } from '../../../platform/sending/address-results.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 
@@ -15,7 +15,7 @@ export async function sendToEach(
 ): Promise<Sent> {
   const tracker = new AddressTracker(message.id, message.addresses);
   const results = await Promise.all(tracker.pending(addresses).map(async (to) => [to, await send(to)] as const));
-  for (const [to, sent] of results) tracker.record(to, sent, labelOf(to, addresses));
+  for (const [to, sent] of results) tracker.record(to, sent, recipientLabel(to, addresses));
   return tracker.result();
 }
 

@@ -1,5 +1,5 @@
 import { telegramPolicy } from '../../../contracts/operations/channel-types/telegram.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, isSuccess, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
 import { joinUrl, JSON_HEADERS, sendToEach } from './requests.ts';
@@ -34,10 +34,10 @@ export const telegram: ChannelTypeDefinition<'telegram'> = {
 };
 
 function classifyResponse(reply: HttpReply, chats: number): Sent {
-  if (isSuccess(reply)) return reply.json['ok'] === true ? { ok: true } : failed(describeReply(reply), 'channel');
+  if (isSuccess(reply)) return reply.json['ok'] === true ? { ok: true } : sendFailure(describeReply(reply), 'channel');
   // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
   const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);
   if (!isChatError) return classifyReply(reply);
   // If the channel's only chat fails, the whole channel is failing.
-  return failed(describeReply(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
+  return sendFailure(describeReply(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
 }

@@ -1,6 +1,6 @@
 import { twilioPolicy } from '../../../contracts/operations/channel-types/twilio.ts';
 import { basicAuth } from '../../../platform/sending/basic-auth.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
@@ -84,5 +84,5 @@ export const twilio: ChannelTypeDefinition<'twilio'> = {
 /** If the channel's only recipient fails, the whole channel is failing. */
 const classifyResponse = (reply: HttpReply, recipients: number): Sent =>
   RECIPIENT_ERRORS.has(reply.json['code'])
-    ? failed(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
+    ? sendFailure(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
     : classifyReply(reply);

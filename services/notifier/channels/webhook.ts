@@ -3,7 +3,7 @@ import { unescape } from 'node:querystring';
 import type { Preset } from '../../../contracts/operations/channel-types/webhook.ts';
 import type { WebhookSecret } from '../../../control/notifications/channels/configuration.ts';
 import { basicAuthOf } from '../../../platform/sending/basic-auth.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { apprise } from './presets/apprise.ts';
 import { discord } from './presets/discord.ts';
@@ -61,7 +61,7 @@ export const webhook: ChannelTypeDefinition<'webhook'> = {
 
 const classifyResponse = (reply: HttpReply): Sent =>
   reply.status === 410
-    ? failed(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
+    ? sendFailure(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
     : classifyReply(reply);
 
 /** URL parts to redact from errors: the password, the query, and the last or any long path segment. */

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
   AUDIT_HEAD_FIELD,
   PART_QUERIES,
@@ -21,7 +21,7 @@ type Write = readonly [part: string, fingerprint: string, json: string];
 export class DirectoryProjector {
   readonly #database: Pool;
   readonly #redis: Redis;
-  readonly #write: Script;
+  readonly #write: RedisScript;
   #comparedMs = -Infinity;
 
   constructor(database: Pool, redis: Redis) {

@@ -1,7 +1,7 @@
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import { FINDING_LEVELS } from '../../../core/health/finding.ts';
-import type { Samples } from '../../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
 import type { HealthGauges } from '../metrics.ts';
 import type { AdminNotices } from './admin-notices.ts';
 import type { HeartbeatPinger } from './heartbeat.ts';
@@ -25,12 +25,12 @@ export class HealthReporter implements HealthGauges {
     await Promise.all([this.#heartbeat?.beat(report), this.#notices?.follow(report)]);
   }
 
-  readonly status = (): Samples<'status'> => {
+  readonly status = (): GaugeSamples<'status'> => {
     const current = this.#report?.status ?? 'unknown';
     return [...FINDING_LEVELS, 'ok'].map((status) => [{ status }, Number(status === current)]);
   };
 
-  readonly findings = (): Samples<'code' | 'level'> => {
+  readonly findings = (): GaugeSamples<'code' | 'level'> => {
     const samples = new Map<string, readonly [Record<'code' | 'level', string>, number]>();
     for (const { code, level } of this.#report?.findings ?? []) {
       const key = `${code} ${level}`;

@@ -6,7 +6,7 @@ import {
   type StoredChannel,
 } from '../../../control/notifications/channels/stored-channel.ts';
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
-import { failed } from '../../../platform/sending/sent.ts';
+import { sendFailure } from '../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
 import { accountAddressOf } from './account-notice.ts';
@@ -40,7 +40,7 @@ export async function sendOutboxMessage(context: OutboxContext, id: string): Pro
   const attempt =
     message.purpose === 'account' && !mayCarrySignInLinks(channel)
       ? {
-          sent: failed('sign-in links go only through shared email channels', 'recipient', { isFinal: true }),
+          sent: sendFailure('sign-in links go only through shared email channels', 'recipient', { isFinal: true }),
           tookMs: 0,
           channelVersion: channel.version,
         }

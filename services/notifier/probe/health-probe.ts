@@ -3,8 +3,8 @@ import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import { openProbeIdentity, type ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
-import { askService } from '../../../platform/http/request-service.ts';
-import { SERVICE_FIELD, signRequest } from '../../../platform/http/service-signature.ts';
+import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
+import { SERVICE_SIGNATURE_HEADER, signServiceRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -153,8 +153,10 @@ export class HealthProbe {
   async #requestBroadcaster(url: URL): Promise<number | undefined> {
     const { keys, certificate } = this.#options.trust ?? {};
     const request = { method: 'GET', path: url.pathname, forwardedFor: '' };
-    const headers = keys && { [SERVICE_FIELD]: signRequest(keys, 'notifier', 'broadcaster', request) };
-    return await askService(url, { ...(headers && { headers }), withinMs: REQUEST_TIMEOUT_MS }, certificate);
+    const headers = keys && {
+      [SERVICE_SIGNATURE_HEADER]: signServiceRequest(keys, 'notifier', 'broadcaster', request),
+    };
+    return await fetchServiceStatus(url, { ...(headers && { headers }), withinMs: REQUEST_TIMEOUT_MS }, certificate);
   }
 
   /** A running worker holds a shard lease. Its expiry is by the Redis clock. */

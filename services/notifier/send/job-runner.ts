@@ -3,7 +3,7 @@ import type { ChannelStores } from '../../../control/notifications/channels/stor
 import { coversZones } from '../../../control/zone-scope.ts';
 import { accountIdOf, FIXED_RECIPIENT } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { failed, type Sent } from '../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
 import type { AlertJobMessage, SendAttempt, SendAttemptFunction, SendJob, JobMessageResult } from '../send-job.ts';
@@ -99,13 +99,13 @@ export class JobRunner {
     const { channels, accounts } = directory;
     const channel = channels.get(message.channel);
     if (channel === undefined) {
-      const sent = failed('the channel was removed, or this process lacks the key to read it', 'recipient');
+      const sent = sendFailure('the channel was removed, or this process lacks the key to read it', 'recipient');
       return { sent, tookMs: 0, channelVersion: 0 };
     }
     const account = accounts.get(accountIdOf(message.recipient) ?? '');
     const subscriber = directory.findSubscriber(message.recipient.replace('subscriber:', ''));
     if (message.recipient !== FIXED_RECIPIENT && account === undefined && subscriber === undefined) {
-      const sent = failed('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });
+      const sent = sendFailure('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });
       return { sent, tookMs: 0, channelVersion: 0 };
     }
     return await this.#attempt(channel, account === undefined ? [] : account.zones, () =>
@@ -121,12 +121,12 @@ export class JobRunner {
       // A zone admin controls the channel's server, and must not learn the addresses of accounts in other zones.
       sent = coversZones(channel.zones, accountZones)
         ? await sender.send(channel, await compose())
-        : failed('a zone’s channel reaches only accounts within its zones: use a shared channel', 'recipient', {
+        : sendFailure('a zone’s channel reaches only accounts within its zones: use a shared channel', 'recipient', {
             isFinal: true,
           });
     } catch (error) {
       log.error({ err: error, channel: channel.id }, 'a message could not be composed');
-      sent = failed('the message could not be composed: see the notifier’s log', 'recipient');
+      sent = sendFailure('the message could not be composed: see the notifier’s log', 'recipient');
     }
     // A failure during shutdown must not count against the channel.
     if (this.#isStopped && !sent.ok) return undefined;

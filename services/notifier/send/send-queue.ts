@@ -1,7 +1,7 @@
 import {
   openJobQueue,
   openJobWorker,
-  type JobServer,
+  type JobConnectionOptions,
   type OpenQueue,
   type OpenWorker,
 } from '../../../platform/jobs/job-queues.ts';
@@ -23,7 +23,7 @@ export class SendQueue {
   readonly #worker: OpenWorker<SendJob>;
   readonly #runner: JobRunner;
 
-  constructor(server: JobServer, runner: JobRunner, log: Logger) {
+  constructor(server: JobConnectionOptions, runner: JobRunner, log: Logger) {
     this.#runner = runner;
     this.#queue = openJobQueue('notifications', server, JOB_OPTIONS, log);
     // A redelivered stalled job is already claimed, so it does nothing.

@@ -4,7 +4,7 @@ import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/redi
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { JobMessageResult } from '../send-job.ts';
 
 /** TTL of the coordinator's lease, which bounds the failover time after a crash. */
@@ -49,11 +49,11 @@ const claimSchema = z.tuple([z.number(), z.string()]);
 export class NotifierStore {
   readonly process: string;
   readonly #redis: Redis;
-  readonly #heartbeat: Script;
-  readonly #commit: Script;
-  readonly #claim: Script;
-  readonly #appendResults: Script;
-  readonly #advanceGroup: Script;
+  readonly #heartbeat: RedisScript;
+  readonly #commit: RedisScript;
+  readonly #claim: RedisScript;
+  readonly #appendResults: RedisScript;
+  readonly #advanceGroup: RedisScript;
 
   constructor(redis: Redis, process: string) {
     this.#redis = redis;

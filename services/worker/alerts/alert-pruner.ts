@@ -2,7 +2,7 @@ import { hasAlertEnded, parseAlertRecord } from '../../../contracts/alerts/alert
 import { parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 /** How long an ended alert stays visible to clients that poll the feed. */
 const ENDED_RECORD_TTL_MS = 3_600_000;
@@ -16,7 +16,7 @@ const SCAN_COUNT = 500;
  */
 export class AlertPruner {
   readonly #redis: Redis;
-  readonly #prune: Script;
+  readonly #prune: RedisScript;
 
   constructor(redis: Redis) {
     this.#redis = redis;

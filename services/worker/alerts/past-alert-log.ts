@@ -1,7 +1,7 @@
 import { PAST_ALERT_FIELD, type PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 /** Longer than the maximum age of a reading on arrival. */
 const DEDUPLICATION_WINDOW_MS = 8 * 86_400_000;
@@ -10,7 +10,7 @@ const BATCH_SIZE = 200;
 
 /** Appends to the stream of past alerts. Appending is idempotent, so it needs no fencing token. */
 export class PastAlertLog {
-  readonly #append: Script;
+  readonly #append: RedisScript;
 
   constructor(redis: Redis) {
     this.#append = defineScript(redis, 'ttAppendPastAlerts', 'append-past-alerts.lua', import.meta.url);

@@ -12,7 +12,7 @@ import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { AlertLog, TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { causeAt } from '../alerts/cause-at.ts';
@@ -72,7 +72,7 @@ interface AssociationState {
  */
 export class AssociateLoop {
   readonly #options: AssociateOptions;
-  readonly #saveCheckpoint: Script;
+  readonly #saveCheckpoint: RedisScript;
   readonly #presence: PresenceCache;
   readonly #zoneWarner: ZoneWarner;
   #association: AssociationState | undefined;

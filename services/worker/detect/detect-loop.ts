@@ -1,10 +1,10 @@
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Samples } from '../../../platform/metrics/metric-set.ts';
-import { channelIn } from '../../../platform/redis/channel-in.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
+import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import { causeAt } from '../alerts/cause-at.ts';
@@ -61,7 +61,7 @@ interface ShardWork {
  */
 export class DetectLoop {
   readonly #connections: DetectConnections;
-  readonly #ackProbeScript: Script;
+  readonly #ackProbeScript: RedisScript;
   readonly #registry: RegistryView;
   readonly #outputs: PublisherOutputs;
   readonly #times: RuleTimes;
@@ -92,7 +92,7 @@ export class DetectLoop {
   }
 
   /** Seconds since each shard's log was last read to its end. */
-  get lagSeconds(): Samples<'shard'> {
+  get lagSeconds(): GaugeSamples<'shard'> {
     const nowMs = performance.now();
     return [...this.#caughtUpAtMs].map(([shard, atMs]) => [{ shard: String(shard) }, (nowMs - atMs) / 1000]);
   }
@@ -272,7 +272,7 @@ export class DetectLoop {
 
   /** Acknowledges a health probe. It goes through the same publisher as alerts. */
   async #ackProbe(nonce: string): Promise<void> {
-    const channel = channelIn(this.#connections.redis, redisChannels.probes);
+    const channel = scopedChannel(this.#connections.redis, redisChannels.probes);
     await this.#ackProbeScript([redisKeys.lastProbeNonce], [nonce, PROBE_TTL_S, channel]);
   }
 

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { formatRuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { askedTogether } from '../../../platform/redis/asked-together.ts';
+import { batchShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { RuleTimes } from './rule-times.ts';
 
 /** Detection's position in one shard's log. */
@@ -25,7 +25,7 @@ const lagsSchema = z.array(z.number());
 /** Reports detection lag to ingest, so that ingest accepts no more than the rules can evaluate. */
 export class LagReports {
   readonly #redis: Redis;
-  readonly #report: Script;
+  readonly #report: RedisScript;
   readonly #positions: () => Iterable<DetectPosition>;
   readonly #times: Pick<RuleTimes, 'look' | 'of'>;
   #maxLagMs = 0;
@@ -46,7 +46,7 @@ export class LagReports {
     const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
     this.#times.look();
     const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
-    const lags = await Promise.all(askedTogether(this.#redis, positions).map((part) => this.#reportBatch(part)));
+    const lags = await Promise.all(batchShards(this.#redis, positions).map((part) => this.#reportBatch(part)));
     this.#maxLagMs = Math.max(0, ...lags.flat());
   }
 

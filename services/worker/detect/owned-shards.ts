@@ -7,7 +7,7 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
 import { BackgroundWriter } from './background-writer.ts';
 import type { RegistryView } from './registry-view.ts';
@@ -40,8 +40,8 @@ export interface OwnedShard {
  */
 export class OwnedShards {
   readonly #redis: Redis;
-  readonly #checkpointScript: Script;
-  readonly #presenceScript: Script;
+  readonly #checkpointScript: RedisScript;
+  readonly #presenceScript: RedisScript;
   readonly #shardCount: number;
   readonly #registry: RegistryView;
   readonly #alerts: AlertLog;
@@ -185,7 +185,7 @@ export class OwnedShards {
       ]),
     );
     const rules = await this.#registry.rules();
-    const alertStatus = await this.#alerts.readStanding();
+    const alertStatus = await this.#alerts.readStatuses();
     const [active, cancelled] = [this.#byShard(alertStatus.active), this.#byShard(alertStatus.cancelled)];
     await Promise.all(
       shards.map(async ([shard, token]) => {

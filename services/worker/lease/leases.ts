@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from 'ioredis';
 import { redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { Samples } from '../../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 
@@ -46,8 +46,8 @@ export class Leases implements HeldLeases {
   readonly #options: LeasesOptions;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
-  readonly #lease: Script;
-  readonly #announce: Script;
+  readonly #lease: RedisScript;
+  readonly #announce: RedisScript;
   readonly #leases = new Map<LeaseTag, Lease>();
   /** In-flight lease requests. A request to a slow cluster node is neither repeated nor awaited for long. */
   readonly #inFlight = new Map<LeaseTag, Promise<void>>();
@@ -77,7 +77,7 @@ export class Leases implements HeldLeases {
   }
 
   /** Metric samples: the number of held leases by kind (`shard`, or the name of a global stream). */
-  get held(): Samples<'lease'> {
+  get held(): GaugeSamples<'lease'> {
     const counts = new Map<string, number>([['shard', 0]]);
     for (const tag of this.#options.tags) {
       const lease = typeof tag === 'number' ? 'shard' : tag;

@@ -1,5 +1,5 @@
 import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
-import type { Samples } from '../../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader, type StreamBacklog } from '../../../platform/redis/stream-backlog.ts';
 import type { HeldLeases } from '../lease/leases.ts';
@@ -35,11 +35,11 @@ export class BacklogMonitor {
     ];
   }
 
-  get pendingEntries(): Samples<'stream' | 'shard'> {
+  get pendingEntries(): GaugeSamples<'stream' | 'shard'> {
     return this.#backlogs.map(([labels, { entries }]) => [labels, entries]);
   }
 
-  get lagSeconds(): Samples<'stream' | 'shard'> {
+  get lagSeconds(): GaugeSamples<'stream' | 'shard'> {
     return this.#backlogs.map(([labels, { ageS }]) => [labels, ageS]);
   }
 
@@ -48,7 +48,7 @@ export class BacklogMonitor {
     return Math.max(0, ...this.#backlogs.map(([{ stream }, { ageS }]) => (stream === 'readings' ? ageS : 0)));
   }
 
-  get deadLetters(): Samples<'shard'> {
+  get deadLetters(): GaugeSamples<'shard'> {
     return this.#deadLetters;
   }
 

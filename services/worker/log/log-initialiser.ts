@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { MAX_CLOCK_AHEAD_MS, formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { getOfShards } from '../../../platform/redis/asked-together.ts';
+import { mgetAcrossShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { EpochRecords } from './epoch-records.ts';
 
@@ -26,7 +26,7 @@ export class LogInitialiser {
   }
 
   async check(): Promise<void> {
-    const epochs = await getOfShards(this.#redis, this.#shards.map(redisKeys.epoch));
+    const epochs = await mgetAcrossShards(this.#redis, this.#shards.map(redisKeys.epoch));
     const missing = this.#shards.filter((shard) => epochs[shard] === null);
     if (missing.length > 0) await this.#startEpochs(missing);
     else await this.#recordExistingEpochs(epochs);

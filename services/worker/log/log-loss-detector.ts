@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { askedTogether } from '../../../platform/redis/asked-together.ts';
+import { batchShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 
@@ -22,7 +22,7 @@ const logStatesSchema = z.array(z.tuple([z.coerce.number(), z.string().nullable(
  */
 export class LogLossDetector {
   readonly #redis: Redis;
-  readonly #inspectScript: Script;
+  readonly #inspectScript: RedisScript;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
   readonly #snapshots = new Map<number, LogSnapshot>();
@@ -39,7 +39,7 @@ export class LogLossDetector {
     const owned = new Set(held);
     const lost: { readonly shard: number; readonly waiting: number; readonly ageMs: number }[] = [];
     const results = await Promise.allSettled(
-      askedTogether(this.#redis, [...new Set([...owned, ...this.#snapshots.keys()])]).map(async (shards) => {
+      batchShards(this.#redis, [...new Set([...owned, ...this.#snapshots.keys()])]).map(async (shards) => {
         for (const [shard, epoch, waiting] of await this.#inspect(shards)) {
           const before = this.#snapshots.get(shard);
           if (before !== undefined && before.epoch !== epoch) {

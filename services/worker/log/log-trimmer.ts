@@ -3,7 +3,7 @@ import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
@@ -18,8 +18,8 @@ const MAX_COUNTED_ENTRIES = 200;
  * unstored entries are never lost.
  */
 export class LogTrimmer {
-  readonly #trim: Script;
-  readonly #correctLag: Script;
+  readonly #trim: RedisScript;
+  readonly #correctLag: RedisScript;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
   readonly #readBacklog: BacklogReader;

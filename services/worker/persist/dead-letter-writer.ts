@@ -2,7 +2,7 @@ import { deadLetterFields, type DeadLetter, type DeadLetterReason } from '../../
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 
 export interface ShardDeadLetter extends DeadLetter {
@@ -11,7 +11,7 @@ export interface ShardDeadLetter extends DeadLetter {
 
 /** Moves log entries that can never be stored to the dead-letter stream, so that they do not block the others. */
 export class DeadLetterWriter {
-  readonly #script: Script;
+  readonly #script: RedisScript;
   readonly #metrics: Pick<PersistMetrics, 'deadLetters'>;
   readonly #log: Logger;
 

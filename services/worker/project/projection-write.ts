@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Script } from '../../../platform/redis/script.ts';
+import type { RedisScript } from '../../../platform/redis/script.ts';
 
 export const PROJECTION_HASHES = [
   redisKeys.devices,
@@ -23,7 +23,7 @@ export type HashFieldUpdate = readonly [hash: number, field: string, value: stri
  * taken over.
  */
 export class ProjectionWrite {
-  readonly #script: Script;
+  readonly #script: RedisScript;
   readonly #channel: string;
   readonly #writer: string;
   readonly #from: string;
@@ -34,7 +34,7 @@ export class ProjectionWrite {
    * @param channel the channel on which new versions are published
    * @param from the projection's current version; empty if there is none
    */
-  constructor(script: Script, channel: string, writer: string, from: string) {
+  constructor(script: RedisScript, channel: string, writer: string, from: string) {
     this.#script = script;
     this.#channel = channel;
     this.#writer = writer;

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { channelIn } from '../../../platform/redis/channel-in.ts';
+import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservers } from '../observers.ts';
 import { ProjectionWrite, PROJECTION_HASHES, type HashFieldUpdate } from './projection-write.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
   loadRegistryRows,
   loadRegistrySizes,
@@ -26,8 +26,8 @@ export class RegistryProjector {
   readonly #database: Pool;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
-  readonly #script: Script;
-  readonly #raise: Script;
+  readonly #script: RedisScript;
+  readonly #raise: RedisScript;
 
   readonly #shardCount: number;
   /** The trust version that this process has written to every shard. */
@@ -68,7 +68,7 @@ export class RegistryProjector {
     ]);
     this.#version = Number(version);
     if (projected === version && named === version && trust === this.#trust) return true;
-    const channel = channelIn(this.#redis, redisChannels.registryChanged);
+    const channel = scopedChannel(this.#redis, redisChannels.registryChanged);
     const write = new ProjectionWrite(this.#script, channel, randomUUID(), projected ?? '');
     const isNew = projected === null || BigInt(projected) > BigInt(version);
     const after = named !== null && projected !== null && BigInt(named) <= BigInt(projected) ? named : '0';

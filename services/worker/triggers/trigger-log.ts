@@ -2,7 +2,7 @@ import { formatTrigger, type LoggedTrigger } from '../../../contracts/redis/trig
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type Script } from '../../../platform/redis/script.ts';
+import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { FencedError, type Fence } from '../../../platform/redis/alert-log/alert-log.ts';
 
 export interface TriggerRequest {
@@ -12,8 +12,8 @@ export interface TriggerRequest {
 
 /** Appends to the trigger stream. Each cause is appended once, however often the log is replayed. */
 export class TriggerLog {
-  readonly #append: Script;
-  readonly #raiseFence: Script;
+  readonly #append: RedisScript;
+  readonly #raiseFence: RedisScript;
 
   constructor(redis: Redis) {
     this.#append = defineScript(redis, 'ttAppendTrigger', 'append-trigger.lua', import.meta.url);

@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { connect } from 'node:tls';
 import { once } from 'node:events';
 import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
-import { askService } from '../../../platform/http/request-service.ts';
+import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { ServiceCertificate } from '../../../platform/http/service-certificate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -67,15 +67,15 @@ async function nameOfBroadcaster(): Promise<string> {
 
 test('who shows a certificate of our authority is let in, and nobody else', async () => {
   const own = new ServiceCertificate(certificates.path('api'), log);
-  assert.equal(await askService(new URL(PATH, door), ANSWER, own), 200);
+  assert.equal(await fetchServiceStatus(new URL(PATH, door), ANSWER, own), 200);
   const { ca, minVersion } = own.current;
   const stranger = new ServiceCertificate(await install('stranger', 'stranger'), log);
-  assert.equal(await askService(new URL(PATH, door), ANSWER, stranger), undefined);
+  assert.equal(await fetchServiceStatus(new URL(PATH, door), ANSWER, stranger), undefined);
   const none = { current: { ca, minVersion } } as unknown as ServiceCertificate;
-  assert.equal(await askService(new URL(PATH, door), ANSWER, none), undefined, 'without any');
+  assert.equal(await fetchServiceStatus(new URL(PATH, door), ANSWER, none), undefined, 'without any');
   // The authority of a broadcaster counts as well.
   const deceived = { current: { ...own.current, ca: stranger.current.cert } };
-  assert.equal(await askService(new URL(PATH, door), ANSWER, deceived), undefined);
+  assert.equal(await fetchServiceStatus(new URL(PATH, door), ANSWER, deceived), undefined);
 });
 
 test('certificates are renewed on both sides under load without a request that fails or a subscriber who notices', async () => {
@@ -94,7 +94,7 @@ test('certificates are renewed on both sides under load without a request that f
   let isOver = false;
   const load = async (): Promise<void> => {
     while (!isOver) {
-      assert.equal(await askService(new URL(PATH, door), ANSWER, own), 200);
+      assert.equal(await fetchServiceStatus(new URL(PATH, door), ANSWER, own), 200);
       asked += 1;
     }
   };

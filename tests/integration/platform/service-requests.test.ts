@@ -5,7 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock, test } from 'node:test';
 import { ServiceKeys } from '../../../platform/crypto/service-keys.ts';
-import { SERVICE_FIELD, ServiceRequests, signRequest } from '../../../platform/http/service-signature.ts';
+import {
+  SERVICE_SIGNATURE_HEADER,
+  ServiceRequestVerifier,
+  signServiceRequest,
+} from '../../../platform/http/service-signature.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 import { startBroadcasterProcess } from '../../support/running-broadcaster.ts';
@@ -28,8 +32,8 @@ test('what a service has signed is good once, for that request, that receiver an
   await using stores = await openWorkerStores();
   const keys = new ServiceKeys(makeFolder('1'), log);
   const judge = async (signature: string, request = REQUEST, receiver: 'broadcaster' | 'ingest' = 'broadcaster') =>
-    await new ServiceRequests(keys, stores.redis, receiver).verify(signature, request);
-  const sign = () => signRequest(keys, 'api', 'broadcaster', REQUEST);
+    await new ServiceRequestVerifier(keys, stores.redis, receiver).verify(signature, request);
+  const sign = () => signServiceRequest(keys, 'api', 'broadcaster', REQUEST);
 
   const signature = sign();
   assert.deepEqual(await judge(signature), { ok: true, sender: 'api' });
@@ -40,7 +44,7 @@ test('what a service has signed is good once, for that request, that receiver an
   assert.deepEqual(await judge(sign(), REQUEST, 'ingest'), wrong);
   assert.deepEqual(await judge(sign().replace(/^api/, 'notifier')), wrong);
   const strangers = new ServiceKeys(makeFolder('1'), log);
-  for (const text of ['', 'api', signRequest(strangers, 'api', 'broadcaster', REQUEST)])
+  for (const text of ['', 'api', signServiceRequest(strangers, 'api', 'broadcaster', REQUEST)])
     assert.deepEqual(await judge(text), wrong);
 
   const before = sign();
@@ -57,14 +61,14 @@ test('keys are renewed under load without a request that fails', async () => {
   const folder = makeFolder('2026');
   const settledMs = 300;
   const [sender, receiver] = [new ServiceKeys(folder, log, settledMs), new ServiceKeys(folder, log, settledMs)];
-  const requests = new ServiceRequests(receiver, stores.redis, 'broadcaster');
+  const requests = new ServiceRequestVerifier(receiver, stores.redis, 'broadcaster');
   using clock = new ManualClock('Date.now', 'setInterval');
   // Each finds out in its own time.
   const timers = [setInterval(() => sender.reload(), 20), setInterval(() => receiver.reload(), 150)];
   const used = new Set<string>();
   const loadFor = async (durationMs: number): Promise<void> => {
     for (let ms = 0; ms < durationMs; ms += 10) {
-      const signature = signRequest(sender, 'api', 'broadcaster', REQUEST);
+      const signature = signServiceRequest(sender, 'api', 'broadcaster', REQUEST);
       used.add(signature.split(';')[1] ?? '');
       clock.advance(10);
       assert.deepEqual(await requests.verify(signature, REQUEST), { ok: true, sender: 'api' });
@@ -89,13 +93,13 @@ test('a broadcaster takes what a service of its own has signed, and refuses what
   await using broadcaster = await startBroadcasterProcess(stores.server.url, settings);
   const keys = new ServiceKeys(folder, log);
   const ask = async (signature?: string): Promise<number> => {
-    const headers = signature === undefined ? {} : { [SERVICE_FIELD]: signature };
+    const headers = signature === undefined ? {} : { [SERVICE_SIGNATURE_HEADER]: signature };
     const response = await fetch(`${broadcaster.httpUrl}${REQUEST.path}`, { headers });
     await response.text();
     return response.status;
   };
   assert.equal(await ask(), 401, 'everybody else needs a token');
-  const signature = signRequest(keys, 'notifier', 'broadcaster', REQUEST);
+  const signature = signServiceRequest(keys, 'notifier', 'broadcaster', REQUEST);
   assert.equal(await ask(signature), 200);
   assert.equal(await ask(signature), 401);
   assert.equal(await ask('notifier;1;1;x;y'), 401);

@@ -5,7 +5,7 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { openJobQueue, openJobWorker } from '../../../platform/jobs/job-queues.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { channelIn } from '../../../platform/redis/channel-in.ts';
+import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { checkRedisIsSafe } from '../../../platform/redis/check-redis.ts';
 import { openRedis, openSubscriber, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
@@ -50,7 +50,7 @@ test('two platforms on one server, each in a database of its own, hear nothing o
     const url = urlWith((each) => (each.pathname = `/${database}`));
     const subscriber = openSubscriber({ url, name: 'test' }, log);
     subscriber.on('message', (channel) => told.push(`${database} ${channel}`));
-    await subscriber.subscribe(channelIn(subscriber, redisChannels.alerts));
+    await subscriber.subscribe(scopedChannel(subscriber, redisChannels.alerts));
     const redis = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
     platforms.push(redis);
     opened.push(subscriber, redis);

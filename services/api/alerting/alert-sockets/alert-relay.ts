@@ -5,7 +5,7 @@ import type { CallerPermissions } from '../../../../control/identity/sessions/fi
 import type { Outcome } from '../../../../control/outcome.ts';
 import { requestService } from '../../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
-import { SERVICE_FIELD } from '../../../../platform/http/service-signature.ts';
+import { SERVICE_SIGNATURE_HEADER } from '../../../../platform/http/service-signature.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import type { AccessTokens, AlertsBearer } from '../../access/access-tokens.ts';
 import type { Denial } from '../../access/request-guard.ts';
@@ -57,7 +57,7 @@ const STRIPPED_HEADERS = new Set([
   // A service mesh routes by Host, so it must name the broadcaster. The request guard has already checked Origin.
   'host',
   'origin',
-  SERVICE_FIELD,
+  SERVICE_SIGNATURE_HEADER,
   'x-forwarded-for',
   'x-forwarded-host',
   'x-forwarded-proto',
@@ -126,7 +126,7 @@ export class AlertRelay {
       ...['Host', broadcaster.host],
       ...withoutForwarding(request.rawHeaders),
       ...['X-Forwarded-For', forwardedFor],
-      ...(sign === undefined ? [] : [SERVICE_FIELD, sign(forwardedFor)]),
+      ...(sign === undefined ? [] : [SERVICE_SIGNATURE_HEADER, sign(forwardedFor)]),
     ];
     const url = new URL(ALERTS_PATH, broadcaster);
     const upstream = requestService(url, { headers, timeout: UPSTREAM_TIMEOUT_MS }, certificate);

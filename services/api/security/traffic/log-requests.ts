@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { matchScanPattern } from '../../../../core/access/scan-patterns.ts';
-import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import { isHealthCheck } from '../../http/health-checks.ts';
 import { isPublicPageView } from '../../notifications/public/page-view.ts';
 import type { RequestLog } from './request-log.ts';
@@ -8,7 +8,7 @@ import { requestNotes } from './request-notes.ts';
 
 interface LogOptions {
   readonly log: Pick<RequestLog, 'note'>;
-  readonly places: Pick<AddressPlaces, 'find'>;
+  readonly places: Pick<GeoIpLookup, 'find'>;
   readonly sourceOf: (request: FastifyRequest) => string | null;
 }
 

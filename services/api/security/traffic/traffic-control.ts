@@ -6,7 +6,7 @@ import type { Stores } from '../../../../control/stores.ts';
 import { liftAutomaticBlocks } from '../../../../control/security/traffic/block-client.ts';
 import { recordSignInCountries } from '../../../../control/security/traffic/record-countries.ts';
 import { blockAbusiveClients } from '../../../../control/security/traffic/block-abusive-clients.ts';
-import { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import { LoopMetrics } from '../../../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
 import type { ResourceStack } from '../../../../platform/lifecycle/resource-stack.ts';
@@ -34,7 +34,7 @@ export interface TrafficControlOptions {
 
 export interface TrafficControl {
   readonly guard: TrafficGuard;
-  readonly places: AddressPlaces;
+  readonly places: GeoIpLookup;
   /** Call before adding other hooks and routes, so that their rejections are logged too. */
   readonly watch: (server: FastifyInstance) => void;
 }
@@ -58,7 +58,7 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
     (requestNotes(request).source ??= parts.sourceOf(request));
   const metrics = createTrafficMetrics(registry);
   const requests = new RequestLog(stores.database, (count) => metrics.unlogged.inc(count));
-  const places = new AddressPlaces(config.TELLTALE_API_GEOIP_PATH, log);
+  const places = new GeoIpLookup(config.TELLTALE_API_GEOIP_PATH, log);
   const blocks = new ClientBlockCache(stores.database, config.TELLTALE_API_REFUSED_COUNTRIES);
   const limits = new ApiRateLimiter({
     strangers: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,

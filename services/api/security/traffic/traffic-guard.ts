@@ -3,7 +3,7 @@ import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import type { Actor } from '../../../../control/actor.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import { formatRateLimitPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
-import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { Denial } from '../../access/request-guard.ts';
 import type { Authenticate, Caller } from '../../http/operation.ts';
 import { sendOperationError } from '../../http/problem-reply.ts';
@@ -15,7 +15,7 @@ import type { ApiRateLimiter } from './rate-limiter.ts';
 export interface TrafficGuardOptions {
   readonly blocks: ClientBlockCache;
   readonly limits: ApiRateLimiter;
-  readonly places: Pick<AddressPlaces, 'find'>;
+  readonly places: Pick<GeoIpLookup, 'find'>;
   readonly sourceOf: (request: FastifyRequest) => string | null;
   /** Lifts the automatic blocks of an address after a user has authenticated from it. */
   readonly liftBlocks: (actor: Actor, source: string) => Promise<void>;

@@ -24,7 +24,7 @@ import { listSecurityEvents } from '../../../../control/security/traffic/list-ev
 import { listOpenSessions } from '../../../../control/security/traffic/list-open-sessions.ts';
 import { listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { accept } from '../../../../core/result.ts';
-import type { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
 
@@ -32,7 +32,7 @@ const TAG = 'Security';
 
 interface TrafficRouteOptions {
   readonly stores: Stores;
-  readonly places: AddressPlaces;
+  readonly places: GeoIpLookup;
   readonly rights: PermissionsCache;
 }
 
@@ -49,7 +49,11 @@ export function addTrafficRoutes(operations: Operations, { stores, places, right
     handle: async ({ actor }) => {
       const described = await describeSecurity(stores, actor);
       return described.ok
-        ? accept({ ...described.value, knows_countries: places.isKnown, audit: await loadAuditIntegrity(stores.redis) })
+        ? accept({
+            ...described.value,
+            knows_countries: places.isLoaded,
+            audit: await loadAuditIntegrity(stores.redis),
+          })
         : described;
     },
   });

@@ -1,4 +1,4 @@
-import { failed } from '../../../../platform/sending/sent.ts';
+import { sendFailure } from '../../../../platform/sending/sent.ts';
 import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
@@ -21,5 +21,5 @@ export const apprise: WebhookPreset = {
     });
   },
   classifyReply: ({ host, status }) =>
-    status === 204 ? failed(`${host} has no configuration for this key (204)`, 'channel') : undefined,
+    status === 204 ? sendFailure(`${host} has no configuration for this key (204)`, 'channel') : undefined,
 };

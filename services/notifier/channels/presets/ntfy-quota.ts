@@ -1,4 +1,4 @@
-import { failed, type Sent } from '../../../../platform/sending/sent.ts';
+import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 
 const REMINDER_GAP_MINUTES = 30;
@@ -12,7 +12,7 @@ export class NtfyQuota {
     if (url.hostname !== 'ntfy.sh' || message.purpose !== 'reminder') return await send();
     if (Date.now() - (this.#remindedMs.get(channel) ?? -Infinity) < REMINDER_GAP_MINUTES * 60_000) {
       const why = `not sent: ntfy.sh allows 250 messages a day, so it gets one reminder in ${REMINDER_GAP_MINUTES} minutes`;
-      return failed(why, 'recipient', { isFinal: true });
+      return sendFailure(why, 'recipient', { isFinal: true });
     }
     const sent = await send();
     if (sent.ok) this.#remindedMs.set(channel, Date.now());

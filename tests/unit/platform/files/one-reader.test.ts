@@ -19,7 +19,7 @@ const BY_THEMSELVES = [
   'firmware-sim/replay/recording.ts', // with the same decoder, in pieces
   'platform/config/run-file.ts',
   'platform/files/read-text-file.ts',
-  'platform/geoip/address-places.ts', // of a format of its own
+  'platform/geoip/geoip-lookup.ts', // of a format of its own
   'platform/http/portable/app.ts', // as TLS reads them
   'platform/http/service-certificate.ts', // as TLS reads them
   'platform/http/tls-files.ts', // TLS itself reads them

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { ClientAddress, parseAddress, parseNetwork, sourceOf } from '../../../../platform/http/client-address.ts';
+import {
+  ClientAddressResolver,
+  parseAddress,
+  parseNetwork,
+  sourceOf,
+} from '../../../../platform/http/client-address.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 function network(text: string): NonNullable<ReturnType<typeof parseNetwork>> {
@@ -10,7 +15,7 @@ function network(text: string): NonNullable<ReturnType<typeof parseNetwork>> {
   return parsed;
 }
 
-const behindProxies = new ClientAddress([network('10.0.0.0/8'), network('2001:db8::/32')]);
+const behindProxies = new ClientAddressResolver([network('10.0.0.0/8'), network('2001:db8::/32')]);
 const find = (peer: string, forwardedFor = ''): string | undefined =>
   behindProxies.find(peer, forwardedFor)?.toString();
 const source = (text: string): string | undefined => {
@@ -20,7 +25,7 @@ const source = (text: string): string | undefined => {
 
 test('a peer that is no proxy of ours is the client, whatever it claims', () => {
   assert.equal(find('203.0.113.7', '198.51.100.1'), '203.0.113.7');
-  assert.equal(new ClientAddress([]).find('10.0.0.1', '198.51.100.1')?.toString(), '10.0.0.1');
+  assert.equal(new ClientAddressResolver([]).find('10.0.0.1', '198.51.100.1')?.toString(), '10.0.0.1');
 });
 
 test('behind proxies the client is the last address that is not one of them', () => {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { AddressPlaces } from '../../../../platform/geoip/address-places.ts';
+import { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import { createLogger } from '../../../../platform/log/logger.ts';
 import { writeMmdbRecords } from '../../../support/mmdb-file.ts';
 
@@ -17,7 +17,7 @@ const MEXICO = { country: { iso_code: 'MX' } };
 async function load(networks: Parameters<typeof writeMmdbRecords>[1]) {
   writeMmdbRecords(path, networks);
   const log: string[] = [];
-  const places = new AddressPlaces(path, createLogger('api', 'warn', { write: (line: string) => void log.push(line) }));
+  const places = new GeoIpLookup(path, createLogger('api', 'warn', { write: (line: string) => void log.push(line) }));
   await places.refresh();
   return { places, log };
 }
@@ -53,7 +53,7 @@ test('an IPv6-only file is read, with a warning about IPv4', async () => {
 
 test('a file without countries is refused, naming the fields it has', async () => {
   const { places, log } = await load({ '203.0.113.0/24': { autonomous_system_number: 64_500 } });
-  assert.equal(places.isKnown, false);
+  assert.equal(places.isLoaded, false);
   assert.match(log.join(''), /no country codes.*autonomous_system_number/);
 });
 

@@ -5,30 +5,30 @@ import type { Logger } from '../log/logger.ts';
 import {
   GEOIP_FIX,
   parseGeoIpDatabase,
-  UNKNOWN_PLACE,
-  type AddressPlace,
+  UNKNOWN_LOCATION,
+  type GeoIpLocation,
   type GeoIpDatabase,
 } from './geoip-database.ts';
 
-/** Countries and cities of addresses by a MaxMind DB file, which is read again when it has changed. */
-export class AddressPlaces {
+/** Looks up the country and city of IP addresses in a MaxMind DB file, which is reloaded when it changes. */
+export class GeoIpLookup {
   readonly #path: string | undefined;
   readonly #log: Logger;
   #database: GeoIpDatabase | undefined;
   #version = '';
 
-  /** @param path undefined for none: then all is unknown */
+  /** @param path the .mmdb file; without one, every location is unknown */
   constructor(path: string | undefined, log: Logger) {
     this.#path = path;
     this.#log = log;
   }
 
-  /** Whether anything is known. */
-  get isKnown(): boolean {
+  /** Whether a database is loaded. */
+  get isLoaded(): boolean {
     return this.#database !== undefined;
   }
 
-  /** To be called now and then. A file that cannot be read leaves what is known. */
+  /** Call periodically. If the file cannot be read, the previous database stays in use. */
   async refresh(): Promise<void> {
     if (this.#path === undefined) return;
     const file = await stat(this.#path).catch(() => undefined);
@@ -40,7 +40,7 @@ export class AddressPlaces {
       reject(`cannot be read (${explainUnreadable(error)})`),
     );
     if (!parsed.ok) {
-      const effect = this.isKnown ? 'the previous file stays in use' : 'country blocks have no effect';
+      const effect = this.isLoaded ? 'the previous file stays in use' : 'country blocks have no effect';
       this.#log.error({ path }, `the GeoIP file ${parsed.error}, so ${effect}: ${GEOIP_FIX}`);
       return;
     }
@@ -50,9 +50,9 @@ export class AddressPlaces {
     else this.#log.warn({ path, type }, `the GeoIP file ${warning}: ${GEOIP_FIX}`);
   }
 
-  /** @param source an address, or the network that it counts as */
-  find(source: string | null): AddressPlace {
-    if (source === null || this.#database === undefined) return UNKNOWN_PLACE;
+  /** @param source an IP address, or an IPv6 /64 prefix */
+  find(source: string | null): GeoIpLocation {
+    if (source === null || this.#database === undefined) return UNKNOWN_LOCATION;
     return this.#database.find(source.split('/')[0] ?? '');
   }
 }

@@ -2,34 +2,35 @@ import { randomUUID } from 'node:crypto';
 import { connect } from 'mqtt';
 import { brokerAddress } from './broker-address.ts';
 
-export type BrokerAnswer =
+export type BrokerProbeResult =
   | { readonly is: 'connected' }
-  /** It answers, and does not let this login in. */
+  /** The broker is reachable but rejects the login. */
   | { readonly is: 'refused'; readonly why: string }
   | { readonly is: 'away'; readonly why: string };
 
-/** CONNACK reason codes of MQTT 5 that are about who connects: bad user name or password, not authorized, banned. */
-const REFUSALS = [0x86, 0x87, 0x8a];
+/** MQTT 5 CONNACK reason codes for a rejected login: bad username or password, not authorised, banned. */
+const LOGIN_REJECTION_CODES = [0x86, 0x87, 0x8a];
 
-/** Connects with a session of its own, which ends at once. */
-export async function tryBroker(url: string, withinMs: number): Promise<BrokerAnswer> {
+/** Tests the broker with a short-lived connection and a clean session. */
+export async function probeBroker(url: string, timeoutMs: number): Promise<BrokerProbeResult> {
   const client = connect({
     ...brokerAddress(url),
     clientId: `_telltale-try-${randomUUID()}`,
     protocolVersion: 5,
     clean: true,
     reconnectPeriod: 0,
-    connectTimeout: withinMs,
+    connectTimeout: timeoutMs,
   });
   let why = 'the connection was closed';
   try {
-    return await new Promise<BrokerAnswer>((resolve) => {
-      const timer = setTimeout(() => resolve({ is: 'away', why: `no answer within ${withinMs / 1000} s` }), withinMs);
+    return await new Promise<BrokerProbeResult>((resolve) => {
+      const timer = setTimeout(() => resolve({ is: 'away', why: `no answer within ${timeoutMs / 1000} s` }), timeoutMs);
       timer.unref();
       client.once('connect', () => resolve({ is: 'connected' }));
       client.on('error', (error) => {
         why = error.message === '' && 'code' in error ? String(error.code) : error.message;
-        if ('code' in error && REFUSALS.some((code) => code === error.code)) resolve({ is: 'refused', why });
+        if ('code' in error && LOGIN_REJECTION_CODES.some((code) => code === error.code))
+          resolve({ is: 'refused', why });
       });
       client.once('close', () => resolve({ is: 'away', why }));
     });
