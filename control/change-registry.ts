@@ -35,7 +35,7 @@ export async function changeRegistry<T>(
     const registryVersion = await (revokesAccess ? bumpTrustVersion(client) : bumpRegistryVersion(client));
     const changed = await change(client, registryVersion);
     if (!changed.ok) return changed;
-    const { result, facts } = changed.value;
-    return accept({ result: { result, registryVersion }, facts });
+    const { result, audit } = changed.value;
+    return accept({ result: { result, registryVersion }, audit });
   });
 }

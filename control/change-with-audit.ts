@@ -9,7 +9,7 @@ import type { Outcome, OperationError } from './outcome.ts';
 export interface AuditedChange<T> {
   readonly result: T;
   /** Audit events for everything that changed; empty only if nothing did. */
-  readonly facts: readonly AuditEvent[];
+  readonly audit: readonly AuditEvent[];
 }
 
 /**
@@ -28,7 +28,7 @@ export async function changeWithAudit<T>(
     return await inTransaction(database, async (client) => {
       const changed = await change(client);
       if (!changed.ok) throw new RollbackError(changed.error);
-      await appendAudit(client, actor, changed.value.facts);
+      await appendAudit(client, actor, changed.value.audit);
       return accept(changed.value.result);
     });
   } catch (error) {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { accept } from '../core/result.ts';
-import { rejectWith, type Outcome } from './outcome.ts';
+import { type Outcome, rejectField } from './outcome.ts';
 
 /** Encodes a sort key as an opaque pagination cursor. */
 export function encodePageCursor(sortKey: readonly (string | number)[]): string {
@@ -16,8 +16,7 @@ export function decodePageCursor<T extends z.ZodType>(
   try {
     return accept(schema.parse(JSON.parse(Buffer.from(text, 'base64url').toString())));
   } catch {
-    const detail = 'is not the "next" of a page of this list';
-    return rejectWith('schema-invalid', `after ${detail}`, [{ pointer: '/after', detail }]);
+    return rejectField('after', 'is not the "next" of a page of this list');
   }
 }
 

@@ -33,6 +33,10 @@ export function rejectWith(
   return reject({ code, detail, ...(errors !== undefined && { errors }) });
 }
 
+/** A validation error in one top-level input field. @param detail the message without the field name */
+export const rejectField = (field: string, detail: string) =>
+  rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
+
 /** Validates input against a schema from contracts/operations, so that the API and the CLI report the same errors. */
 export function parseInput<T extends z.ZodType>(schema: T, input: unknown): Outcome<z.output<T>> {
   const parsed = schema.safeParse(input);

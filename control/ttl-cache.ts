@@ -3,22 +3,22 @@ interface CacheEntry<T> {
   readonly readAtMs: number;
 }
 
-const MAX_ENTRIES = 1000;
-
 /** Short-lived cache of promises, so that concurrent callers share one load. Failures are not cached. */
 export class TtlCache<T> {
   readonly #ttlMs: number;
+  readonly #maxEntries: number;
   readonly #entries = new Map<string, CacheEntry<T>>();
 
-  constructor(ttlMs: number) {
+  constructor(ttlMs: number, maxEntries = 1000) {
     this.#ttlMs = ttlMs;
+    this.#maxEntries = maxEntries;
   }
 
   async get(key: string, load: () => Promise<T>): Promise<T> {
     const nowMs = performance.now();
     const entry = this.#entries.get(key);
     if (entry !== undefined && nowMs - entry.readAtMs < this.#ttlMs) return await entry.value;
-    if (this.#entries.size >= MAX_ENTRIES) this.#entries.clear();
+    if (this.#entries.size >= this.#maxEntries) this.#entries.clear();
     const value = load();
     this.#entries.set(key, { value, readAtMs: nowMs });
     try {
@@ -27,5 +27,9 @@ export class TtlCache<T> {
       if (this.#entries.get(key)?.value === value) this.#entries.delete(key);
       throw error;
     }
+  }
+
+  invalidate(key: string): void {
+    this.#entries.delete(key);
   }
 }

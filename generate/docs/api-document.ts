@@ -9,7 +9,7 @@ import { addPackRoutes } from '../../services/api/fleet/pack-routes.ts';
 import { serveOpenApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
 import { Operations } from '../../services/api/http/operation.ts';
-import { addQueueRoutes } from '../../services/api/system/jobs/queue-routes.ts';
+import { addQueueRoutes } from '../../services/api/system/jobs/queue-pages.ts';
 import { addUnsubscribeRoutes } from '../../services/api/notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from '../../services/api/notifications/notification-routes.ts';
 import { addPublicRoutes } from '../../services/api/notifications/public/public-routes.ts';

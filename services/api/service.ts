@@ -43,8 +43,7 @@ import { serveHealthChecks } from './http/health-checks.ts';
 import { Operations } from './http/operation.ts';
 import { addSecurityHeaders } from './http/security-headers.ts';
 import { BroadcasterAuthCheck } from './system/alert-access.ts';
-import { openQueuesCookie, serveQueueDashboard } from './system/jobs/queue-pages.ts';
-import { addQueueRoutes } from './system/jobs/queue-routes.ts';
+import { openQueuesCookie, serveQueueDashboard, addQueueRoutes } from './system/jobs/queue-pages.ts';
 import { createApiMetrics, observeDatabase, observeRequests, registerApiGauges } from './metrics.ts';
 import { addUnsubscribeRoutes } from './notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from './notifications/notification-routes.ts';
@@ -54,8 +53,7 @@ import { addResourceRoutes } from './resources.ts';
 import { OidcProvider } from './identity/sessions/provider.ts';
 import { ProviderFlow } from './identity/sessions/provider-flow.ts';
 import { addProviderRoutes } from './identity/sessions/provider-routes.ts';
-import { openSessionCookie } from './identity/sessions/session-cookie.ts';
-import { addSessionRoutes } from './identity/sessions/session-routes.ts';
+import { openSessionCookie, addSessionRoutes } from './identity/sessions/session-routes.ts';
 import { startTrafficControl } from './security/traffic/traffic-control.ts';
 import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
 
@@ -131,7 +129,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   observeRequests(server, metrics);
   await serveOpenApi(server);
   const access: AuthenticationOptions = {
-    ...{ stores, tokens, rights: permissions, addressOf: ({ raw }) => addressOf(raw) },
+    ...{ stores, tokens, permissions, addressOf: ({ raw }) => addressOf(raw) },
     adminsNeedTwoFactors: isExposed(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
   const operations = new Operations(server, traffic.guard.limited(createAuthentication(access)));
@@ -145,7 +143,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     addressOf: ({ raw }: Pick<FastifyRequest, 'raw'>) => addressOf(raw),
   };
   const providerMaxAgeS = config.TELLTALE_API_OIDC_SESSION_MAX_AGE_S;
-  addSessionRoutes(operations, { ...identityOptions, tokens, rights: permissions, cookie, attempts, providerMaxAgeS });
+  addSessionRoutes(operations, { ...identityOptions, tokens, permissions, cookie, attempts, providerMaxAgeS });
   const flow =
     provider &&
     new ProviderFlow({
@@ -156,11 +154,11 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
       publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl),
     });
   if (flow !== undefined) addProviderRoutes(server, { ...identityOptions, flow, log });
-  addProfileRoutes(operations, stores, { attempts, rights: permissions });
+  addProfileRoutes(operations, stores, { attempts, permissions });
   addSsoRoutes(operations, { ...identityOptions, flow, attempts });
   addAccountRoutes(operations, stores);
-  addTrafficRoutes(operations, { stores, rights: permissions, places: traffic.places });
-  addSecondFactorRoutes(operations, stores, { attempts, rights: permissions });
+  addTrafficRoutes(operations, { stores, permissions, places: traffic.places });
+  addSecondFactorRoutes(operations, stores, { attempts, permissions });
   addAlertRoutes(operations, stores, {
     sender: config.TELLTALE_API_CAP_SENDER,
     senderName: config.TELLTALE_API_CAP_SENDER_NAME,
@@ -197,7 +195,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
         signServiceRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_PATH, forwardedFor })),
     explainDenial: (request) => explainDenial(request) ?? traffic.guard.checkConnection(sourceOf({ raw: request })),
     findPermissions: async ({ session }) =>
-      await permissions.find(session, async () => await findSessionPermissions(stores, session)),
+      await permissions.get(session, async () => await findSessionPermissions(stores, session)),
   });
   resources.defer('subscribers', () => relay.close());
   relay.listenTo(server.server);

@@ -1,5 +1,5 @@
 import type { Token } from '../../../contracts/api/tokens.ts';
-import { listTokens } from '../../../control/identity/tokens/find-tokens.ts';
+import { listTokens } from '../../../control/identity/tokens/stored-token.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions, printConfirmation } from '../../output/print.ts';

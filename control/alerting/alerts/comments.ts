@@ -47,7 +47,7 @@ export async function addComment(
     const after = { comment: added.id, text };
     return accept({
       result: describe(added),
-      facts: [{ action: 'alert.comment', subject: `alert:${alertId}`, before: null, after }],
+      audit: [{ action: 'alert.comment', subject: `alert:${alertId}`, before: null, after }],
     });
   });
 }

@@ -3,7 +3,7 @@ import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
 import { openTimeZone } from '../../../core/time/local-steps.ts';
 import type { Actor } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { type Outcome, rejectField } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { ALERT_FILTER_SQL, alertFilterParams, type AlertSearchFilter } from './alert-filter.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
@@ -23,8 +23,7 @@ export async function countAlertDays(
   { time_zone: timeZone, ...filter }: AlertSearchFilter & { readonly time_zone: string },
 ): Promise<Outcome<AlertDays>> {
   if (openTimeZone(timeZone) === undefined) {
-    const detail = 'is not the name of a time zone, such as Europe/Budapest';
-    return rejectWith('schema-invalid', `time_zone ${detail}`, [{ pointer: '/time_zone', detail }]);
+    return rejectField('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
   }
   await waitForStoredAlerts(stores);
   const { database } = stores;

@@ -4,7 +4,7 @@ import type { AlertNote } from '../../../contracts/operations/alerts.ts';
 import { accept } from '../../../core/result.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { filterActiveRecords, loadAlertRecords } from './alert-records.ts';
 import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
@@ -39,8 +39,7 @@ export async function acknowledgeAlert(
     return await applyOperatorAction(stores, actor, alertId, { kind: 'updated', note }, expectedVersion);
   const untilMs = Date.parse(until);
   if (untilMs <= Date.now()) {
-    const detail = 'is in the past: choose a later time';
-    return rejectWith('schema-invalid', `until ${detail}`, [{ pointer: '/until', detail }]);
+    return rejectField('until', 'is in the past: choose a later time');
   }
   return await applyOperatorAction(
     stores,
@@ -95,7 +94,7 @@ async function applyOperatorAction(
   if (expectedVersion !== undefined && expectedVersion !== version) {
     return rejectWith(
       'version-mismatch',
-      `${alertId} has changed: version ${expectedVersion} was seen, and it is ${version}`,
+      `${alertId} has changed: expected version ${expectedVersion}, found ${version}`,
     );
   }
   const { via, from, role } = actor;

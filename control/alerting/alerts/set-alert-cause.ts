@@ -24,17 +24,17 @@ export async function setAlertCause(
       alertId,
     ]);
     const before = rows[0]?.cause ?? null;
-    if (before === cause) return accept({ result: undefined, facts: [] });
+    if (before === cause) return accept({ result: undefined, audit: [] });
     await client.query(
       `UPDATE alerts SET cause = $2, cause_by = $3, cause_at = CASE WHEN $2::text IS NOT NULL THEN now() END WHERE id = $1`,
       [alertId, cause, cause === null ? null : authorNameOf(actor)],
     );
-    const fact = {
+    const event = {
       action: 'alert.explain',
       subject: `alert:${alertId}`,
       before: { cause: before },
       after: { cause },
     } as const;
-    return accept({ result: undefined, facts: [fact] });
+    return accept({ result: undefined, audit: [event] });
   });
 }

@@ -32,7 +32,7 @@ export async function addPlace(
     );
     return accept({
       result: describeNamedPlace({ id, name: input.name, position: input }),
-      facts: [{ action: 'place.add', subject: `place:${id}`, before: null, after: { ...input } }],
+      audit: [{ action: 'place.add', subject: `place:${id}`, before: null, after: { ...input } }],
     });
   });
 }
@@ -55,7 +55,7 @@ export async function changePlace(
     const changed = diffFields(toInput(place), input);
     return accept({
       result: describeNamedPlace({ id, name: input.name, position: input }),
-      facts: changed === undefined ? [] : [{ action: 'place.change', subject: `place:${id}`, ...changed }],
+      audit: changed === undefined ? [] : [{ action: 'place.change', subject: `place:${id}`, ...changed }],
     });
   });
 }
@@ -71,7 +71,7 @@ export async function deletePlace(
     await client.query('DELETE FROM places WHERE id = $1', [id]);
     return accept({
       result: describeNamedPlace(place),
-      facts: [{ action: 'place.delete', subject: `place:${id}`, before: toInput(place), after: null }],
+      audit: [{ action: 'place.delete', subject: `place:${id}`, before: toInput(place), after: null }],
     });
   });
 }

@@ -47,7 +47,7 @@ export async function applyRules(
       const error = await checkRuleScope(client, actor, rule);
       if (error !== undefined) return { ok: false, error };
     }
-    const facts = await writeRules(client, actor, rules, version, expectedVersions);
-    return facts.ok ? accept({ result: { applied: rules.map(({ id }) => id), warnings }, facts: facts.value }) : facts;
+    const audit = await writeRules(client, actor, rules, version, expectedVersions);
+    return audit.ok ? accept({ result: { applied: rules.map(({ id }) => id), warnings }, audit: audit.value }) : audit;
   });
 }

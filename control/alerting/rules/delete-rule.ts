@@ -49,7 +49,7 @@ export async function deleteRule(
     const { version, definition } = rule.value;
     return accept({
       result: { rule: id, cancelled: before },
-      facts: [{ action: 'rule.delete', subject: subjectOfRule(id), before: { version, ...definition }, after: null }],
+      audit: [{ action: 'rule.delete', subject: subjectOfRule(id), before: { version, ...definition }, after: null }],
     });
   });
 }

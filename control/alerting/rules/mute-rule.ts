@@ -74,7 +74,7 @@ async function changeMutes(
     if (!changed.success) {
       return rejectWith('schema-invalid', `the rule ${id} would become invalid: ${z.prettifyError(changed.error)}`);
     }
-    const facts = await writeRules(client, actor, [changed.data], registryVersion);
-    return facts.ok ? accept({ result, facts: facts.value }) : facts;
+    const audit = await writeRules(client, actor, [changed.data], registryVersion);
+    return audit.ok ? accept({ result, audit: audit.value }) : audit;
   });
 }

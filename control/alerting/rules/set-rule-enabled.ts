@@ -24,11 +24,11 @@ export async function setRuleEnabled(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRuleForUpdate(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
-    if (rule.value.enabled === enabled) return accept({ result: {}, facts: [] });
+    if (rule.value.enabled === enabled) return accept({ result: {}, audit: [] });
     const next = { ...rule.value, version: rule.value.version + 1, enabled };
     await writeNext(client, next, registryVersion);
-    const facts: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];
-    return accept({ result: {}, facts });
+    const audit: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];
+    return accept({ result: {}, audit });
   });
 }
 

@@ -59,7 +59,7 @@ export function checkRuleVersion(
 ): OperationError | undefined {
   if (expectedVersion === undefined || expectedVersion === version) return undefined;
   if (expectedVersion === 0) return rejectWith('rule-exists', `the rule ${id} already exists: choose another id`).error;
-  const detail = `the rule ${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${version}`;
+  const detail = `the rule ${id} was changed by someone else: expected version ${expectedVersion}, found ${version}`;
   return rejectWith('version-mismatch', detail).error;
 }
 

@@ -128,7 +128,7 @@ async function findRepairs(map: CoverageMap, voters: readonly CoverageStation[])
   const repairs: CoverageReport['repairs'] = [];
   for (const voter of voters) {
     // Do not reveal devices outside the caller's zones.
-    if (voter.state === 'online' || !voter.isSeen) continue;
+    if (voter.state === 'online' || !voter.isVisible) continue;
     await letOthers();
     const gain = map.gainOf(voter);
     if (gainScore(gain) === 0) continue;

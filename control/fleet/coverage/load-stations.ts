@@ -7,7 +7,7 @@ import type { DeviceStores } from '../devices/presence.ts';
 export interface CoverageStation extends EligibleStation {
   readonly name: string | null;
   readonly state: DeviceState;
-  readonly isSeen: boolean;
+  readonly isVisible: boolean;
 }
 
 interface StationRow {
@@ -39,9 +39,9 @@ export async function loadCoverageStations(
        AND EXISTS (SELECT 1 FROM metrics m WHERE m.device_id = d.id AND m.name = ANY($1))`,
     [metrics, zones],
   );
-  return rows.map(({ id, name, site, owner, disabled, lat, lon, is_seen: isSeen }) => {
+  return rows.map(({ id, name, site, owner, disabled, lat, lon, is_seen: isVisible }) => {
     const state = fleet.stateOf({ id, disabled });
-    const position = isSeen ? { lat, lon } : coarsenDevicePosition({ lat, lon });
-    return { device: id, name, site, owner, position, state, isSeen };
+    const position = isVisible ? { lat, lon } : coarsenDevicePosition({ lat, lon });
+    return { device: id, name, site, owner, position, state, isVisible };
   });
 }

@@ -39,7 +39,7 @@ export async function rotateApiKey(
     const after = { id: registration.id, others_end_in_s: overlapS };
     return accept({
       result: { device, api_key_id: registration.id, api_key: text, others_end_in_s: overlapS },
-      facts: [{ action: 'api-key.rotate', subject: subjectOfDevice(device), before: null, after }],
+      audit: [{ action: 'api-key.rotate', subject: subjectOfDevice(device), before: null, after }],
     });
   });
 }
@@ -62,7 +62,7 @@ export async function revokeApiKey(
     const [key] = rows;
     if (key === undefined) return rejectWith('not-found', `there is no API key with the id ${id}`);
     const subject = subjectOfDevice(key.device);
-    const fact = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
-    return accept({ result: { api_key_id: id, device: key.device }, facts: key.was_revoked ? [] : [fact] });
+    const event = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
+    return accept({ result: { api_key_id: id, device: key.device }, audit: key.was_revoked ? [] : [event] });
   });
 }

@@ -70,13 +70,13 @@ export async function revokeKey(
     const [key] = rows;
     if (key === undefined) return rejectWith('not-found', `${device} has no key ${keyId}`);
     await touchDevices(client, [device], version);
-    const fact = {
+    const event = {
       action: 'key.revoke',
       subject: subjectOfDevice(device),
       before: { key: keyId },
       after: null,
     } as const;
-    return accept({ result: { device, key_id: keyId }, facts: key.was_revoked ? [] : [fact] });
+    return accept({ result: { device, key_id: keyId }, audit: key.was_revoked ? [] : [event] });
   });
 }
 
@@ -102,6 +102,6 @@ async function writeKey(
   if (tooMany !== undefined) return { ok: false, error: tooMany };
   await touchDevices(client, [device], registryVersion);
   const after = { key: key.id, thumbprint: key.thumbprint, ...auditDetails };
-  const facts = [{ action, subject: subjectOfDevice(device), before: null, after }];
-  return accept({ result: { device, key_id: key.id }, facts });
+  const audit = [{ action, subject: subjectOfDevice(device), before: null, after }];
+  return accept({ result: { device, key_id: key.id }, audit });
 }

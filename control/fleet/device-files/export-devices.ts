@@ -28,8 +28,8 @@ export async function auditDeviceExport(
   format: ExportFormat,
 ): Promise<Outcome<object>> {
   return await changeWithAudit(database, actor, 'viewer', () => {
-    const fact = { action: 'device.export', subject: 'device:*', before: null, after: { format } } as const;
-    return Promise.resolve(accept({ result: {}, facts: [fact] }));
+    const event = { action: 'device.export', subject: 'device:*', before: null, after: { format } } as const;
+    return Promise.resolve(accept({ result: {}, audit: [event] }));
   });
 }
 

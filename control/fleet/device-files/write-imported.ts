@@ -35,13 +35,13 @@ export async function writeImportBatch(
        ON CONFLICT (hash) DO NOTHING RETURNING device_id AS device`,
       [JSON.stringify(pending), expiresAt, registryVersion],
     );
-    const facts = rows.map(({ device }): AuditEvent => {
+    const audit = rows.map(({ device }): AuditEvent => {
       const after = { device, expires_at: expiresAt };
       return { action: 'enrolment-token.add', subject: subjectOfDevice(device), before: null, after };
     });
     return accept({
       result: { changed: registered.value.result.changed.length },
-      facts: [...registered.value.facts, ...facts],
+      audit: [...registered.value.audit, ...audit],
     });
   });
 }

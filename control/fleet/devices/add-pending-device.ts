@@ -40,8 +40,8 @@ export async function addPendingDevice(
     const after = { device: id, expires_at: expiresAt };
     return accept({
       result: { device: id, token, expires_at: expiresAt },
-      facts: [
-        ...registered.value.facts,
+      audit: [
+        ...registered.value.audit,
         { action: 'enrolment-token.add', subject: subjectOfDevice(id), before: null, after } as const,
       ],
     });

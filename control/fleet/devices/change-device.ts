@@ -45,12 +45,12 @@ export async function updateDevice(
     const after = { ...known, ...withoutUndefined(change) };
     const compared = diffFields(known, after);
     const result = { device: id, ...after, version: before.value.version + (compared === undefined ? 0 : 1) };
-    if (compared === undefined) return accept({ result, facts: [] });
+    if (compared === undefined) return accept({ result, audit: [] });
     await updateDevices(client, [{ device: id, ...after }], registryVersion);
     await client.query('UPDATE devices SET report_interval_s = $2 WHERE id = $1', [id, after.report_interval_s]);
     const outside = await checkDevicesInZones(client, actor, [id]);
     if (outside !== undefined) return { ok: false, error: outside };
-    return accept({ result, facts: [{ action: 'device.change', subject: subjectOfDevice(id), ...compared }] });
+    return accept({ result, audit: [{ action: 'device.change', subject: subjectOfDevice(id), ...compared }] });
   });
 }
 
@@ -66,7 +66,7 @@ export async function findDeviceForUpdate(
   if (expectedVersion === undefined || expectedVersion === device.version) return accept(device);
   return rejectWith(
     'version-mismatch',
-    `${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${device.version}`,
+    `${id} was changed by someone else: expected version ${expectedVersion}, found ${device.version}`,
   );
 }
 

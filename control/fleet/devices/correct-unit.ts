@@ -76,7 +76,7 @@ export async function correctMetricUnit(
         stored_before_is_now: archiveName,
         is_back: earlier !== undefined,
       },
-      facts: [{ action: 'metric.correct-unit', subject: subjectOfDevice(device), before, after }],
+      audit: [{ action: 'metric.correct-unit', subject: subjectOfDevice(device), before, after }],
     });
   });
 }

@@ -5,6 +5,8 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { deviceNotFound } from './stored-device.ts';
+import type { DeviceRejections } from '../../../contracts/api/devices.ts';
+import type { DeviceStores } from './presence.ts';
 
 /** Ingest rejections of one device with the same error code. The field names are public; times are ISO 8601. */
 export interface DeviceRejectionSummary {
@@ -33,4 +35,21 @@ export async function listDeviceRejections(
       },
     ),
   );
+}
+
+/** Returns a device's recent ingest rejections and its number of accepted messages. */
+export async function countDeviceRejections(
+  stores: DeviceStores,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<DeviceRejections>> {
+  const rejections = await listDeviceRejections(stores, actor, id);
+  if (!rejections.ok) return rejections;
+  const contact = (await stores.contacts.read()).find(id);
+  return accept({
+    items: rejections.value.map(({ code, detail, count, since, last }) => {
+      return { code, detail, count, first_at: since, last_at: last };
+    }),
+    accepted: contact?.packs ?? null,
+  });
 }

@@ -4,7 +4,7 @@ import type { Readings } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { type Outcome, rejectField } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   chooseResolution,
@@ -92,9 +92,6 @@ export async function loadSeries(
     next: Number.isFinite(nextMs) ? encodePageCursor([resolution, nextMs]) : null,
   });
 }
-
-const rejectField = (field: string, detail: string) =>
-  rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 
 /** Returns undefined if the device is missing or hidden. Non-numeric metrics are included only if requested by name. */
 async function findMetrics(

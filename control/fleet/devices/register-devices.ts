@@ -110,7 +110,7 @@ export async function writeDeviceRegistrations(
     device: after.device,
     members: Object.keys(compared.after),
   }));
-  const facts: readonly AuditEvent[] = [
+  const audit: readonly AuditEvent[] = [
     ...added.map((device) => addedEvent(device)),
     ...changes.map(({ after, compared }) => changedEvent(after.device, compared)),
     ...keys.value,
@@ -118,11 +118,11 @@ export async function writeDeviceRegistrations(
   const placed = devices.filter(
     (device) => device.position !== null && keepsReportedPosition(device, known.get(device.id)),
   );
-  return accept({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, facts });
+  return accept({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, audit });
 }
 
-function addedEvent({ device, ...facts }: DeviceWithAttributes): AuditEvent {
-  return { action: 'device.add', subject: subjectOfDevice(device), before: null, after: facts };
+function addedEvent({ device, ...audit }: DeviceWithAttributes): AuditEvent {
+  return { action: 'device.add', subject: subjectOfDevice(device), before: null, after: audit };
 }
 
 function changedEvent(device: string, compared: Pick<AuditEvent, 'before' | 'after'>): AuditEvent {

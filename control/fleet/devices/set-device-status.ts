@@ -74,12 +74,12 @@ async function setDeviceStatus(
     if (after === undefined) return rejectRetiredDevice(id);
     const isSame = after.disabled === before.disabled && after.retired === before.retired;
     const result = { device: id, version: device.value.version + (isSame ? 0 : 1), ...after };
-    if (isSame) return accept({ result, facts: [] });
+    if (isSame) return accept({ result, audit: [] });
     await client.query(
       `UPDATE devices SET disabled = $2, retired_at = CASE WHEN $3 THEN coalesce(retired_at, now()) END, version = version + 1,
          registry_version = $4 WHERE id = $1`,
       [id, after.disabled, after.retired, registryVersion],
     );
-    return accept({ result, facts: [{ action, subject: subjectOfDevice(id), before, after }] });
+    return accept({ result, audit: [{ action, subject: subjectOfDevice(id), before, after }] });
   });
 }

@@ -50,7 +50,7 @@ export async function issueEnrolmentToken(
     const subject = device === null ? 'device:*' : subjectOfDevice(device);
     return accept({
       result: { token, device, expires_at: expiresAt },
-      facts: [{ action: 'enrolment-token.add', subject, before: null, after }],
+      audit: [{ action: 'enrolment-token.add', subject, before: null, after }],
     });
   });
 }

@@ -50,14 +50,14 @@ export async function executeRegistryRequest(
       request.kind,
       JSON.stringify(outcome),
     ]);
-    if (typeof changed !== 'string') await appendAudit(client, actorOf(request.device), [changed.fact]);
+    if (typeof changed !== 'string') await appendAudit(client, actorOf(request.device), [changed.event]);
     return outcome;
   });
 }
 
 interface Change {
   readonly version: string;
-  readonly fact: AuditEvent;
+  readonly event: AuditEvent;
 }
 
 /** Device attributes that an enrolment token assigns. */
@@ -113,7 +113,7 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
     thumbprint: request.key.thumbprint,
     api_key_id: id,
   };
-  return { version, fact: { action: 'device.enrol', subject: subjectOfDevice(request.device), before: null, after } };
+  return { version, event: { action: 'device.enrol', subject: subjectOfDevice(request.device), before: null, after } };
 }
 
 async function addKey(client: PoolClient, request: KeyRotationEntry): Promise<Change | RequestRejectionCode> {
@@ -134,7 +134,7 @@ async function addKey(client: PoolClient, request: KeyRotationEntry): Promise<Ch
   if ((await checkActiveKeyLimit(client, device)) !== undefined) return 'too-many-keys';
   await touchDevices(client, [device], version);
   const after = { key: request.key.id, thumbprint: request.key.thumbprint, signed_by: signedBy };
-  return { version, fact: { action: 'key.add', subject: subjectOfDevice(device), before: null, after } };
+  return { version, event: { action: 'key.add', subject: subjectOfDevice(device), before: null, after } };
 }
 
 function keyOf({ device, key }: RegistryRequest): { readonly device: string; readonly key: DeviceKeyRegistration } {

@@ -23,7 +23,7 @@ export async function deleteZone(
     const [zone] = rows;
     if (zone === undefined) return zoneNotFound(id);
     if (expectedVersion !== undefined && expectedVersion !== zone.version) {
-      const detail = `the zone ${id} was changed by somebody else: version ${expectedVersion} was seen, and it is ${zone.version}`;
+      const detail = `the zone ${id} was changed by someone else: expected version ${expectedVersion}, found ${zone.version}`;
       return rejectWith('version-mismatch', detail);
     }
     const { rows: rules } = await client.query<{ id: string }>(
@@ -39,7 +39,7 @@ export async function deleteZone(
     }
     return accept({
       result: { zone: id },
-      facts: [{ action: 'zone.delete', subject: `zone:${id}`, before: { ...zone }, after: null }],
+      audit: [{ action: 'zone.delete', subject: `zone:${id}`, before: { ...zone }, after: null }],
     });
   });
 }

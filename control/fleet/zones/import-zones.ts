@@ -99,7 +99,7 @@ export async function importZones(
     for (const { id } of zones) {
       const [version, expected] = [before.get(id)?.version ?? 0, expectedVersions?.get(id)];
       if (expected === undefined || expected === version) continue;
-      const detail = `the zone ${id} was changed by somebody else: version ${expected} was seen, and it is ${version}`;
+      const detail = `the zone ${id} was changed by someone else: expected version ${expected}, found ${version}`;
       return rejectWith('version-mismatch', detail);
     }
     await client.query(
@@ -113,8 +113,8 @@ export async function importZones(
     );
     const after = await loadAuditSummaries(client, drawn[0] ?? []);
     const changes = [...rows.flatMap(describeChanges), ...moved.rows.map(describeMove)];
-    const facts = [...after].flatMap(([id, zone]) => auditEventsOf(id, before.get(id), zone));
-    return accept({ result: { imported: zones.map(({ id }) => id), changes }, facts });
+    const audit = [...after].flatMap(([id, zone]) => auditEventsOf(id, before.get(id), zone));
+    return accept({ result: { imported: zones.map(({ id }) => id), changes }, audit });
   });
 }
 

@@ -12,7 +12,8 @@ import {
   subjectOfAccount,
   type AccountStores,
 } from './stored-account.ts';
-import { SENDS_ACCOUNT_EMAIL } from './account-mail-channels.ts';
+import { IS_SHARED_EMAIL_CHANNEL } from '../../notifications/channels/channel-scope.ts';
+import type { DatabaseStore } from '../../stores.ts';
 
 type AccountEmailKind = 'invitation' | 'recovery' | 'new-country' | 'confirm-email' | 'email-change';
 
@@ -43,7 +44,7 @@ export async function sendInvitationEmail(
         'no-mail',
         'there is no shared email channel for sign-in links: a global admin has to add or confirm one',
       );
-    return accept({ result: { delivery }, facts: [auditEventOf(handle, 'invitation')] });
+    return accept({ result: { delivery }, audit: [auditEventOf(handle, 'invitation')] });
   });
 }
 
@@ -57,7 +58,7 @@ export async function sendPasswordResetEmail({ database, keyRing }: AccountStore
         : await queueAccountEmail(client, account.id, { mail: 'recovery' });
     return accept({
       result: null,
-      facts: account === undefined || delivery === undefined ? [] : [auditEventOf(account.handle, 'recovery')],
+      audit: account === undefined || delivery === undefined ? [] : [auditEventOf(account.handle, 'recovery')],
     });
   });
 }
@@ -85,4 +86,12 @@ export async function queueAccountEmail(
     [randomUUID(), `account:${accountId}`, JSON.stringify(about), about.mail],
   );
   return rows[0]?.id;
+}
+
+/** SQL condition for the channels that may carry sign-in and confirmation links. */
+export const SENDS_ACCOUNT_EMAIL = `${IS_SHARED_EMAIL_CHANNEL} AND NOT needs_review`;
+
+export async function canSendAccountEmail({ database }: DatabaseStore): Promise<boolean> {
+  const { rowCount } = await database.query(`SELECT FROM channels WHERE ${SENDS_ACCOUNT_EMAIL} LIMIT 1`);
+  return rowCount !== 0;
 }

@@ -1,6 +1,8 @@
 import type { PoolClient } from 'pg';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
 import type { AccountRecord } from './stored-account.ts';
+import type { Actor } from '../../actor.ts';
+import { coversZones } from '../../zone-scope.ts';
 
 /** The account columns that determine its permissions. */
 export interface AccountPermissions {
@@ -35,4 +37,13 @@ export async function checkZonesExist(
   if (rows.length === 0) return { ok: true, value: undefined };
   const detail = `there is no zone ${rows.map(({ id }) => id).join(', ')}`;
   return rejectWith('schema-invalid', detail, [{ pointer: '/zones', detail }]);
+}
+
+/** A zone-limited actor may grant access only to a subset of their own zones. */
+export function checkZonesGrantable(
+  { name, zones: own }: Actor,
+  zones: readonly string[] | null,
+): OperationError | undefined {
+  if (coversZones(own, zones)) return undefined;
+  return rejectWith('forbidden', `this is outside the zones of ${name}`).error;
 }

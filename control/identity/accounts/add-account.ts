@@ -4,8 +4,7 @@ import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { checkZonesExist } from './account-permissions.ts';
-import { checkZonesGrantable } from './refuse-wider.ts';
+import { checkZonesExist, checkZonesGrantable } from './account-permissions.ts';
 import {
   findAccountBy,
   sealEmail,
@@ -42,7 +41,7 @@ export async function addAccount(
     const after = { name, email, role, zones };
     return accept({
       result,
-      facts: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after }],
+      audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after }],
     });
   });
 }

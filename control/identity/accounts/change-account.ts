@@ -7,8 +7,7 @@ import { withdrawExcessInvitations } from '../invitations/change-invitations.ts'
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { removeIdentities } from '../sso/stored-identity.ts';
-import { checkZonesExist, checkAdminRemains, permissionsOf } from './account-permissions.ts';
-import { checkZonesGrantable } from './refuse-wider.ts';
+import { checkZonesExist, checkAdminRemains, permissionsOf, checkZonesGrantable } from './account-permissions.ts';
 import {
   findAccountBy,
   findAccountInScope,
@@ -43,7 +42,7 @@ export async function changeAccount(
     const before = await findAccountInScope(client, keyRing, actor, handle);
     if (before === undefined) return accountNotFound(handle);
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
-      const detail = `${handle} was changed by somebody else: version ${expectedVersion} was seen, and it is ${before.version}`;
+      const detail = `${handle} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
       return rejectWith('version-mismatch', detail);
     }
     const { zones: wanted = [] } = change;
@@ -67,7 +66,7 @@ export async function changeAccount(
       ...(change.email !== undefined && { pending_email: null }),
     };
     const compared = diffFields(current, after);
-    if (compared === undefined) return accept({ result: before, facts: [] });
+    if (compared === undefined) return accept({ result: before, audit: [] });
     if (change.email !== undefined) {
       const written = await writeEmail(client, keyRing, before, change.email);
       if (!written.ok) return written;
@@ -93,7 +92,7 @@ export async function changeAccount(
       areRightsChanged && hasRole(before, 'admin') ? await withdrawExcessInvitations(client, before.id) : [];
     return accept({
       result,
-      facts: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],
+      audit: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],
     });
   });
 }

@@ -40,7 +40,7 @@ export async function changeOwnEmail(
     if (email === null || email === account.email) {
       const written = await writeEmail(client, keyRing, account, email);
       if (!written.ok) return written;
-      return accept({ result: { confirmation_sent: false }, facts: await recordChange(client, account, 'email') });
+      return accept({ result: { confirmation_sent: false }, audit: await recordChange(client, account, 'email') });
     }
     const mail = await writePendingEmail(client, keyRing, account, email);
     if (mail === 'rate-limited') {
@@ -52,7 +52,7 @@ export async function changeOwnEmail(
     if (!isResend && account.email !== null) await queueAccountEmail(client, account.id, { mail: 'email-change' });
     return accept({
       result: { confirmation_sent: mail === 'queued' },
-      facts: await recordChange(client, account, 'pending_email'),
+      audit: await recordChange(client, account, 'pending_email'),
     });
   });
 }
@@ -78,7 +78,7 @@ export async function confirmOwnEmail(
       return rejectWith('schema-invalid', detail, [{ pointer: '/code', detail }]);
     }
     const written = await writeEmail(client, keyRing, account, email);
-    return written.ok ? accept({ result: null, facts: await recordChange(client, account, 'email') }) : written;
+    return written.ok ? accept({ result: null, audit: await recordChange(client, account, 'email') }) : written;
   });
 }
 

@@ -38,7 +38,7 @@ export async function createSignInLink(
     const after = { expires_at: expiresAt };
     return accept({
       result: { code, handle, expires_at: expiresAt },
-      facts: [{ action: 'account.link', subject: subjectOfAccount(handle), before: null, after }],
+      audit: [{ action: 'account.link', subject: subjectOfAccount(handle), before: null, after }],
     });
   });
 }

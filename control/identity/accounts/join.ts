@@ -34,7 +34,7 @@ export async function signUp(
     if (!added.ok) return added;
     const account = added.value.result;
     if (email !== undefined) await writePendingEmail(client, keyRing, account, email);
-    const { result, facts } = await openSession(client, account, source, 'password');
-    return accept({ result, facts: [...added.value.facts, ...facts] });
+    const { result, audit } = await openSession(client, account, source, 'password');
+    return accept({ result, audit: [...added.value.audit, ...audit] });
   });
 }

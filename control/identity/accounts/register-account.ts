@@ -76,7 +76,7 @@ export async function registerAccount(
   if (rowCount === 0) return usernameTaken(handle);
   return accept({
     result: await lockAccount(client, keyRing, id),
-    facts: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after: { name, ...grant } }],
+    audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after: { name, ...grant } }],
   });
 }
 

@@ -54,7 +54,7 @@ export async function setOwnPassword(
     const fields = { password: null };
     return accept({
       result: ended.map(({ id }) => id),
-      facts: [{ action: 'account.password', subject: subjectOfAccount(account.handle), before: fields, after: fields }],
+      audit: [{ action: 'account.password', subject: subjectOfAccount(account.handle), before: fields, after: fields }],
     });
   });
 }

@@ -2,9 +2,8 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { Invitation } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
-import { checkZonesExist } from '../accounts/account-permissions.ts';
+import { checkZonesExist, checkZonesGrantable } from '../accounts/account-permissions.ts';
 import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
-import { checkZonesGrantable } from '../accounts/refuse-wider.ts';
 import type { Actor, Role } from '../../actor.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -44,7 +43,7 @@ export async function addInvitation(
     if (invitation === undefined) throw new Error('the inserted invitation is missing');
     return accept({
       result: { invitation, code },
-      facts: [{ action: 'invitation.add', subject: subjectOf(id), before: null, after: { role, zones } }],
+      audit: [{ action: 'invitation.add', subject: subjectOf(id), before: null, after: { role, zones } }],
     });
   });
 }
@@ -64,7 +63,7 @@ export async function withdrawInvitation(
     if (before === undefined) return rejectWith('not-found', `there is no invitation ${id}`);
     return accept({
       result: undefined,
-      facts: [{ action: 'invitation.withdraw', subject: subjectOf(id), before, after: null }],
+      audit: [{ action: 'invitation.withdraw', subject: subjectOf(id), before, after: null }],
     });
   });
 }

@@ -123,8 +123,8 @@ async function changeOwn<T>(
     const changed = await change(client, account);
     if (!changed.ok) return changed;
     const subject = subjectOfAccount(handle);
-    const fact = { action: 'account.second-factor', subject, before: null, after: { what } } as const;
-    return accept({ result: changed.value, facts: [fact] });
+    const event = { action: 'account.second-factor', subject, before: null, after: { what } } as const;
+    return accept({ result: changed.value, audit: [event] });
   });
 }
 

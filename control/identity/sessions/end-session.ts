@@ -23,7 +23,7 @@ export async function endSessions(
     );
     return accept({
       result: rows.length,
-      facts: rows.map(({ id: session }) => ({
+      audit: rows.map(({ id: session }) => ({
         action: 'session.end' as const,
         subject: subjectOfAccount(handle),
         before: { session },

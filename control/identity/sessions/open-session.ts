@@ -55,7 +55,7 @@ export async function openSession(
   account: AccountRecord,
   source: SignInSource,
   method: SignInMethod,
-): Promise<{ readonly result: OpenedSession; readonly facts: readonly AuditEvent[] }> {
+): Promise<{ readonly result: OpenedSession; readonly audit: readonly AuditEvent[] }> {
   const session = randomUUID();
   const maxAgeS = method === 'provider' ? (source.providerMaxAgeS ?? DEFAULT_PROVIDER_SESSION_MAX_AGE_S) : null;
   // Clean up long-expired sessions.
@@ -69,6 +69,6 @@ export async function openSession(
   const after = { session, client: source.client, ...signInAuditFields(method) };
   return {
     result: { session, generation: 0, client: source.client, account },
-    facts: [{ action: 'session.open', subject: subjectOfAccount(account.handle), before: null, after }],
+    audit: [{ action: 'session.open', subject: subjectOfAccount(account.handle), before: null, after }],
   };
 }

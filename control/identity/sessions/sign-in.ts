@@ -106,17 +106,17 @@ async function proceed(
   { has_second_factor: hasSecondFactor }: FactorRow,
 ): Promise<AuditedChange<SignInResult>> {
   if (!hasSecondFactor) {
-    const { result, facts } = await openSession(client, account, source, by);
-    return { result: { opened: result }, facts };
+    const { result, audit } = await openSession(client, account, source, by);
+    return { result: { opened: result }, audit };
   }
   const subject = subjectOfAccount(account.handle);
-  const fact = {
+  const event = {
     action: 'session.begin',
     subject,
     before: null,
     after: { client: source.client, ...signInAuditFields(by) },
   } as const;
-  return { result: { pending: { account: account.id, by } }, facts: [fact] };
+  return { result: { pending: { account: account.id, by } }, audit: [event] };
 }
 
 /** Completes a pending sign-in with a TOTP or recovery code. */

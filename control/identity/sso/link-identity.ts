@@ -13,7 +13,7 @@ export async function linkOwnIdentity(stores: AccountStores, actor: Actor, ident
   if (!own.ok) return own;
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
     const added = await addIdentity(client, own.value, identity);
-    return added.ok ? accept({ result: null, facts: added.value }) : added;
+    return added.ok ? accept({ result: null, audit: added.value }) : added;
   });
 }
 
@@ -35,7 +35,7 @@ export async function unlinkOwnIdentity(
     const change = { before: { sso: true }, after: { sso: false } };
     return accept({
       result: null,
-      facts: [{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }],
+      audit: [{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }],
     });
   });
 }

@@ -43,13 +43,13 @@ export async function signInByIdentity(
       ? resolveAccount(client, keyRing, identity, maySignUp)
       : register(client, keyRing, identity, registration));
     if (!resolved.ok) return resolved;
-    const { result: account, facts } = resolved.value;
+    const { result: account, audit } = resolved.value;
     if (account.disabled) return rejectWith('account-disabled', `${account.handle} is disabled`);
     const linked = await addIdentity(client, account, identity);
     if (!linked.ok) return linked;
     const { code } = await insertSignInLink(client, account.id, { method: 'provider', ttlS: LINK_TTL_S });
-    const fact = { subject: subjectOfAccount(account.handle), before: null, after: { issuer: identity.issuer } };
-    return accept({ result: code, facts: [...facts, ...linked.value, { action: 'account.link', ...fact }] });
+    const event = { subject: subjectOfAccount(account.handle), before: null, after: { issuer: identity.issuer } };
+    return accept({ result: code, audit: [...audit, ...linked.value, { action: 'account.link', ...event }] });
   });
 }
 
@@ -60,7 +60,7 @@ async function resolveAccount(
   maySignUp: boolean,
 ): Promise<Resolved> {
   const id = await findLinkedAccountId(client, identity);
-  if (id !== undefined) return accept({ result: await lockAccount(client, keyRing, id), facts: [] });
+  if (id !== undefined) return accept({ result: await lockAccount(client, keyRing, id), audit: [] });
   const { email, issuer } = identity;
   const match =
     email?.isVerified === true
@@ -80,7 +80,7 @@ async function resolveAccount(
     match.id,
     issuer,
   ]);
-  if (rowCount === 0) return accept({ result: match, facts: [] });
+  if (rowCount === 0) return accept({ result: match, audit: [] });
   return rejectWith(
     'not-found',
     `${match.handle} has this address but another identity: "telltale accounts set ${match.handle} --no-sso" unlinks it`,

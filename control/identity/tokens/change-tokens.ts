@@ -6,11 +6,10 @@ import { accept } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
 import { accountNotFound } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
 import { roleOfScopes } from '../sessions/find-permissions.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { visibleTokensFilter } from './find-tokens.ts';
-import { selectTokens } from './stored-token.ts';
+import { visibleTokensFilter, selectTokens } from './stored-token.ts';
 import { coversZones } from '../../zone-scope.ts';
 
 export interface AddedToken {
@@ -74,7 +73,7 @@ export async function addToken(
     const after = { name, scopes, zones, account, expires_at: expiresAt };
     return accept({
       result: { token, secret: `ta_${id}_${secret}` },
-      facts: [{ action: 'machine-token.add', subject: subjectOfToken(id), before: null, after }],
+      audit: [{ action: 'machine-token.add', subject: subjectOfToken(id), before: null, after }],
     });
   });
 }
@@ -88,13 +87,9 @@ export async function revokeToken({ database }: DatabaseStore, actor: Actor, id:
     const { name, account } = token;
     return accept({
       result: undefined,
-      facts: [{ action: 'machine-token.revoke', subject: subjectOfToken(id), before: { name, account }, after: null }],
+      audit: [{ action: 'machine-token.revoke', subject: subjectOfToken(id), before: { name, account }, after: null }],
     });
   });
 }
 
 const subjectOfToken = (id: string): string => `machine-token:${id}`;
-
-function rejectField(field: string, detail: string): Outcome<never> {
-  return rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
-}

@@ -48,7 +48,7 @@ export async function addChannel(
     const after = { name, zones, ...auditedFields(configuration) };
     return accept({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
-      facts: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
+      audit: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
     });
   });
 }
@@ -81,7 +81,7 @@ export async function changeChannel(
     if (!locked.ok) return locked;
     const before = locked.value;
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
-      const detail = `${id} was changed by somebody else: expected version ${expectedVersion}, found ${before.version}`;
+      const detail = `${id} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
       return rejectWith('version-mismatch', detail);
     }
     const { configuration: old } = before;
@@ -101,7 +101,7 @@ export async function changeChannel(
       { name, disabled: disabled ?? before.disabled, ...owner, ...auditedFields(next) },
     ];
     const compared = diffFields<AuditedFields>(was, is);
-    if (compared === undefined) return accept({ result: { id, secret: null }, facts: [] });
+    if (compared === undefined) return accept({ result: { id, secret: null }, audit: [] });
     const { settings, sealed } = sealConfiguration(keyRing, id, next);
     // Clear the failure state: it described the old settings.
     await client.query(
@@ -115,7 +115,7 @@ export async function changeChannel(
     );
     return accept({
       result: { id, secret: null },
-      facts: [{ action: 'channel.change', subject: subjectOfChannel(id), ...compared }],
+      audit: [{ action: 'channel.change', subject: subjectOfChannel(id), ...compared }],
     });
   });
 }
@@ -162,7 +162,7 @@ export async function rotateWebhookSecret(
     const after = { overlap_s: overlapS };
     return accept({
       result: { id, secret: fresh.secret },
-      facts: [{ action: 'channel.rotate', subject: subjectOfChannel(id), before: null, after }],
+      audit: [{ action: 'channel.rotate', subject: subjectOfChannel(id), before: null, after }],
     });
   });
 }
@@ -193,7 +193,7 @@ export async function removeChannel(
     const before = { name: channel.name, ...auditedFields(channel.configuration) };
     return accept({
       result: null,
-      facts: [{ action: 'channel.remove', subject: subjectOfChannel(id), before, after: null }],
+      audit: [{ action: 'channel.remove', subject: subjectOfChannel(id), before, after: null }],
     });
   });
 }

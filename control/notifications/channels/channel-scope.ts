@@ -1,7 +1,6 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
-import { checkZonesExist } from '../../identity/accounts/account-permissions.ts';
-import { checkZonesGrantable } from '../../identity/accounts/refuse-wider.ts';
+import { checkZonesExist, checkZonesGrantable } from '../../identity/accounts/account-permissions.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';

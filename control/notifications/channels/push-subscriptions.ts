@@ -71,7 +71,7 @@ export async function addPushTarget(
     if (rowCount === 0) return rejectWith('forbidden', 'this requires a user account, not an API token');
     return accept({
       result: { id },
-      facts: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
+      audit: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
     });
   });
 }
@@ -86,7 +86,7 @@ export async function removePushTarget({ database }: DatabaseStore, actor: Actor
     if (removed === undefined) return rejectWith('not-found', `you have no browser with the id ${id}`);
     return accept({
       result: null,
-      facts: [{ action: 'push.remove', subject: `push:${id}`, before: { ...removed }, after: null }],
+      audit: [{ action: 'push.remove', subject: `push:${id}`, before: { ...removed }, after: null }],
     });
   });
 }

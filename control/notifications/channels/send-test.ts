@@ -38,7 +38,7 @@ export async function sendTestNotification(
     ]);
     return accept({
       result: { delivery },
-      facts: [{ action: 'channel.try', subject: subjectOfChannel(id), before: null, after: { delivery } }],
+      audit: [{ action: 'channel.try', subject: subjectOfChannel(id), before: null, after: { delivery } }],
     });
   });
 }

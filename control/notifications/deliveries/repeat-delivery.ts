@@ -27,7 +27,7 @@ export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: st
     if (rowCount === 0) return rejectWith('delivery-waits', 'the message is already queued');
     return accept({
       result: null,
-      facts: [
+      audit: [
         {
           action: 'delivery.repeat',
           subject: `delivery:${id}`,

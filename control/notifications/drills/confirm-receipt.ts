@@ -55,7 +55,7 @@ export async function confirmDrillReceipt(
     );
     return accept({
       result: confirmation,
-      facts: [
+      audit: [
         {
           action: 'drill.answer',
           subject: subjectOfDrill(participant.drill_id),

@@ -26,7 +26,7 @@ export async function endDrill(stores: DatabaseStore, actor: Actor, id: string):
     ]);
     return accept({
       result: null,
-      facts: [
+      audit: [
         {
           action: 'drill.end',
           subject: subjectOfDrill(id),

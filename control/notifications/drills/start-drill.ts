@@ -7,7 +7,7 @@ import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 
@@ -27,8 +27,7 @@ export async function startDrill(
   const nowMs = Date.now();
   const startsMs = at === undefined ? nowMs : localTimeToUnixMs(at, timeZone);
   if (startsMs < nowMs - 60_000) {
-    const detail = 'is in the past: choose a later time';
-    return rejectWith('schema-invalid', `at ${detail}`, [{ pointer: '/at', detail }]);
+    return rejectField('at', 'is in the past: choose a later time');
   }
   if (!atNight && isNight(startsMs, timeZone)) {
     const detail = `the drill would start at night, between ${NIGHT_FROM_H}:00 and 0${NIGHT_TO_H}:00 (${timeZone}): set at_night, or choose another time`;
@@ -63,7 +62,7 @@ export async function startDrill(
     const after = { name, people: rows.length, starts_at: starts?.toISOString(), channels: usable };
     return accept({
       result: { id },
-      facts: [{ action: 'drill.add', subject: subjectOfDrill(id), before: null, after }],
+      audit: [{ action: 'drill.add', subject: subjectOfDrill(id), before: null, after }],
     });
   });
 }

@@ -5,7 +5,7 @@ import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
+import { rejectWith, type FieldError, type Outcome, rejectField } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { serialiseRouteDefinition, loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
@@ -31,7 +31,7 @@ export async function addRoute(
     if (rowCount === 0) return rejectWith('route-exists', `the route ${id} already exists: choose another id`);
     return accept({
       result: { id, route, reach: actor.zones, disabled: false, version: 1 },
-      facts: [{ action: 'route.add', subject: subjectOfRoute(id), before: null, after: { ...route } }],
+      audit: [{ action: 'route.add', subject: subjectOfRoute(id), before: null, after: { ...route } }],
     });
   });
 }
@@ -56,7 +56,7 @@ export async function changeRoute(
     if (before === undefined) return noSuchRoute(id);
     if (!coversZones(actor.zones, zonesOfRoute(before))) return rejectSharedRoute(id);
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
-      const detail = `${id} was changed by somebody else: expected version ${expectedVersion}, found ${before.version}`;
+      const detail = `${id} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
       return rejectWith('version-mismatch', detail);
     }
     const { route: fields = before.route, disabled = before.disabled } = change;
@@ -66,14 +66,14 @@ export async function changeRoute(
     const reach = change.route === undefined ? before.reach : actor.zones;
     const was: AuditedFields = { ...before.route, disabled: before.disabled };
     const compared = diffFields<AuditedFields>(was, { ...withRemovedAsNull(was, route), disabled });
-    if (compared === undefined) return accept({ result: before, facts: [] });
+    if (compared === undefined) return accept({ result: before, audit: [] });
     await client.query(
       'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, min_intensity = $6, version = version + 1 WHERE id = $1',
       [id, serialiseRouteDefinition(route), reach, disabled, route.all_clear, route.min_intensity ?? null],
     );
     return accept({
       result: { id, route, reach, disabled, version: before.version + 1 },
-      facts: [{ action: 'route.change', subject: subjectOfRoute(id), ...compared }],
+      audit: [{ action: 'route.change', subject: subjectOfRoute(id), ...compared }],
     });
   });
 }
@@ -94,7 +94,7 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
     const before = { ...route.route };
     return accept({
       result: null,
-      facts: [{ action: 'route.remove', subject: subjectOfRoute(id), before, after: null }],
+      audit: [{ action: 'route.remove', subject: subjectOfRoute(id), before, after: null }],
     });
   });
 }
@@ -110,8 +110,7 @@ function withRemovedAsNull(before: AuditedFields, after: Route): AuditedFields {
 /** Rejects unknown channels, users and zones: a typo would otherwise go unnoticed until an alert is missed. */
 async function validateReferences(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
   if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
-    const detail = 'applies only to earthquakes: add quorum to kinds, or remove it';
-    return rejectWith('schema-invalid', `min_intensity ${detail}`, [{ pointer: '/min_intensity', detail }]);
+    return rejectField('min_intensity', 'applies only to earthquakes: add quorum to kinds, or remove it');
   }
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(

@@ -42,8 +42,8 @@ export async function setRouteEmailsEnabled(
     const isChanged = await (isEnabled ? optIn : optOut)(client, route, account);
     const was = { [`mails_to_${handle}`]: !isEnabled };
     const is = { [`mails_to_${handle}`]: isEnabled };
-    const fact = { action: 'route.change', subject: subjectOfRoute(route), before: was, after: is } as const;
-    return accept({ result: null, facts: isChanged ? [fact] : [] });
+    const event = { action: 'route.change', subject: subjectOfRoute(route), before: was, after: is } as const;
+    return accept({ result: null, audit: isChanged ? [event] : [] });
   });
 }
 

@@ -49,7 +49,7 @@ export async function subscribe(
     );
     const [pending = { own: 0, all: 0 }] = rows;
     // Respond as on success, so that the response does not reveal who has subscribed.
-    if (pending.own >= MAX_PENDING_PER_ADDRESS) return accept({ result: null, facts: [] });
+    if (pending.own >= MAX_PENDING_PER_ADDRESS) return accept({ result: null, audit: [] });
     if (pending.all >= MAX_PENDING_PER_HOUR) {
       return {
         ok: false,
@@ -77,7 +77,7 @@ export async function subscribe(
     );
     return accept({
       result: null,
-      facts: [
+      audit: [
         { action: 'subscriber.add', subject: subjectOf(id), before: null, after: { place, radius_km: radiusKm } },
       ],
     });
@@ -111,11 +111,11 @@ export async function confirmSubscription(
     if (id === undefined || subscriber === undefined) return noSuchSubscription();
     const { place, radius_km, minimum, email_hash: hash, was_confirmed: wasConfirmed } = subscriber;
     const result = { place, radius_km, ...(minimum !== null && { min_intensity: minimum }) };
-    if (wasConfirmed) return accept({ result, facts: [] });
+    if (wasConfirmed) return accept({ result, audit: [] });
     await client.query('DELETE FROM subscribers WHERE email_hash = $1 AND id <> $2', [hash, id]);
     return accept({
       result,
-      facts: [{ action: 'subscriber.confirm', subject: subjectOf(id), before: null, after: { place, radius_km } }],
+      audit: [{ action: 'subscriber.confirm', subject: subjectOf(id), before: null, after: { place, radius_km } }],
     });
   });
 }
@@ -134,7 +134,7 @@ export async function endSubscription(
     ]);
     return accept({
       result: null,
-      facts: rows.map((before) => ({ action: 'subscriber.remove', subject: subjectOf(id), before, after: null })),
+      audit: rows.map((before) => ({ action: 'subscriber.remove', subject: subjectOf(id), before, after: null })),
     });
   });
 }

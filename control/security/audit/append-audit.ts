@@ -25,18 +25,18 @@ const LOCK_HEAD = `
  * Appends audit events. Call last in a transaction, because it locks the chain head until the commit. Lock order:
  * registry, then audit.
  */
-export async function appendAudit(client: PoolClient, actor: Actor, facts: readonly AuditEvent[]): Promise<void> {
-  if (facts.length === 0) return;
+export async function appendAudit(client: PoolClient, actor: Actor, audit: readonly AuditEvent[]): Promise<void> {
+  if (audit.length === 0) return;
   const { rows } = await client.query<AuditHead>(LOCK_HEAD);
   const [head] = rows;
   if (head === undefined) throw new Error('INSERT ... RETURNING returned no row');
   if (!head.hasPartition) await createPartition(client, head.month);
   let [seq, hash] = [Number(head.seq), head.hash];
-  const entries = facts.map((fact) => {
+  const entries = audit.map((event) => {
     seq += 1;
-    const entry = formatAuditEntry(seq, head.at, actor, fact);
+    const entry = formatAuditEntry(seq, head.at, actor, event);
     hash = chainHash(hash, entry);
-    return { seq, hash, entry, fact };
+    return { seq, hash, entry, event };
   });
   await client.query(
     `INSERT INTO audit_entries (seq, at, actor, action, subject, entry, hash)
@@ -46,8 +46,8 @@ export async function appendAudit(client: PoolClient, actor: Actor, facts: reado
       head.at,
       actor.name,
       entries.map((each) => each.seq),
-      entries.map((each) => each.fact.action),
-      entries.map((each) => each.fact.subject),
+      entries.map((each) => each.event.action),
+      entries.map((each) => each.event.subject),
       entries.map((each) => each.entry),
       entries.map((each) => each.hash),
     ],

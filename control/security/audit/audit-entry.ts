@@ -93,9 +93,9 @@ export const subjectOfDevice = (device: string): string => `device:${device}`;
 const SENSITIVE_FIELD = /secret|password|token|hash|e_?mail|phone|^api_key$|^url$/;
 
 /** Serialises an entry. Exactly this text is both hashed and stored. */
-export function formatAuditEntry(seq: number, at: string, { name, via, from, role }: Actor, fact: AuditEvent): string {
-  const { action, subject } = fact;
-  const fields = { before: redact(fact.before), after: redact(fact.after) };
+export function formatAuditEntry(seq: number, at: string, { name, via, from, role }: Actor, event: AuditEvent): string {
+  const { action, subject } = event;
+  const fields = { before: redact(event.before), after: redact(event.after) };
   return JSON.stringify({ seq, at, actor: name, via, from, role, action, subject, ...fields });
 }
 

@@ -1,8 +1,9 @@
 import { accept } from '../../../core/result.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
-import type { Outcome } from '../../outcome.ts';
+import { type Outcome, rejectWith } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { AuditAction, AuditedFields } from './audit-entry.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
 
 /** An audit entry as the API and CLI return it. */
 export interface AuditLogEntry {
@@ -45,4 +46,20 @@ export async function listAudit(
     [by ?? null, action ?? null, subject ?? null, before ?? null, limit],
   );
   return accept(rows.map(({ entry }) => JSON.parse(entry) as AuditLogEntry));
+}
+
+/** Like `listAudit`, but also records the read in the audit log. */
+export async function readAudit(
+  stores: DatabaseStore,
+  actor: Actor,
+  filter: AuditFilter,
+): Promise<Outcome<readonly AuditLogEntry[]>> {
+  if (actor.zones !== null) return rejectWith('forbidden', 'the audit log covers all zones, and your account does not');
+  const found = await listAudit(stores, actor, filter);
+  if (!found.ok) return found;
+  const audited = await changeWithAudit(stores.database, actor, 'admin', () => {
+    const event = { action: 'audit.read', subject: 'audit:entries', before: null, after: { ...filter } } as const;
+    return Promise.resolve(accept({ result: undefined, audit: [event] }));
+  });
+  return audited.ok ? found : audited;
 }

@@ -74,7 +74,7 @@ export async function blockNetwork(
     const after = { reason, expires_at: rows[0]?.expires_at?.toISOString() ?? null };
     return accept({
       result: { network: name, ...after },
-      facts: [{ action: 'network.block', subject: subjectOf(name), before: null, after }],
+      audit: [{ action: 'network.block', subject: subjectOf(name), before: null, after }],
     });
   });
 }
@@ -108,7 +108,7 @@ export async function unblockNetwork(
     const before = { sources: ended.map(({ address }) => address) };
     return accept({
       result: { network: name, ended: ended.length },
-      facts: [{ action: 'network.unblock', subject: subjectOf(name), before, after: null }],
+      audit: [{ action: 'network.unblock', subject: subjectOf(name), before, after: null }],
     });
   });
 }

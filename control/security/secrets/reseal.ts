@@ -41,8 +41,8 @@ export async function resealSecrets(
   for (const column of columns) secrets += await resealColumn(database, keyRing, column);
   const result = { key: keyRing.newest, secrets };
   return await changeWithAudit(database, actor, 'admin', () => {
-    const fact = { action: 'secrets.rotate', subject: 'platform:secrets', before: null, after: result } as const;
-    return Promise.resolve({ ok: true, value: { result, facts: [fact] } });
+    const event = { action: 'secrets.rotate', subject: 'platform:secrets', before: null, after: result } as const;
+    return Promise.resolve({ ok: true, value: { result, audit: [event] } });
   });
 }
 

@@ -43,15 +43,15 @@ export async function blockAbusiveClients(
   nowMs: number,
 ): Promise<Outcome<number>> {
   return await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
-    const facts: AuditEvent[] = [];
+    const audit: AuditEvent[] = [];
     for (const suspect of await findSuspects(client, limits, nowMs)) {
       const anomaly = findAnomaly(suspect, limits);
       if (anomaly === undefined) continue;
       // Only report the anomaly: blocking a shared address would lock out its legitimate users.
       if (suspect.isShared) await insertSecurityEvents(client, [eventOf(suspect, anomaly, undefined, nowMs)]);
-      else facts.push(await block(client, suspect, anomaly, nextBlockTerm(suspect.before, terms, nowMs), nowMs));
+      else audit.push(await block(client, suspect, anomaly, nextBlockTerm(suspect.before, terms, nowMs), nowMs));
     }
-    return accept({ result: facts.length, facts });
+    return accept({ result: audit.length, audit });
   });
 }
 

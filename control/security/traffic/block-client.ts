@@ -43,7 +43,7 @@ export async function blockClient(
     const after = { reason, expires_at: expires?.toISOString() ?? null };
     return accept({
       result: { id, address, country, who: null, made_by: actor.name, created_at: created.toISOString(), ...after },
-      facts: [{ action: 'visitor.block', subject: `visitor:${address ?? country ?? ''}`, before: null, after }],
+      audit: [{ action: 'visitor.block', subject: `visitor:${address ?? country ?? ''}`, before: null, after }],
     });
   });
 }
@@ -61,7 +61,7 @@ export async function unblockClient({ database }: DatabaseStore, actor: Actor, i
     const { address, country, reason } = ended;
     if (address !== null) await insertSecurityEvents(client, [operatorBlockEvent('operator-unblocked', address)]);
     const subject = `visitor:${address ?? country ?? ''}`;
-    return accept({ result: null, facts: [{ action: 'visitor.unblock', subject, before: { reason }, after: null }] });
+    return accept({ result: null, audit: [{ action: 'visitor.unblock', subject, before: { reason }, after: null }] });
   });
 }
 
@@ -78,10 +78,10 @@ export async function liftAutomaticBlocks(
       [address],
     );
     const subject = `visitor:${address}`;
-    const facts = rows.map(
+    const audit = rows.map(
       ({ reason }) => ({ action: 'visitor.unblock', subject, before: { reason }, after: null }) as const,
     );
-    return accept({ result: rows.length, facts });
+    return accept({ result: rows.length, audit });
   });
 }
 

@@ -24,9 +24,9 @@ export async function endAccountSessions(
       [handle],
     );
     const subject = subjectOfAccount(handle);
-    const facts = rows.map(
+    const audit = rows.map(
       ({ id: session }) => ({ action: 'session.end', subject, before: { session }, after: null }) as const,
     );
-    return accept({ result: rows.map(({ id }) => id), facts });
+    return accept({ result: rows.map(({ id }) => id), audit });
   });
 }

@@ -33,8 +33,8 @@ export async function exportRequests(
   if (!parsed.ok) return parsed;
   const audited = await changeWithAudit(stores.database, actor, 'admin', () => {
     const after = Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== undefined));
-    const fact = { action: 'request.export', subject: 'request:*', before: null, after } as const;
-    return Promise.resolve(accept({ result: null, facts: [fact] }));
+    const event = { action: 'request.export', subject: 'request:*', before: null, after } as const;
+    return Promise.resolve(accept({ result: null, audit: [event] }));
   });
   return audited.ok ? accept(writeCsv(stores, parsed.value)) : audited;
 }

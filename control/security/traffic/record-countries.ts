@@ -27,13 +27,13 @@ export async function recordSignInCountries(
        SELECT u.* FROM used u JOIN added n ON n.account_id = u.id AND n.country = u.country WHERE u.is_other ORDER BY u.handle`,
       [nowMs],
     );
-    const facts = [];
+    const audit = [];
     for (const { id, handle, country } of rows) {
       // Without an email channel, admins still see the anomaly in the console.
       const mail = { mail: 'new-country', country } as const;
       if ((await queueAccountEmail(client, id, mail)) === undefined) continue;
-      facts.push({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: mail } as const);
+      audit.push({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: mail } as const);
     }
-    return accept({ result: rows.map(({ handle }) => handle), facts });
+    return accept({ result: rows.map(({ handle }) => handle), audit });
   });
 }

@@ -46,8 +46,8 @@ export async function installDemo(
     await client.query('INSERT INTO demo_devices SELECT unnest($1::text[])', [missing.map(({ id }) => id)]);
     await setDemoState(client, 'installed');
     await client.query('UPDATE demo SET started_at = now()');
-    const facts = [...rekeyed.value.facts, ...added.value.facts];
-    if (missing.length === 0) return accept({ result: {}, facts });
+    const audit = [...rekeyed.value.audit, ...added.value.audit];
+    if (missing.length === 0) return accept({ result: {}, audit });
 
     const own = (await listDemoRules(client)).filter(({ kept }) => kept === null);
     const { rows: taken } = await client.query<{ id: string }>('SELECT DISTINCT id FROM rules WHERE id <> ALL($1)', [
@@ -55,7 +55,7 @@ export async function installDemo(
     ]);
     const rules = manifest.rules.filter(({ id }) => !taken.some((rule) => rule.id === id));
     const written = await writeScopedRules(client, actor, rules, version);
-    return written.ok ? accept({ result: {}, facts: [...facts, ...written.value] }) : written;
+    return written.ok ? accept({ result: {}, audit: [...audit, ...written.value] }) : written;
   });
 }
 
@@ -78,7 +78,7 @@ export async function adoptDemo(
     const unscoped =
       (await recordUnscopedRules(client, RELEASED_DEMO_RULES, isFirst)) +
       (await recordUnscopedRules(client, manifest.rules, isFirst));
-    if (adopted.rowCount === 0 && unscoped === 0) return accept({ result: {}, facts: [] });
+    if (adopted.rowCount === 0 && unscoped === 0) return accept({ result: {}, audit: [] });
     if (record?.state !== 'removing') await setDemoState(client, 'installed');
     const stored = await listDemoRules(client);
     const rules = manifest.rules.flatMap((rule) => {
@@ -86,7 +86,7 @@ export async function adoptDemo(
       return found?.kept === null ? [{ ...rule, enabled: found.enabled }] : [];
     });
     const written = await writeScopedRules(client, actor, rules, version);
-    return written.ok ? accept({ result: {}, facts: written.value }) : written;
+    return written.ok ? accept({ result: {}, audit: written.value }) : written;
   });
 }
 

@@ -59,7 +59,7 @@ export async function removeDemo(stores: Stores, actor: Actor): Promise<Outcome<
       );
       const { devices, rules, alerts } = preview.value;
       const before = { devices: devices.length, rules, alerts };
-      return accept({ result: {}, facts: [{ action: 'demo.remove', subject: 'demo:fleet', before, after: null }] });
+      return accept({ result: {}, audit: [{ action: 'demo.remove', subject: 'demo:fleet', before, after: null }] });
     },
   );
   return requested.ok ? accept({ ...preview.value, state: 'removing' }) : requested;

@@ -84,7 +84,7 @@ async function createIdentity(stores: AccountStores, unreadable: StoredIdentity 
       ],
     );
     const after = { key: PROBE_KEY_ID, thumbprint };
-    const fact = { action: 'key.add', subject: subjectOfDevice(PROBE_DEVICE_ID), before: null, after } as const;
-    return accept({ result: undefined, facts: rowCount === 0 ? [] : [fact] });
+    const event = { action: 'key.add', subject: subjectOfDevice(PROBE_DEVICE_ID), before: null, after } as const;
+    return accept({ result: undefined, audit: rowCount === 0 ? [] : [event] });
   });
 }

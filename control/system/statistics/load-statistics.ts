@@ -7,7 +7,7 @@ import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/
 import type { Actor } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { type Outcome, rejectField } from '../../outcome.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { countAlerts, type AlertBucket } from './alert-statistics.ts';
@@ -124,9 +124,6 @@ function coverageShares({ area_km2: { soon, late, never } }: CoverageReport): St
   const all = soon + late + never;
   return all === 0 ? null : { share: (soon + late) / all, soon_share: soon / all };
 }
-
-const rejectField = (field: string, detail: string) =>
-  rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 
 interface Counted {
   readonly intake: readonly IntakeBucket[];

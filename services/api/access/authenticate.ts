@@ -18,21 +18,21 @@ const API_TOKEN = /^ta_([0-9A-Za-z]{12})_([0-9A-Za-z_-]{43})$/;
 export interface AuthenticationOptions {
   readonly stores: DatabaseStore;
   readonly tokens: AccessTokens;
-  readonly rights: PermissionsCache;
+  readonly permissions: PermissionsCache;
   readonly addressOf: (request: FastifyRequest) => string | null;
   readonly adminsNeedTwoFactors: boolean;
 }
 
 /** Authenticates by `Authorization: Bearer` only: a cookie alone never authorises an API request. */
 export function createAuthentication(options: AuthenticationOptions): Authenticate {
-  const { stores, tokens, rights, addressOf } = options;
+  const { stores, tokens, permissions, addressOf } = options;
   return async (request): Promise<Outcome<Caller>> => {
     const [, token] = BEARER.exec(request.headers.authorization ?? '') ?? [];
     if (token === undefined)
       return rejectWith('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
     const [, id, secret] = API_TOKEN.exec(token) ?? [];
     if (id !== undefined && secret !== undefined) {
-      const found = await rights.find(token, async () => await findTokenPermissions(stores, { id, secret }));
+      const found = await permissions.get(token, async () => await findTokenPermissions(stores, { id, secret }));
       return found.ok ? callerOf(found.value, undefined, addressOf(request)) : found;
     }
     const session = await tokens.verify(token);
@@ -49,11 +49,11 @@ export function createQueuesAuthentication(options: AuthenticationOptions, cooki
 }
 
 async function admitSession(
-  { stores, rights, addressOf, adminsNeedTwoFactors }: AuthenticationOptions,
+  { stores, permissions, addressOf, adminsNeedTwoFactors }: AuthenticationOptions,
   request: FastifyRequest,
   session: string,
 ): Promise<Outcome<Caller>> {
-  const found = await rights.find(session, async () => await findSessionPermissions(stores, session));
+  const found = await permissions.get(session, async () => await findSessionPermissions(stores, session));
   if (found.ok && found.value.role === 'admin' && !isSelfServiceRoute(request)) {
     const { hasPassword, hasSecondFactor, name } = found.value;
     if (hasPassword === false && !isLocalRequest(request.raw)) return rejectPasswordless(name);

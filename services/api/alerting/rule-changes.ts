@@ -11,7 +11,7 @@ import {
 } from '../../../contracts/api/zones-and-rules.ts';
 import { muteRequestSchema } from '../../../contracts/operations/rules.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { type Outcome, rejectField } from '../../../control/outcome.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rule-input.ts';
@@ -28,7 +28,7 @@ import { slugIdParams } from '../fleet/zone-routes.ts';
 const TAG = 'Rules';
 
 export interface RuleChangeStores extends Stores {
-  readonly replays: IdempotencyStore;
+  readonly idempotency: IdempotencyStore;
 }
 
 export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeStores): void {
@@ -43,7 +43,12 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
     reply: savedRuleSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) => {
-      const added = await stores.replays.once(request, reply, actor, async () => await save(stores, actor, body, 0));
+      const added = await stores.idempotency.once(
+        request,
+        reply,
+        actor,
+        async () => await save(stores, actor, body, 0),
+      );
       if (!added.ok) return added;
       setVersionEtag(reply, added.value.version);
       void reply.header('location', `/v1/rules/${added.value.id}`);
@@ -65,8 +70,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
       const known = await findVisibleRule(stores, actor, id);
       if (!known.ok) return known;
       if ((body['id'] ?? id) !== id) {
-        const detail = `must be ${id}: a rule's id cannot be changed`;
-        return rejectWith('schema-invalid', `id ${detail}`, [{ pointer: '/id', detail }]);
+        return rejectField('id', `must be ${id}: a rule's id cannot be changed`);
       }
       const saved = await save(stores, actor, { ...body, id }, readIfMatchVersion(request));
       if (saved.ok) setVersionEtag(reply, saved.value.version);

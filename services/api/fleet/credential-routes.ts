@@ -28,7 +28,7 @@ const common = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
 
 /** Routes for device keys, API keys, enrolment tokens, retirement and unit corrections. */
 export function addCredentialRoutes(operations: Operations, stores: DeviceChangeStores): void {
-  const { replays } = stores;
+  const { idempotency } = stores;
 
   /** Waits until the change is projected to the services, then returns its result. */
   const afterProjection = async <T>(changed: Outcome<RegistryWrite<T>>): Promise<Outcome<T>> => {
@@ -51,7 +51,7 @@ export function addCredentialRoutes(operations: Operations, stores: DeviceChange
     reply: keySchema,
     status: 201,
     handle: async ({ actor }, { params: { id }, body: { overlap_s: overlapS, ...key }, request, reply }) =>
-      await replays.once(request, reply, actor, async () =>
+      await idempotency.once(request, reply, actor, async () =>
         afterProjection(
           await (overlapS === undefined
             ? addKey(stores, actor, id, key)
@@ -82,7 +82,7 @@ export function addCredentialRoutes(operations: Operations, stores: DeviceChange
     status: 201,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await replays.once(request, reply, actor, async () =>
+      return await idempotency.once(request, reply, actor, async () =>
         afterProjection(await rotateApiKey(stores, actor, id, body)),
       );
     },
@@ -113,7 +113,7 @@ export function addCredentialRoutes(operations: Operations, stores: DeviceChange
       const input = parseInput(newEnrolmentTokenSchema, { ...described, ...location });
       if (!input.ok) return input;
       const issue = async () => afterProjection(await issueEnrolmentToken(stores, actor, input.value));
-      return await replays.once(request, reply, actor, issue);
+      return await idempotency.once(request, reply, actor, issue);
     },
   });
 

@@ -24,7 +24,7 @@ const TAG = 'Devices';
 export const PROJECTION_TIMEOUT_MS = 3000;
 
 export interface DeviceChangeStores extends DeviceDetailStores {
-  readonly replays: IdempotencyStore;
+  readonly idempotency: IdempotencyStore;
 }
 
 interface Secrets {
@@ -45,7 +45,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: DeviceChan
     reply: addedDeviceSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
-      await stores.replays.once(request, reply, actor, async () => {
+      await stores.idempotency.once(request, reply, actor, async () => {
         const { position, public_key: publicKey, key_id: keyId, id, ...description } = body;
         const input = parseInput(newDeviceSchema, {
           device: id,

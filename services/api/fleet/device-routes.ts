@@ -17,7 +17,7 @@ import {
   type Device,
   type MapDevice,
 } from '../../../contracts/api/devices.ts';
-import { countDeviceRejections } from '../../../control/fleet/devices/count-rejections.ts';
+import { countDeviceRejections } from '../../../control/fleet/devices/device-rejections.ts';
 import {
   describeDevice,
   type VersionedDevice,

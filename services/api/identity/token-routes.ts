@@ -4,13 +4,13 @@ import { addedTokenSchema, tokensSchema } from '../../../contracts/api/tokens.ts
 import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
-import { listTokens } from '../../../control/identity/tokens/find-tokens.ts';
+import { listTokens } from '../../../control/identity/tokens/stored-token.ts';
 import type { Operations } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 
 const TAG = 'Tokens';
 
-export function addTokenRoutes(operations: Operations, stores: DatabaseStore, replays: IdempotencyStore): void {
+export function addTokenRoutes(operations: Operations, stores: DatabaseStore, idempotency: IdempotencyStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/tokens',
@@ -35,7 +35,7 @@ export function addTokenRoutes(operations: Operations, stores: DatabaseStore, re
     status: 201,
     handle: async ({ actor }, { body, request, reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await replays.once(request, reply, actor, async () => await addToken(stores, actor, body));
+      return await idempotency.once(request, reply, actor, async () => await addToken(stores, actor, body));
     },
   });
 

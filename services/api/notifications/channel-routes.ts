@@ -30,7 +30,7 @@ import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-export function addChannelRoutes(operations: Operations, stores: ChannelStores, replays: IdempotencyStore): void {
+export function addChannelRoutes(operations: Operations, stores: ChannelStores, idempotency: IdempotencyStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/channels',
@@ -54,7 +54,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     reply: newChannelReplySchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
-      await replays.once(request, reply, actor, async () => {
+      await idempotency.once(request, reply, actor, async () => {
         const added = await addChannel(stores, actor, body);
         if (added.ok) void reply.header('location', `/v1/channels/${added.value.id}`);
         return await withSecret(stores, actor, reply, added);

@@ -20,14 +20,14 @@ const TAG = 'Drills';
 const params = z.object({ id: z.string().max(64) });
 
 export interface DrillOptions {
-  readonly replays: IdempotencyStore;
+  readonly idempotency: IdempotencyStore;
   readonly addressOf: (request: FastifyRequest) => string | null;
 }
 
 export function addDrillRoutes(
   operations: Operations,
   stores: ChannelStores,
-  { replays, addressOf }: DrillOptions,
+  { idempotency, addressOf }: DrillOptions,
 ): void {
   operations.add({
     method: 'GET',
@@ -52,7 +52,7 @@ export function addDrillRoutes(
     reply: drillReportSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
-      await replays.once(request, reply, actor, async () => {
+      await idempotency.once(request, reply, actor, async () => {
         const started = await startDrill(stores, actor, body);
         if (!started.ok) return started;
         void reply.header('location', `/v1/drills/${started.value.id}`);

@@ -15,10 +15,10 @@ export function addNotificationRoutes(
   stores: ChannelStores & Stores,
   addressOf: (request: FastifyRequest) => string | null,
 ): void {
-  const replays = new IdempotencyStore(stores.redis, stores.keyRing);
-  addChannelRoutes(operations, stores, replays);
-  addRouteRoutes(operations, stores, replays);
+  const idempotency = new IdempotencyStore(stores.redis, stores.keyRing);
+  addChannelRoutes(operations, stores, idempotency);
+  addRouteRoutes(operations, stores, idempotency);
   addDeliveryRoutes(operations, stores);
-  addDrillRoutes(operations, stores, { replays, addressOf });
+  addDrillRoutes(operations, stores, { idempotency, addressOf });
   addAccountEmailRoutes(operations, stores);
 }

@@ -32,7 +32,7 @@ import { slugIdParams } from '../fleet/zone-routes.ts';
 const TAG = 'Notifications';
 
 /** Registers the endpoints that manage notification routes. */
-export function addRouteRoutes(operations: Operations, stores: DatabaseStore, replays: IdempotencyStore): void {
+export function addRouteRoutes(operations: Operations, stores: DatabaseStore, idempotency: IdempotencyStore): void {
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
     const found = withVersionTag(reply, await findRoute(stores, actor, saved.id));
     return found.ok ? accept({ ...found.value, ...warningsField(await warnAboutRoute(stores, actor, saved)) }) : found;
@@ -61,7 +61,7 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, re
     reply: savedRouteSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
-      await replays.once(request, reply, actor, async () => {
+      await idempotency.once(request, reply, actor, async () => {
         const added = await addRoute(stores, actor, body);
         if (!added.ok) return added;
         void reply.header('location', `/v1/routes/${added.value.id}`);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { auditQuerySchema, auditSchema } from '../../../contracts/api/audit.ts';
 import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
-import { readAudit } from '../../../control/security/audit/read-audit.ts';
+import { readAudit } from '../../../control/security/audit/list-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';

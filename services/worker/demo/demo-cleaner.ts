@@ -91,7 +91,7 @@ export class DemoCleaner {
       await client.query('DELETE FROM devices WHERE id IN (TABLE demo_devices)');
       await client.query('DELETE FROM demo_rules');
       await setDemoState(client, 'removed');
-      return accept({ result: {}, facts: [] });
+      return accept({ result: {}, audit: [] });
     });
   }
 }

@@ -78,10 +78,10 @@ test('while Redis is away or silent nobody waits for it, and each process counts
 test('an account has one allowance, whichever process it asks', async () => {
   await using stores = await openWorkerStores();
   const script = new LimitScript(stores.redis);
-  const create = () => new ApiRateLimiter({ strangers: 8, people: 40 });
+  const create = () => new ApiRateLimiter({ anonymous: 8, authenticated: 40 });
   const [one, other] = [create(), create()];
   const ask = (limits: ApiRateLimiter): boolean =>
-    limits.consume('people', 'operator:ana', '/v1/rules', Date.now()).isAllowed;
+    limits.consume('authenticated', 'operator:ana', '/v1/rules', Date.now()).isAllowed;
   using _frozen = new ManualClock('Date.now');
   const burst = 10;
   for (let count = 0; count < burst; count += 1) assert.ok(ask(one));
@@ -89,5 +89,5 @@ test('an account has one allowance, whichever process it asks', async () => {
   assert.ok(ask(other), 'it has not heard of her');
   await Promise.all([one.share(script), other.share(script)]);
   assert.ok(!ask(other));
-  assert.ok(other.consume('people', 'operator:ben', '/v1/rules', Date.now()).isAllowed);
+  assert.ok(other.consume('authenticated', 'operator:ben', '/v1/rules', Date.now()).isAllowed);
 });

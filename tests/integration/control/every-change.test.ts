@@ -58,8 +58,7 @@ import { openProbeIdentity } from '../../../control/system/health/probe-identity
 import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { createOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
-import { listAudit } from '../../../control/security/audit/list-audit.ts';
-import { readAudit } from '../../../control/security/audit/read-audit.ts';
+import { listAudit, readAudit } from '../../../control/security/audit/list-audit.ts';
 import {
   blockNetwork,
   parseBlockedNetwork,

@@ -21,7 +21,7 @@ type AdmittedBearer = AlertsBearer & Pick<CallerPermissions, 'role'>;
 
 interface Subscriber extends AdmittedBearer {
   /** The permissions that the database last returned. */
-  readonly rights: CallerPermissions;
+  readonly permissions: CallerPermissions;
   /**
    * Monotonic time at which the relay renews the subscriber's token, unless the database confirms the permissions
    * first.
@@ -110,13 +110,18 @@ export class AlertRelay {
     if (request.url !== ALERTS_PATH) return rejectUpgrade(client, 404, `subscribers connect to ${ALERTS_PATH}`);
     const token = /(?:^|[\s,])bearer\.([\w.-]+)/.exec(request.headers['sec-websocket-protocol'] ?? '')?.[1];
     const bearer = await tokens.verifyForAlerts(token ?? '');
-    const rights = bearer.ok ? await findPermissions(bearer.value) : bearer;
-    if (!bearer.ok || !rights.ok)
+    const permissions = bearer.ok ? await findPermissions(bearer.value) : bearer;
+    if (!bearer.ok || !permissions.ok)
       return rejectUpgrade(client, 401, 'sign in and send the token as the subprotocol bearer.<token>');
-    const forbidden = checkAccess(ACCESS, rights.value);
+    const forbidden = checkAccess(ACCESS, permissions.value);
     if (forbidden !== undefined) return rejectUpgrade(client, 403, forbidden.detail);
     const renewAtMs = performance.now() + OUTAGE_AFTER_MS;
-    this.#connect(request, client, head, { ...bearer.value, role: rights.value.role, rights: rights.value, renewAtMs });
+    this.#connect(request, client, head, {
+      ...bearer.value,
+      role: permissions.value.role,
+      permissions: permissions.value,
+      renewAtMs,
+    });
   }
 
   #connect(request: IncomingMessage, client: Duplex, head: Buffer, bearer: Subscriber): void {
@@ -154,9 +159,9 @@ export class AlertRelay {
   async #recheckPermissions(): Promise<void> {
     for (const [socket, bearer] of this.#sockets) {
       try {
-        const rights = await this.#options.findPermissions(bearer);
-        if (!rights.ok) socket.close('the session has ended');
-        else if (!hasSameAccess(rights.value, bearer)) socket.close('the rights of the account have changed');
+        const permissions = await this.#options.findPermissions(bearer);
+        if (!permissions.ok) socket.close('the session has ended');
+        else if (!hasSameAccess(permissions.value, bearer)) socket.close('the permissions of the account have changed');
         else bearer.renewAtMs = performance.now() + OUTAGE_AFTER_MS;
       } catch (error) {
         // A database outage must not interrupt alerts: existing connections stay open.
@@ -170,10 +175,10 @@ export class AlertRelay {
   async #renewUnconfirmed(): Promise<void> {
     for (const [socket, subscriber] of this.#sockets) {
       if (performance.now() < subscriber.renewAtMs) continue;
-      const { session, rights } = subscriber;
-      const { token } = await this.#options.tokens.issueForAlerts(authorNameOf(rights), {
+      const { session, permissions } = subscriber;
+      const { token } = await this.#options.tokens.issueForAlerts(authorNameOf(permissions), {
         session,
-        zones: rights.zones,
+        zones: permissions.zones,
       });
       if (socket.sendUpstream(JSON.stringify({ type: 'authenticate', token }))) {
         subscriber.renewAtMs = performance.now() + RENEW_INTERVAL_MS;

@@ -9,7 +9,11 @@ import type { IdempotencyStore } from '../../http/idempotency.ts';
 
 const common = { tag: 'Accounts', needs: 'admin', scope: 'zone' } as const;
 
-export function addInvitationRoutes(operations: Operations, stores: DatabaseStore, replays: IdempotencyStore): void {
+export function addInvitationRoutes(
+  operations: Operations,
+  stores: DatabaseStore,
+  idempotency: IdempotencyStore,
+): void {
   operations.add({
     ...common,
     method: 'GET',
@@ -30,7 +34,7 @@ export function addInvitationRoutes(operations: Operations, stores: DatabaseStor
     status: 201,
     handle: async ({ actor }, { body, request, reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await replays.once(request, reply, actor, async () => addInvitation(stores, actor, body));
+      return await idempotency.once(request, reply, actor, async () => addInvitation(stores, actor, body));
     },
   });
 

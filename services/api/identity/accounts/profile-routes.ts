@@ -29,7 +29,7 @@ const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 export function addProfileRoutes(
   operations: Operations,
   stores: PasswordStores,
-  { attempts, rights }: { readonly attempts: AttemptLimiter; readonly rights: PermissionsCache },
+  { attempts, permissions }: { readonly attempts: AttemptLimiter; readonly permissions: PermissionsCache },
 ): void {
   const toMe = async (
     found: Outcome<AccountRecord>,
@@ -88,9 +88,9 @@ export function addProfileRoutes(
         setOwnPassword(stores, actor, body, session),
       );
       if (!ended.ok) return ended;
-      for (const other of ended.value) rights.invalidate(other);
+      for (const other of ended.value) permissions.invalidate(other);
       // The cached permissions may still say that the password is missing.
-      if (session !== undefined) rights.invalidate(session);
+      if (session !== undefined) permissions.invalidate(session);
       return accept(null);
     },
   });

@@ -19,7 +19,7 @@ const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 export function addSecondFactorRoutes(
   operations: Operations,
   stores: AccountStores,
-  { attempts, rights }: { readonly attempts: AttemptLimiter; readonly rights: PermissionsCache },
+  { attempts, permissions }: { readonly attempts: AttemptLimiter; readonly permissions: PermissionsCache },
 ): void {
   /** Rate-limits code checks, so that a stolen session cannot be used to guess codes. */
   const limited = async <T>(actor: Actor, change: () => Promise<Outcome<T>>): Promise<Outcome<T>> => {
@@ -53,7 +53,7 @@ export function addSecondFactorRoutes(
       void reply.header('cache-control', 'no-store');
       const enabled = await limited(actor, async () => enableSecondFactor(stores, actor, code, Date.now()));
       // Drop the cached permissions, so that an admin who lacked two-factor authentication gets access immediately.
-      if (session !== undefined) rights.invalidate(session);
+      if (session !== undefined) permissions.invalidate(session);
       return codesOf(enabled);
     },
   });

@@ -63,8 +63,8 @@ async function handleIdentity(
     const code = await signInByIdentity(stores, identity, { address, maySignUp, registration });
     return code.ok ? `/#welcome=${code.value}` : redirectWithError(SIGN_IN, code.error);
   }
-  const rights = await findSessionPermissions(stores, linkToSession);
-  if (!rights.ok) return `${PROFILE}?refused=not-begun`;
-  const linked = await linkOwnIdentity(stores, { ...rights.value, via: 'api', from: address }, identity);
+  const permissions = await findSessionPermissions(stores, linkToSession);
+  if (!permissions.ok) return `${PROFILE}?refused=not-begun`;
+  const linked = await linkOwnIdentity(stores, { ...permissions.value, via: 'api', from: address }, identity);
   return linked.ok ? PROFILE : redirectWithError(PROFILE, linked.error);
 }

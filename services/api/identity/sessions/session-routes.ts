@@ -12,7 +12,7 @@ import {
   signInOptionsSchema,
   type Session,
 } from '../../../../contracts/api/sessions.ts';
-import { canSendAccountEmail } from '../../../../control/identity/accounts/account-mail-channels.ts';
+import { canSendAccountEmail } from '../../../../control/identity/accounts/account-email.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import { signUp } from '../../../../control/identity/accounts/join.ts';
@@ -40,13 +40,13 @@ import type { AccessTokens } from '../../access/access-tokens.ts';
 import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
-import type { PrivateCookie } from '../../http/private-cookie.ts';
+import { PrivateCookie, type PrivateCookieOptions } from '../../http/private-cookie.ts';
 import { requestNotes } from '../../security/traffic/request-notes.ts';
 
 export interface SessionOptions {
   readonly stores: PasswordStores;
   readonly tokens: AccessTokens;
-  readonly rights: PermissionsCache;
+  readonly permissions: PermissionsCache;
   readonly attempts: AttemptLimiter;
   readonly cookie: PrivateCookie;
   readonly addressOf: (request: FastifyRequest) => string | null;
@@ -61,7 +61,7 @@ const TAG = 'Sessions';
 const emptySchema = z.null();
 
 export function addSessionRoutes(operations: Operations, options: SessionOptions): void {
-  const { stores, tokens, rights, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
+  const { stores, tokens, permissions, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
 
   const openSession = async (
     body: z.output<typeof signInSchema>,
@@ -188,7 +188,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       const ended = await endSessions(stores, actor, { session: id });
       if (!ended.ok) return ended;
       if (ended.value === 0) return rejectWith('not-found', `there is no session ${id}`);
-      rights.invalidate(id);
+      permissions.invalidate(id);
       return { ok: true, value: null };
     },
   });
@@ -254,7 +254,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
         if (session === undefined) return rejectWith('forbidden', 'a token has no session: revoke it instead');
         const ended = await endSessions(stores, actor, which === 'all' ? 'all' : { session });
         if (!ended.ok) return ended;
-        rights.invalidate(session);
+        permissions.invalidate(session);
         cookie.clear(reply);
         return { ok: true, value: null };
       },
@@ -273,3 +273,7 @@ function attemptKeyOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): st
       return body.email.trim().normalize('NFC').toLowerCase();
   }
 }
+
+/** The cookie that holds a browser's refresh token. */
+export const openSessionCookie = (server: Pick<PrivateCookieOptions, 'port' | 'isSecure'>): PrivateCookie =>
+  new PrivateCookie({ ...server, name: 'telltale-refresh', path: '/v1/sessions', maxAgeS: 30 * 86_400 });

@@ -7,9 +7,9 @@ import { evictOldest } from '../../../../core/memory/evict-oldest.ts';
 
 export interface ApiRateLimits {
   /** Unauthenticated requests per minute and address. */
-  readonly strangers: number;
+  readonly anonymous: number;
   /** Requests per minute per account or API token. */
-  readonly people: number;
+  readonly authenticated: number;
 }
 
 export interface RateLimitDecision {
@@ -39,9 +39,11 @@ export class ApiRateLimiter {
   readonly #allowances = new Map<string, Allowance>();
   readonly #unshared = new Set<Allowance>();
 
-  constructor({ strangers, people }: ApiRateLimits) {
-    this.#policies = { strangers: policiesOf(strangers), people: policiesOf(people) };
-    this.#heavy = [{ name: 'heavy', quota: Math.max(1, Math.floor(people * HEAVY_SHARE)), windowS: SUSTAINED_S }];
+  constructor({ anonymous, authenticated }: ApiRateLimits) {
+    this.#policies = { anonymous: policiesOf(anonymous), authenticated: policiesOf(authenticated) };
+    this.#heavy = [
+      { name: 'heavy', quota: Math.max(1, Math.floor(authenticated * HEAVY_SHARE)), windowS: SUSTAINED_S },
+    ];
   }
 
   /**

@@ -61,8 +61,8 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   const places = new GeoIpLookup(config.TELLTALE_API_GEOIP_PATH, log);
   const blocks = new ClientBlockCache(stores.database, config.TELLTALE_API_REFUSED_COUNTRIES);
   const limits = new ApiRateLimiter({
-    strangers: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,
-    people: config.TELLTALE_API_LIMIT_PEOPLE_PER_MIN,
+    anonymous: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,
+    authenticated: config.TELLTALE_API_LIMIT_PEOPLE_PER_MIN,
   });
   const limitScript = new LimitScript(stores.redis);
   const guard = new TrafficGuard({

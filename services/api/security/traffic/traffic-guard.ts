@@ -86,7 +86,7 @@ export class TrafficGuard {
       requestNotes(request).who = name;
       if (isLoopback(source)) return caller;
       const block = blocks.findFor(source, name);
-      return block === undefined ? (this.#limit(request, 'people', name) ?? caller) : rejectBlocked(block);
+      return block === undefined ? (this.#limit(request, 'authenticated', name) ?? caller) : rejectBlocked(block);
     };
   }
 
@@ -107,10 +107,10 @@ export class TrafficGuard {
     if (isLoopback(source)) return undefined;
     const block = this.#options.blocks.findForAnonymous(source);
     if (block !== undefined && !RECOVERY_ROUTES.has(routeOf(request))) return rejectBlocked(block);
-    return this.#limit(request, 'strangers', source ?? '');
+    return this.#limit(request, 'anonymous', source ?? '');
   }
 
-  #limit(request: FastifyRequest, role: 'strangers' | 'people', key: string): Rejected | undefined {
+  #limit(request: FastifyRequest, role: 'anonymous' | 'authenticated', key: string): Rejected | undefined {
     const { isAllowed, status } = this.#options.limits.consume(role, key, request.routeOptions.url, Date.now());
     requestNotes(request).rateLimit = status;
     if (isAllowed) return undefined;

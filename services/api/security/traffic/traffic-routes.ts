@@ -33,11 +33,11 @@ const TAG = 'Security';
 interface TrafficRouteOptions {
   readonly stores: Stores;
   readonly places: GeoIpLookup;
-  readonly rights: PermissionsCache;
+  readonly permissions: PermissionsCache;
 }
 
 /** Routes for the request log, security events, sessions and blocks. */
-export function addTrafficRoutes(operations: Operations, { stores, places, rights }: TrafficRouteOptions): void {
+export function addTrafficRoutes(operations: Operations, { stores, places, permissions }: TrafficRouteOptions): void {
   operations.add({
     method: 'GET',
     path: '/v1/security',
@@ -134,7 +134,7 @@ export function addTrafficRoutes(operations: Operations, { stores, places, right
     handle: async ({ actor }, { params: { handle } }) => {
       const ended = await endAccountSessions(stores, actor, handle);
       if (!ended.ok) return ended;
-      for (const session of ended.value) rights.invalidate(session);
+      for (const session of ended.value) permissions.invalidate(session);
       return accept({ ended: ended.value.length });
     },
   });

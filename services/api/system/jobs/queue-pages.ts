@@ -5,11 +5,13 @@ import { BullMQAdapter } from '@bull-board/api/bullMQAdapter';
 import { FastifyAdapter } from '@bull-board/fastify';
 import type { FastifyInstance } from 'fastify';
 import type { Queue } from '../../../../platform/jobs/job-queues.ts';
-import { QUEUES_TOKEN_TTL_S } from '../../access/access-tokens.ts';
-import type { Authenticate } from '../../http/operation.ts';
+import { QUEUES_TOKEN_TTL_S, type AccessTokens } from '../../access/access-tokens.ts';
+import type { Authenticate, Operations } from '../../http/operation.ts';
 import { PrivateCookie, type PrivateCookieOptions } from '../../http/private-cookie.ts';
-import { QUEUES_ACCESS } from './queue-routes.ts';
-import { checkAccess, registerWithAccess } from '../../http/access.ts';
+import { checkAccess, registerWithAccess, type Access } from '../../http/access.ts';
+import { z } from 'zod';
+import { rejectWith } from '../../../../control/outcome.ts';
+import { accept } from '../../../../core/result.ts';
 
 const require = createRequire(import.meta.url);
 
@@ -89,5 +91,27 @@ export async function serveQueueDashboard(
       done(null, isPage && typeof payload === 'string' ? sanitisePage(payload) : payload);
     });
     await scope.register(pages.registerPlugin(), { prefix: PATH });
+  });
+}
+
+/** Queues contain the jobs of all users. */
+export const QUEUES_ACCESS: Access = { needs: 'admin', scope: 'global' };
+
+/** Issues the cookie for the queue dashboard, which cannot send an access token. */
+export function addQueueRoutes(operations: Operations, tokens: AccessTokens, cookie: PrivateCookie): void {
+  operations.add({
+    method: 'POST',
+    path: '/v1/jobs/queues',
+    summary: 'Get a cookie for the queues at /admin/jobs, valid for ten minutes',
+    tag: 'Jobs',
+    ...QUEUES_ACCESS,
+    reply: z.null(),
+    status: 204,
+    handle: async ({ session }, { reply }) => {
+      if (session === undefined)
+        return rejectWith('forbidden', 'the queue dashboard needs a session: sign in to the console');
+      cookie.set(reply, await tokens.issueForQueues(session));
+      return accept(null);
+    },
   });
 }
