@@ -15,11 +15,11 @@ export function describeAlertState(
   if (state === 'cleared') return t.alert.resolved;
   if (isWarnedOnly) return t.alert.outsideZones;
   if (acknowledged === null) return t.alert.unacknowledged;
-  const { by, until } = acknowledged;
+  const { by, until, token_name: name = by } = acknowledged;
   const isMe = by === currentUser.value?.handle;
-  if (until === null) return isMe ? t.alert.acknowledgedByYou : t.alert.acknowledgedBy(by);
+  if (until === null) return isMe ? t.alert.acknowledgedByYou : t.alert.acknowledgedBy(name);
   const clock = formatClock(Date.parse(until), localeSettings, 'minute');
-  return isMe ? t.alert.acknowledgedByYouUntil(clock) : t.alert.acknowledgedByUntil(by, clock);
+  return isMe ? t.alert.acknowledgedByYouUntil(clock) : t.alert.acknowledgedByUntil(name, clock);
 }
 
 export function needsAcknowledgement({ state, acknowledged }: Alert): boolean {

@@ -33,7 +33,8 @@ export function applyAlertFrames(
     alerts.set(id, {
       ...(known ?? describeFrame(frame, nameOf)),
       ...{ version, severity, status, updated_at: at },
-      acknowledged: by === undefined ? null : { by, at, until },
+      acknowledged:
+        by === undefined ? null : { ...(known?.acknowledged?.by === by && known.acknowledged), by, at, until },
       // The listed reading and vote count belong to an older version.
       strongest: null,
       agreement: null,

@@ -9,6 +9,7 @@ import {
   pageQuerySchema,
   pointSchema,
   repeatedParam,
+  tokenNameField,
 } from './common.ts';
 
 /** `/v1/alerts` */
@@ -92,15 +93,16 @@ export const alertSchema = z.object({
   ended_at: timestampSchema.nullable(),
   acknowledged: z
     .object({
-      /** Username of the operator who acknowledged the alert. */
+      /** Username of the operator who acknowledged the alert, or `token:<id>`. */
       by: z.string(),
+      ...tokenNameField,
       at: timestampSchema,
       /** When the acknowledgement expires; null if it lasts until the alert ends. */
       until: timestampSchema.nullable(),
     })
     .nullable(),
   /** Cause recorded by an operator, such as "lorry"; null if not recorded. */
-  cause: z.object({ text: z.string(), by: z.string(), at: timestampSchema }).nullable(),
+  cause: z.object({ text: z.string(), by: z.string(), ...tokenNameField, at: timestampSchema }).nullable(),
   agreement: quorumSummarySchema.nullable(),
   /** The device with the largest measured value, and that value. */
   strongest: z.object({ device: namedRefSchema, value: z.number(), unit: z.string().nullable() }).nullable(),
@@ -175,7 +177,7 @@ export type StationEvidence = z.infer<typeof stationEvidenceSchema>;
 /** Who caused a transition: detection or an operator. */
 const actorSchema = z.union([
   z.object({ kind: z.literal('detection') }),
-  z.object({ kind: z.literal('operator'), handle: z.string() }),
+  z.object({ kind: z.literal('operator'), handle: z.string(), ...tokenNameField }),
 ]);
 
 export const alertTransitionSchema = z.object({
@@ -196,6 +198,7 @@ export type AlertTransition = z.infer<typeof alertTransitionSchema>;
 export const commentSchema = z.object({
   id: z.string(),
   by: z.string(),
+  ...tokenNameField,
   at: timestampSchema,
   text: z.string(),
 });

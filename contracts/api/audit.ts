@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timestampSchema, pageOf } from './common.ts';
+import { timestampSchema, pageOf, tokenNameField } from './common.ts';
 
 /** Query of `GET /v1/audit`, which lists the newest entries first. */
 export const auditQuerySchema = z.object({
@@ -19,6 +19,7 @@ export const auditEntrySchema = z.object({
   seq: z.int(),
   at: timestampSchema,
   actor: z.string(),
+  ...tokenNameField,
   via: z.string(),
   /** Client IP address, or host name for the CLI. */
   from: z.string().nullable(),

@@ -41,3 +41,6 @@ export const singleLineSchema = (maxLength: number) =>
     .min(1)
     .max(maxLength)
     .regex(/^\P{Cc}*$/u, 'one line, without control characters');
+
+/** Display name of the API token that acted; absent if a user did. */
+export const tokenNameField = { token_name: z.string().optional() };

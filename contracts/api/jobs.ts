@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { importResultSchema } from './device-files.ts';
-import { timestampSchema, pageOf } from './common.ts';
+import { timestampSchema, pageOf, tokenNameField } from './common.ts';
 
 /** `/v1/jobs`: long-running background jobs, which can be stopped. */
 
@@ -18,6 +18,7 @@ export const jobSchema = z.object({
   about: z.string(),
   /** Who started the job: a username or an API token. */
   by: z.string(),
+  ...tokenNameField,
   state: jobStateSchema,
   /** From 0 to 1. */
   progress: z.number().min(0).max(1),

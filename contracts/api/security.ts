@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timestampSchema, pageOf, pageQuerySchema } from './common.ts';
+import { timestampSchema, pageOf, pageQuerySchema, tokenNameField } from './common.ts';
 
 /** `/v1/security`, `/v1/requests`, `/v1/security-events` and `/v1/blocks`: API traffic, anomalies and blocks. */
 
@@ -29,6 +29,7 @@ export const loggedRequestSchema = z.object({
   country: z.string().nullable(),
   city: z.string().nullable(),
   who: z.string().nullable(),
+  ...tokenNameField,
   method: z.string(),
   /** Route pattern; null if the request matched no route. */
   route: z.string().nullable(),

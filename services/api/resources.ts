@@ -57,6 +57,6 @@ export function addResourceRoutes(operations: Operations, given: ResourceStores,
   addTokenRoutes(operations, stores, idempotency);
   addRuleChangeRoutes(operations, { ...stores, idempotency });
   addBacktestRoutes(operations, jobs);
-  addJobRoutes(operations, jobs);
+  addJobRoutes(operations, jobs, stores);
   addStatisticsRoutes(operations, { ...stores, zoneMembership: new ZoneMembershipCache(database), coverage });
 }

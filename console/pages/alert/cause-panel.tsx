@@ -30,7 +30,7 @@ export function CausePanel({ alert, onAlertChange }: CauseProps) {
     showToast(t.causeSaved);
   };
   return (
-    <Panel id="cause" title={t.cause} aside={cause !== null && t.causeBy(cause.by)}>
+    <Panel id="cause" title={t.cause} aside={cause !== null && t.causeBy(cause.token_name ?? cause.by)}>
       <div class="body comments">
         {mayWrite ? (
           <Form onSubmit={save}>

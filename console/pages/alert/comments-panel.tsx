@@ -34,9 +34,9 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
   return (
     <Panel id="talk" title={t.comments}>
       <div class="body comments">
-        {alert.comments.map(({ id, by, at, text: comment }) => (
+        {alert.comments.map(({ id, by, token_name: author = by, at, text: comment }) => (
           <blockquote key={id}>
-            <b>{by}</b>
+            <b>{author}</b>
             <time dateTime={at}>{clock(at)}</time>
             <p>{comment}</p>
           </blockquote>

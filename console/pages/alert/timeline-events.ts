@@ -103,7 +103,7 @@ function describeTransition(
       return { text: t.alertPage.raisedAs(t.severity[severity]), isKey: true };
     case 'updated': {
       if (acknowledges && actor.kind === 'operator')
-        return { text: t.alertPage.acknowledgedBy(actor.handle), isKey: false };
+        return { text: t.alertPage.acknowledgedBy(actor.token_name ?? actor.handle), isKey: false };
       // An update that leaves the severity unchanged gets no line.
       return { text: severity === before?.severity ? '' : t.severity[severity], isKey: true };
     }
@@ -111,7 +111,8 @@ function describeTransition(
       return { text: t.alertPage.resolved, isKey: true };
     case 'cancelled':
       return {
-        text: actor.kind === 'operator' ? t.alertPage.cancelledBy(actor.handle) : t.alertPage.cancelled,
+        text:
+          actor.kind === 'operator' ? t.alertPage.cancelledBy(actor.token_name ?? actor.handle) : t.alertPage.cancelled,
         isKey: true,
       };
   }

@@ -77,5 +77,5 @@ function acknowledgedBy({ acknowledged, raised_at: raisedAt, state, warned_only:
   if (acknowledged === null)
     return state === 'active' ? <b>{t.alert.unacknowledgedShort}</b> : <span class="quiet">–</span>;
   const afterS = (Date.parse(acknowledged.at) - Date.parse(raisedAt)) / 1000;
-  return t.alerts.acknowledgedAfter(acknowledged.by, t.span(roundDuration(afterS)));
+  return t.alerts.acknowledgedAfter(acknowledged.token_name ?? acknowledged.by, t.span(roundDuration(afterS)));
 }

@@ -61,7 +61,7 @@ function Entry({ entry }: { readonly entry: AuditEntry }) {
   return (
     <li class="entry">
       <DateTime at={at} />
-      <b>{actor.replace(/^operator:/, '')}</b>
+      <b>{entry.token_name ?? actor.replace(/^operator:/, '')}</b>
       <div>
         <span class="mono">{action}</span> {page === undefined ? subject : <a href={page}>{subject}</a>}
         <Changes changes={changesOf(entry)} />

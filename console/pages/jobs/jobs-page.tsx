@@ -64,7 +64,7 @@ function JobRow({ job, stop }: { readonly job: Job; readonly stop: () => void })
           {t.kinds[kind]}: {about}
         </a>
       </td>
-      <td>{by}</td>
+      <td>{job.token_name ?? by}</td>
       <td>{formatDateTime(Date.parse(createdAt), userLocale.value, now.value)}</td>
       <td>
         {t.states[state]} {state === 'running' && <progress aria-label={t.states.running} value={progress} />}

@@ -102,7 +102,11 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
       <td>
         <span class="mono">{from ?? t.unknownPlace}</span> <small>{place}</small>
       </td>
-      <td>{who?.replace(/^operator:/, '') ?? (tried === null || tried === '' ? '' : t.triedNames(tried))}</td>
+      <td>
+        {request.token_name ??
+          who?.replace(/^operator:/, '') ??
+          (tried === null || tried === '' ? '' : t.triedNames(tried))}
+      </td>
       <td>
         <span class="mono">{route === null ? t.unknownPath : `${method} ${route}`}</span>{' '}
         {probe !== null && <small>{probe}</small>}

@@ -43,7 +43,7 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
   return (
     <li class="change">
       <DateTime at={at} />
-      <span class="who">{actor.replace(/^operator:/, '')}</span>
+      <span class="who">{entry.token_name ?? actor.replace(/^operator:/, '')}</span>
       <div>
         {formatAuditSubject(subject, t.resourceTypes)}
         {after === null && <span class="soft"> {t.deleted}</span>}

@@ -8,13 +8,15 @@ import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { findStoredAlert, authorNameOf, unixMsSql, alertNotFound } from './stored-alert.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
-import { toTimestamp } from './wire.ts';
+import { toTimestamp, optionalTokenName } from './wire.ts';
+import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
 interface StoredComment extends Omit<Comment, 'at'> {
+  readonly token: string | null;
   readonly at_ms: number;
 }
 
-const COMMENT = `id::text, author AS by, text, ${unixMsSql('written_at')} AS at_ms`;
+const COMMENT = `id::text, author AS by, ${tokenNameSql('author')} AS token, text, ${unixMsSql('written_at')} AS at_ms`;
 const MAX_COMMENTS = 1000;
 
 /** Loads an alert's comments, oldest first. */
@@ -52,4 +54,10 @@ export async function addComment(
   });
 }
 
-const describe = ({ id, by, text, at_ms: atMs }: StoredComment): Comment => ({ id, by, at: toTimestamp(atMs), text });
+const describe = ({ id, by, token, text, at_ms: atMs }: StoredComment): Comment => ({
+  id,
+  by,
+  ...optionalTokenName(token),
+  at: toTimestamp(atMs),
+  text,
+});

@@ -7,7 +7,7 @@ import { listNamedPlaces } from '../places/named-places.ts';
 import { describeQuorum, describeWave } from './quorum-summary.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import type { StoredAlert } from './stored-alert.ts';
-import { timestampOrNull, toTimestamp, toPoint } from './wire.ts';
+import { timestampOrNull, toTimestamp, toPoint, optionalTokenName } from './wire.ts';
 
 /** Converts stored alerts to their API form, omitting devices that are hidden from the actor. */
 export async function describeAlerts(
@@ -46,8 +46,21 @@ export function describeAlert(stored: StoredAlert, visible: VisibleDevices, name
     acknowledged:
       by === null
         ? null
-        : { by, at: toTimestamp(acknowledgedMs ?? stored.updated_ms), until: timestampOrNull(stored.until_ms) },
-    cause: cause === null ? null : { text: cause, by: causeBy ?? '', at: toTimestamp(stored.cause_ms ?? 0) },
+        : {
+            by,
+            ...optionalTokenName(stored.acknowledged_token),
+            at: toTimestamp(acknowledgedMs ?? stored.updated_ms),
+            until: timestampOrNull(stored.until_ms),
+          },
+    cause:
+      cause === null
+        ? null
+        : {
+            text: cause,
+            by: causeBy ?? '',
+            ...optionalTokenName(stored.cause_token),
+            at: toTimestamp(stored.cause_ms ?? 0),
+          },
     agreement: describeQuorum(stored.rule, evidence, (voter) => visible.has(voter)),
     strongest: findStrongest(evidence, visible),
     ...(peak && { peak: { value: peak.value, unit: peak.unit } }),

@@ -14,9 +14,10 @@ import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
-import { toTimestamp } from './wire.ts';
+import { toTimestamp, optionalTokenName } from './wire.ts';
 import { describeDelay, loadStationEvidence } from './station-evidence.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
+import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
 /** Loads an alert with its transitions, station evidence and comments. */
 export async function findAlert(stores: Stores, actor: Actor, id: string): Promise<Outcome<AlertDetails>> {
@@ -48,6 +49,7 @@ interface StoredTransition extends Pick<AlertTransition, 'version' | 'kind' | 's
   readonly at_ms: number;
   readonly decided_ms: number;
   readonly actor: string;
+  readonly token: string | null;
   readonly evidence: Evidence;
 }
 
@@ -57,6 +59,7 @@ const MAX_TRANSITIONS = 500;
 async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<readonly StoredTransition[]> {
   const { rows } = await database.query<StoredTransition>(
     `SELECT t.version, t.kind, coalesce(t.severity, a.severity) AS severity, t.note, t.actor, t.evidence,
+       ${tokenNameSql('t.actor')} AS token,
        ${unixMsSql('t.at')} AS at_ms, ${unixMsSql('t.decided_at')} AS decided_ms,
        t.kind = 'updated' AND t.actor LIKE 'operator:%' AND (t.severity IS NULL OR t.acknowledged_by IS NOT NULL) AS acknowledges
      FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
@@ -73,7 +76,7 @@ function describeTransition(stored: StoredTransition, visible: VisibleDevices): 
     at: toTimestamp(atMs),
     decided_at: toTimestamp(decidedMs),
     actor: actor.startsWith('operator:')
-      ? { kind: 'operator', handle: actor.slice('operator:'.length) }
+      ? { kind: 'operator', handle: actor.slice('operator:'.length), ...optionalTokenName(stored.token) }
       : { kind: 'detection' },
     evidence: { ...evidence, readings: evidence.readings.filter(({ device }) => visible.has(device)) },
   };
@@ -88,5 +91,10 @@ function describePublicTransition(stored: StoredTransition): readonly AlertTrans
   const isByOperator = stored.actor.startsWith('operator:');
   if (isByOperator && stored.kind === 'updated') return [];
   const actor = isByOperator ? 'operator:anonymous' : stored.actor;
-  return [describeTransition({ ...stored, actor, note: null, evidence: toPublicEvidence(stored.evidence) }, new Map())];
+  return [
+    describeTransition(
+      { ...stored, actor, token: null, note: null, evidence: toPublicEvidence(stored.evidence) },
+      new Map(),
+    ),
+  ];
 }

@@ -5,6 +5,7 @@ import type { Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
 import { RULE_OF_ALERT } from '../rules/rule-extensions.ts';
+import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
 /** An alert row from PostgreSQL. Times are Unix milliseconds. */
 export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 'severity' | 'status' | 'headline'> {
@@ -32,6 +33,9 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly until_ms: number | null;
   readonly cause: string | null;
   readonly cause_by: string | null;
+  /** Names of the API tokens in `acknowledged_by` and `cause_by`. */
+  readonly acknowledged_token?: string | null;
+  readonly cause_token?: string | null;
   readonly cause_ms: number | null;
   /**
    * Progress of saving the waveforms: `due` (none yet), `begun` (pre-event part) or `kept` (complete). Null for alerts
@@ -87,6 +91,7 @@ export const SELECT_ALERT = `
     ${unixMsSql('a.updated_at')} AS updated_ms, ${unixMsSql(ENDED_AT)} AS ended_ms,
     CASE WHEN ${IS_ACKNOWLEDGED} THEN a.acknowledged_by END AS acknowledged_by,
     ${unixMsSql('a.acknowledged_at')} AS acknowledged_ms, ${unixMsSql('a.acknowledged_until')} AS until_ms,
+    ${tokenNameSql('a.acknowledged_by')} AS acknowledged_token, ${tokenNameSql('a.cause_by')} AS cause_token,
     a.cause, a.cause_by, ${unixMsSql('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
     CASE WHEN a.state = 'cleared' AND coalesce(a.rule_kind, r.kind) = 'threshold' THEN (
       SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.kind IN ('raised', 'updated')

@@ -7,3 +7,5 @@ export const toPoint = ({ lat, lon }: Position): Point => ({ type: 'Point', coor
 
 export const toTimestamp = (ms: number): string => new Date(ms).toISOString();
 export const timestampOrNull = (ms: number | null): string | null => (ms === null ? null : toTimestamp(ms));
+
+export const optionalTokenName = (name: string | null | undefined) => (name ? { token_name: name } : {});

@@ -6,6 +6,7 @@ import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
+import { loadTokenNames } from '../../../control/identity/tokens/token-names.ts';
 
 const cursorSchema = z.tuple([z.int()]);
 
@@ -24,7 +25,16 @@ export function addAuditRoutes(operations: Operations, stores: DatabaseStore): v
       if (!cursor.ok) return cursor;
       const entries = await readAudit(stores, actor, { ...filter, before: cursor.value?.[0], limit: limit + 1 });
       if (!entries.ok) return entries;
-      return accept(pageOfRows(entries.value, limit, { map: (entry) => ({ ...entry }), sortKey: ({ seq }) => [seq] }));
+      const names = await loadTokenNames(
+        stores.database,
+        entries.value.map((entry) => entry.actor),
+      );
+      return accept(
+        pageOfRows(entries.value, limit, {
+          map: (entry) => ({ ...entry, token_name: names.get(entry.actor) }),
+          sortKey: ({ seq }) => [seq],
+        }),
+      );
     },
   });
 }

@@ -232,6 +232,17 @@ test('what a program does to an alert is written down as done by its token', asy
     `alert:${id}`,
   ]);
   assert.deepEqual(rows, [{ actor: `token:${token.id}` }]);
+
+  await api.ask('POST', `/v1/alerts/${id}/comments`, { token: secret, body: { text: 'Siren started.' } });
+  await api.ask('PUT', `/v1/alerts/${id}/cause`, { token: secret, body: { text: 'lorry' } });
+  const alert = alertDetailsSchema.parse((await api.ask('GET', `/v1/alerts/${id}`, { token: operator })).body);
+  const actor = alert.transitions.at(-1)?.actor;
+  assert.deepEqual(
+    [alert.acknowledged, alert.cause, alert.comments[0], actor?.kind === 'operator' ? actor : undefined].map(
+      (each) => each?.token_name,
+    ),
+    ['siren', 'siren', 'siren', 'siren'],
+  );
 });
 
 test('a cancelled alert says why, and nobody does anything to it any more but comment', async () => {

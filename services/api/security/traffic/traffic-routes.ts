@@ -27,6 +27,7 @@ import { accept } from '../../../../core/result.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { Operations } from '../../http/operation.ts';
+import { loadTokenNames } from '../../../../control/identity/tokens/token-names.ts';
 
 const TAG = 'Security';
 
@@ -69,7 +70,13 @@ export function addTrafficRoutes(operations: Operations, { stores, places, permi
     reply: loggedRequestsSchema,
     handle: async ({ actor }, { query }) => {
       const listed = await listRequests(stores, actor, query);
-      return listed.ok ? accept({ ...listed.value, items: [...listed.value.items] }) : listed;
+      if (!listed.ok) return listed;
+      const { items, next } = listed.value;
+      const names = await loadTokenNames(
+        stores.database,
+        items.map(({ who }) => who),
+      );
+      return accept({ next, items: items.map((item) => ({ ...item, token_name: names.get(item.who) })) });
     },
   });
 

@@ -2,11 +2,13 @@ import { z } from 'zod';
 import { jobDetailsSchema, jobSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
 import type { JobService } from '../../../../control/system/jobs/job-service.ts';
 import type { Operations } from '../../http/operation.ts';
+import { loadTokenNames } from '../../../../control/identity/tokens/token-names.ts';
+import type { DatabaseStore } from '../../../../control/stores.ts';
 
 const TAG = 'Jobs';
 const params = z.object({ id: z.uuid('must be a job id') });
 
-export function addJobRoutes(operations: Operations, jobs: JobService): void {
+export function addJobRoutes(operations: Operations, jobs: JobService, { database }: DatabaseStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/jobs',
@@ -15,7 +17,15 @@ export function addJobRoutes(operations: Operations, jobs: JobService): void {
     needs: 'viewer',
     scope: 'self',
     reply: jobsSchema,
-    handle: async ({ actor }) => ({ ok: true, value: { items: [...(await jobs.list(actor))], next: null } }),
+    handle: async ({ actor }) => {
+      const listed = await jobs.list(actor);
+      const names = await loadTokenNames(
+        database,
+        listed.map(({ by }) => `token:${by}`),
+      );
+      const items = listed.map((job) => ({ ...job, token_name: names.get(`token:${job.by}`) }));
+      return { ok: true, value: { items, next: null } };
+    },
   });
 
   operations.add({
