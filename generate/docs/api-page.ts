@@ -18,7 +18,7 @@ curl -H "Authorization: Bearer $TELLTALE_TOKEN" -H 'Content-Type: application/js
   -d '{"id":"dev-101","position":{"type":"Point","coordinates":[-99.13,19.43]}}' http://127.0.0.1:8082/v1/devices
 \`\`\`
 
-A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rights than its account: see [People and rights](people.md#programs).
+A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rights than its account: see [People and rights](people.md#api-tokens).
 [examples/api-client.ts](../examples/api-client.ts) is a program with types made from \`/docs/json\`.
 
 ## Conventions
@@ -59,7 +59,7 @@ const MEANINGS: Partial<Record<OperationErrorCode, string>> = {
   'second-factor-missing': 'admins must use two-factor authentication',
   'session-stolen': 'an old refresh token was used again, so the session was ended: sign in again',
   'quota-exceeded': 'too many requests: try again after `retry_after_s`',
-  blocked: 'this address, account or token is blocked for a while: see [Security](security.md#visitors-of-the-api)',
+  blocked: 'this address, account or token is blocked for a while: see [Security](security.md#api-clients)',
   'too-late': 'the job can no longer be stopped',
   'account-exists': 'the username or email address is taken',
   'last-admin': 'at least one admin has to remain',

@@ -18,7 +18,7 @@ const MAX_SCORES = 100_000;
 /**
  * Scores failures and decides what to block. A whole address is blocked only for invalid API keys, and only if no
  * device was recently admitted from it. Otherwise one claimant at one address is blocked, unless that device was
- * recently admitted from there. See docs/adr/0007-who-is-blocked-for-what.md.
+ * recently admitted from there. See docs/adr/0007-ingest-blocking.md.
  */
 export class FailureTracker {
   readonly #policy: FailurePolicy;

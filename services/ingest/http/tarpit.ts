@@ -33,7 +33,7 @@ export interface TarpitOptions {
 /**
  * Slows down floods by delaying rejections: a connection carries one request at a time, so it is idle until its response
  * arrives. Only the offending request waits. Pausing or closing the connection instead would also hit the next device
- * that a proxy sends over it, and reconnecting costs more than a rejection. See docs/adr/0007-who-is-blocked-for-what.md.
+ * that a proxy sends over it, and reconnecting costs more than a rejection. See docs/adr/0007-ingest-blocking.md.
  */
 export class Tarpit {
   readonly #options: TarpitOptions;
