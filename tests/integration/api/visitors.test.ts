@@ -148,7 +148,7 @@ test('who was blocked wrongly comes back by a link, and who is signed in never n
   await eventually(async () => assert.equal((await api.visit(PROBER, '/v1/rules')).status, 403), 60_000);
   const refused = await api.visit(PROBER, '/v1/sessions', signIn('ana', PASSWORD));
   assert.deepEqual([refused.status, refused.body['code']], [403, 'blocked']);
-  assert.match(String(refused.body['detail']), /a link signs you in at once/);
+  assert.match(String(refused.body['detail']), /a sign-in link still works/);
   assert.ok(Number(refused.headers.get('retry-after')) > 500);
   assert.equal((await api.visit(PROBER, '/v1/rules', { token: admin })).status, 200);
   assert.equal((await api.visit(PROBER, '/')).status, 200, 'the page is there to use the link');
