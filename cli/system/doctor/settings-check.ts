@@ -48,7 +48,8 @@ function validateSettings(environment: Environment, stores: StoreUrls): readonly
     if (SERVICES[name].plane === 'people' && !hasSettings(environment, SERVICES[name].settingsPrefix)) continue;
     for (const text of problemsOf(() => load(complete))) {
       // Each service may have its own environment, so missing broadcaster settings here are only a warning.
-      const isElsewhere = text.startsWith('nobody could listen') && !hasSettings(environment, 'TELLTALE_BROADCASTER_');
+      const isElsewhere =
+        text.startsWith('no client could subscribe') && !hasSettings(environment, 'TELLTALE_BROADCASTER_');
       // Report an unknown setting once, preferring the message that includes a suggestion.
       const [key = text] = /^\w+(?=: no such setting)/.exec(text) ?? [];
       if (!findings.has(key) || text.includes('did you mean')) findings.set(key, describe(text, name, isElsewhere));
@@ -94,7 +95,7 @@ function problemsOf(load: () => unknown): readonly string[] {
 }
 
 function describe(text: string, service: string, isElsewhere: boolean): Finding {
-  const [, found, fix] = /^(nobody could listen): (.*)$/.exec(text) ?? [];
+  const [, found, fix] = /^(no client could subscribe): (.*)$/.exec(text) ?? [];
   if (found !== undefined && fix !== undefined) {
     return isElsewhere
       ? warning('settings', `the settings of the broadcaster are not here, and with none ${found}`, fix)

@@ -254,7 +254,7 @@ export const en: FindingCatalogue = {
   ],
   'clocks-off': ({ devices, total, isRejected }) => [
     isRejected ? 'messages are rejected for their clocks' : 'device clocks are wrong',
-    `clocks of devices are more than ${CLOCK_SKEW_WARNING_MS / 1000} s off: ${list(
+    `device clocks are more than ${CLOCK_SKEW_WARNING_MS / 1000} s off: ${list(
       devices.map(
         ({ name, behindMs }) =>
           `${name} ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'behind' : 'ahead'}`,

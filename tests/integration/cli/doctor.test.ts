@@ -180,7 +180,7 @@ test('the program that people run judges settings as the services do', async () 
 test('our clock is further off than a device may be early', async () => {
   await using ahead = await buildOtherTime(45);
   const diagnosis = await diagnose({ ...healthy, ...ahead.environment }, {});
-  const fix = /by NTP/;
+  const fix = /with NTP/;
   assertFinds(diagnosis, 'redis-clock', 'problem', { found: /clock of Redis is 4[45]\.\d s behind this machine/, fix });
   assertFinds(diagnosis, 'database-clock', 'problem', { found: /clock of the database is 4[45]\.\d s behind/, fix });
   await using little = await buildOtherTime(-5);
