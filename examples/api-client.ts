@@ -1,10 +1,10 @@
 /**
- * A program that uses the API with types made from its own document:
+ * A program that uses the API with types generated from its OpenAPI document:
  *
  *   npm install openapi-fetch openapi-typescript typescript
  *   npx openapi-typescript http://127.0.0.1:8082/docs/json --default-non-nullable=false -o schema.ts
  *
- * It adds a device, waits for the first alert about it, takes it on and says what it was.
+ * It adds a device, waits for the first alert about it, acknowledges it and records its cause.
  */
 import createClient from 'openapi-fetch';
 import type { paths } from './schema.js';
@@ -14,7 +14,7 @@ type Device = NonNullable<paths['/v1/devices']['post']['requestBody']>['content'
 const { TELLTALE_URL = 'http://127.0.0.1:8082', TELLTALE_TOKEN = '', DEVICE = 'dev-1', PUBLIC_KEY = '' } = process.env;
 const api = createClient<paths>({ baseUrl: TELLTALE_URL, headers: { authorization: `Bearer ${TELLTALE_TOKEN}` } });
 
-/** What was asked for; a refusal says why. */
+/** Returns the response data, or throws with the reason for the rejection. */
 async function take<T>(asked: Promise<{ data?: T; error?: { detail?: string | undefined } | undefined }>): Promise<T> {
   const { data, error } = await asked;
   if (data === undefined) throw new Error(error?.detail ?? 'the API has answered nothing');

@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# A device in shell: bash, curl and openssl are all it takes. It keeps its key, its last nonce and its last request in a
+# A device in shell: bash, curl and openssl are all it needs. It keeps its key, its last nonce and its last request in a
 # folder named after the device. docs/protocol.md explains every line.
 #
-#   examples/device.sh key  <device id>                           make a key pair; prints the file of the public key
-#   examples/device.sh enrol <device id> <te_... token>           bring that key with an enrolment token; prints the API key
+#   examples/device.sh key  <device id>                           generate a key pair; prints the public key path
+#   examples/device.sh enrol <device id> <te_... token>           register that key with an enrolment token; prints the API key
 #   API_KEY=tt_... examples/device.sh post <device id> <metric> <unit> <value>
-#                                                                 sign one reading, post it, print the answer
+#                                                                 sign one reading, post it, print the response
 #   API_KEY=tt_... examples/device.sh post <device id> -          the same with a SenML pack from standard input
 #   examples/device.sh again <device id>                          send the last request once more, byte for byte
 #
 # INGEST_URL    default http://127.0.0.1:8080
 # KEY_ID        default 1
-# CREATED       default now, Unix seconds; another value shows what a wrong clock gets
+# CREATED       default now, Unix seconds; another value simulates a wrong clock
 set -euo pipefail
 
 die() { echo "device.sh: $*" >&2; exit 1; }
@@ -24,7 +24,7 @@ if [ -z "$command" ] || [ -z "$device" ]; then sed -n '2,/^set/s/^# \{0,1\}//p' 
 # A DER INTEGER as 32 bytes in hex: without its sign byte, with its leading zeros.
 fixed32() { local hex="0000000000000000000000000000000000000000000000000000000000000000$1"; echo "${hex: -64}"; }
 
-# stdin -> 64 bytes r||s in base64. openssl signs in DER; RFC 9421 wants the two numbers.
+# stdin -> 64 bytes r||s in base64. openssl signs in DER; RFC 9421 requires raw r and s.
 sign() {
   local r s hex
   { read -r r; read -r s; } < <(openssl dgst -sha256 -sign "$device/key.pem" | openssl asn1parse -inform DER |
@@ -33,7 +33,7 @@ sign() {
   printf '%b' "$(echo "$hex" | sed 's/../\\x&/g')" | openssl base64 -A
 }
 
-# At boot created * 2^20, then one more for each request; never one that was used before.
+# Nonce: created * 2^20 at boot, then incremented per request; never reused.
 next_nonce() {
   local nonce=$(($1 * 1048576)) last=-1
   [ -f "$device/nonce" ] && last=$(cat "$device/nonce")
@@ -66,7 +66,7 @@ enrol)
   [ -n "$token" ] || die "enrol needs the token that the platform has made for this device"
   [ -e "$device/key.pem" ] || make_key
   created=${CREATED:-$(date +%s)}
-  # The point alone: the last 65 bytes of the DER structure.
+  # The uncompressed EC point: the last 65 bytes of the DER structure.
   public=$(openssl ec -in "$device/key.pem" -pubout -outform DER 2>/dev/null | tail -c 65 | base64url)
   hash=$(printf %s "$token" | openssl dgst -sha256 -binary | base64url)
   signature=$(printf 'telltale-enrolment-v1\nPOST\n/v1/enrolments\n%s\n%s\n%s\n%s\n%s' \

@@ -1,2 +1,2 @@
-# As a component of an ESP-IDF project.
+# Builds the signer as an ESP-IDF component.
 idf_component_register(SRCS "telltale.c" INCLUDE_DIRS "." REQUIRES mbedtls)

@@ -1,10 +1,10 @@
 /*
  * A device on a Linux machine: reads its key, signs one reading and posts it. On an ESP32 the same calls of telltale.h
- * stand in the firmware, with esp_fill_random, SNTP and lwIP in place of what this file uses.
+ * go into the firmware, with esp_fill_random, SNTP and lwIP in place of what this file uses.
  *
  *   post <host> <port> <device id> <key id> <key.pem> <api key> <content> [<created> <last nonce>]
  *
- * Prints the answer of the server; the exit code is 0 for a 202.
+ * Prints the response; the exit code is 0 for a 202.
  */
 #include <netdb.h>
 #include <stdio.h>
@@ -46,7 +46,7 @@ static int send_all(int connection, const char *data, size_t length) {
   return 0;
 }
 
-/* Whether the answer is complete: its head, and as much after it as Content-Length says. */
+/* Whether the response is complete: its headers and Content-Length bytes of body. */
 static int is_complete(const char *answer, size_t length) {
   const char *body = strstr(answer, "\r\n\r\n");
   const char *field = strstr(answer, "Content-Length: ");

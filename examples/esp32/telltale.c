@@ -9,7 +9,7 @@
 
 #define SHA256_SIZE 32
 #define COORDINATE_SIZE 32
-/* The digits of the largest number, and the end of the text. */
+/* Digits of the largest 64-bit number, plus the terminating NUL. */
 #define NUMBER_SIZE 21
 
 void telltale_boot(telltale_device *device, uint64_t created_s, uint64_t last_nonce) {
@@ -17,7 +17,7 @@ void telltale_boot(telltale_device *device, uint64_t created_s, uint64_t last_no
   device->nonce = first > last_nonce ? first : last_nonce + 1;
 }
 
-/* The printf of newlib-nano, which the smaller chips have by default, knows no numbers of 64 bits. */
+/* The printf of newlib-nano, the default on smaller chips, cannot format 64-bit integers. */
 static const char *number_text(uint64_t number, char text[NUMBER_SIZE]) {
   char *at = text + NUMBER_SIZE - 1;
   *at = '\0';

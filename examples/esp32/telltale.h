@@ -1,6 +1,6 @@
 /*
  * Signing for Telltale on a small device: fills the five-line template of docs/protocol.md and signs it with mbedTLS.
- * No heap of its own, no clock, no network; compiles unchanged in ESP-IDF 5 and 6 and on Linux (Mbed TLS 2.28 to 4).
+ * No heap allocation, no clock, no network; compiles unchanged in ESP-IDF 5 and 6 and on Linux (Mbed TLS 2.28 to 4).
  * With Mbed TLS 4 the firmware calls psa_crypto_init() once, before anything here.
  */
 #ifndef TELLTALE_H
@@ -15,7 +15,7 @@
 #define TELLTALE_HEADERS_SIZE 800
 #define TELLTALE_DIGEST_SIZE 64
 
-/* Errors beside those of mbedTLS, which are negative too and smaller. */
+/* Error codes; those of mbedTLS are also negative, and lower. */
 #define TELLTALE_ERR_TOO_LONG (-1)
 #define TELLTALE_ERR_DER (-2)
 
@@ -24,7 +24,7 @@ typedef struct {
   const char *key_id;
   const char *api_key;
   mbedtls_pk_context *key;
-  /* Not asked with Mbed TLS 4, which has a generator of its own. */
+  /* Unused with Mbed TLS 4, which has its own random generator. */
   int (*random)(void *, unsigned char *, size_t);
   void *random_context;
   /* The next nonce. Set it with telltale_boot, keep it across reboots if the clock may jump back. */
@@ -35,14 +35,14 @@ typedef struct {
 void telltale_boot(telltale_device *device, uint64_t created_s, uint64_t last_nonce);
 
 /*
- * Writes the header fields of one POST /v1/telemetry, each with its CRLF, and takes one nonce. The content must be sent
- * exactly as given here. To send the same reading again because the answer got lost, send the same header fields.
+ * Writes the header fields of one POST /v1/telemetry, each with its CRLF, and consumes one nonce. The content must be sent
+ * exactly as given here. To send the same reading again after a lost response, send the same header fields.
  * Returns the number of characters, or an error below 0.
  */
 int telltale_sign(telltale_device *device, uint64_t created_s, const char *content, size_t content_length,
                   char headers[TELLTALE_HEADERS_SIZE]);
 
-/* An ECDSA signature in DER, as mbedTLS makes it, to 64 bytes: r and s, big-endian. Returns 0, or TELLTALE_ERR_DER. */
+/* Converts a DER ECDSA signature from mbedTLS to 64 bytes: r and s, big-endian. Returns 0, or TELLTALE_ERR_DER. */
 int telltale_der_to_raw(const unsigned char *der, size_t length, unsigned char raw[64]);
 
 #endif

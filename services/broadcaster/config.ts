@@ -99,7 +99,7 @@ export const broadcasterSettings = {
     .stringbool()
     .default(false)
     .describe(
-      'compress alerts for clients that support it (RFC 7692): less traffic for [much more processor time](benchmarks.md#tried-and-given-up)',
+      'compress alerts for clients that support it (RFC 7692): less traffic for [much more processor time](benchmarks.md#rejected-alternatives)',
     ),
   TELLTALE_BROADCASTER_CAP_SENDER: z
     .string()

@@ -64,7 +64,7 @@ export async function measureSubscriberScaling({
       if (delivered !== expected) problems.push(`${delivered} alerts were delivered of ${expected}`);
     }
     return {
-      ...{ name: 'subscribers', costOf: 'telling a subscriber', by: 'subscribers', unit: 'µs' },
+      ...{ name: 'subscribers', costOf: 'sending an alert', by: 'subscribers', unit: 'µs' },
       ...{ points, problems },
     };
   } finally {
