@@ -26,6 +26,49 @@ CREATE EXTENSION IF NOT EXISTS postgis WITH SCHEMA public;
 COMMENT ON EXTENSION postgis IS 'PostGIS geometry and geography spatial types and functions';
 
 --
+-- Name: chunk_float(bigint, integer, integer); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.chunk_float(bits bigint, exponent_bits integer, fraction_bits integer) RETURNS double precision
+    LANGUAGE sql IMMUTABLE PARALLEL SAFE
+    RETURN ((((1 - (2 * ((bits >> (exponent_bits + fraction_bits)) & (1)::bigint))))::double precision * (((bits & (((1)::bigint << fraction_bits) - 1)) + (LEAST(((bits >> fraction_bits) & (((1 << exponent_bits) - 1))::bigint), (1)::bigint) << fraction_bits)))::double precision) * power((2)::double precision, ((((GREATEST(((bits >> fraction_bits) & (((1 << exponent_bits) - 1))::bigint), (1)::bigint) - (1 << (exponent_bits - 1))) + 1) - fraction_bits))::double precision));
+
+--
+-- Name: chunk_samples(timestamp with time zone, timestamp with time zone, integer, bytea, bytea, integer); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.chunk_samples(first_at timestamp with time zone, last_at timestamp with time zone, samples integer, data bytea, jitter bytea, metric_index integer) RETURNS TABLE(sample integer, "time" timestamp with time zone, value double precision)
+    LANGUAGE sql STABLE ROWS 100 PARALLEL SAFE
+    BEGIN ATOMIC
+ SELECT i.i,
+     (chunk_samples.first_at + (((((header.span_us * i.i) / (chunk_samples.samples - 1)) +
+         CASE
+             WHEN (header.jitter_width = 0) THEN (0)::bigint
+             ELSE (header.jitter_minimum + (SUBSTRING(header.jitter_bits FROM (41 + (i.i * header.jitter_width)) FOR header.jitter_width))::bigint)
+         END))::double precision * '00:00:00.000001'::interval)),
+         CASE
+             WHEN (header.divisor IS NOT NULL) THEN (((header.minimum + field.packed))::double precision / header.divisor)
+             WHEN (header.width = 32) THEN public.chunk_float(field.packed, 8, 23)
+             ELSE public.chunk_float(field.packed, 11, 52)
+         END AS chunk_float
+    FROM ((( SELECT bit_strings.bits,
+             bit_strings.jitter_bits,
+             ((EXTRACT(epoch FROM (chunk_samples.last_at - chunk_samples.first_at)) * (1000000)::numeric))::bigint AS span_us,
+             (('1e'::text || (NULLIF(get_byte(chunk_samples.data, (8 * chunk_samples.metric_index)), 255))::text))::double precision AS divisor,
+             get_byte(chunk_samples.data, ((8 * chunk_samples.metric_index) + 1)) AS width,
+             (SUBSTRING(bit_strings.bits FROM ((64 * chunk_samples.metric_index) + 17) FOR 32))::integer AS minimum,
+             ((8 * (SUBSTRING(bit_strings.bits FROM ((64 * chunk_samples.metric_index) + 49) FOR 16))::integer) + 1) AS start,
+             (SUBSTRING(bit_strings.jitter_bits FROM 1 FOR 8))::integer AS jitter_width,
+             (SUBSTRING(bit_strings.jitter_bits FROM 9 FOR 32))::integer AS jitter_minimum
+            FROM ( SELECT (('x'::text || encode(chunk_samples.data, 'hex'::text)))::bit varying AS bits,
+                     (('x'::text || encode(chunk_samples.jitter, 'hex'::text)))::bit varying AS jitter_bits
+                  OFFSET 0) bit_strings
+          OFFSET 0) header
+      CROSS JOIN generate_series(0, (chunk_samples.samples - 1)) i(i))
+      CROSS JOIN LATERAL ( SELECT (SUBSTRING(header.bits FROM (header.start + (i.i * header.width)) FOR header.width))::bigint AS packed) field);
+END;
+
+--
 -- Name: inherit_rule_extensions(); Type: FUNCTION; Schema: public; Owner: -
 --
 
@@ -43,6 +86,119 @@ END $$;
 SET default_tablespace = '';
 
 SET default_table_access_method = heap;
+
+--
+-- Name: chunk_ranges; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.chunk_ranges (
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    from_at timestamp with time zone NOT NULL,
+    to_at timestamp with time zone NOT NULL
+);
+
+--
+-- Name: chunks; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.chunks (
+    first_at timestamp with time zone NOT NULL,
+    last_at timestamp with time zone NOT NULL,
+    received_at timestamp with time zone NOT NULL,
+    samples smallint NOT NULL,
+    late_samples smallint NOT NULL,
+    held boolean NOT NULL,
+    device_id text NOT NULL,
+    metrics bytea NOT NULL,
+    data bytea NOT NULL,
+    jitter bytea NOT NULL
+)
+PARTITION BY RANGE (last_at);
+
+--
+-- Name: metrics; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.metrics (
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    name text NOT NULL,
+    unit text,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    is_number boolean,
+    CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
+    CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
+);
+
+--
+-- Name: readings; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.readings (
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    value double precision,
+    value_string text,
+    value_bool boolean,
+    value_sum double precision,
+    received_at timestamp with time zone NOT NULL,
+    late boolean NOT NULL,
+    held boolean DEFAULT false NOT NULL,
+    CONSTRAINT readings_check CHECK ((num_nonnulls(value, value_string, value_bool) <= 1)),
+    CONSTRAINT readings_check1 CHECK ((num_nonnulls(value, value_string, value_bool, value_sum) >= 1))
+)
+PARTITION BY RANGE ("time");
+
+--
+-- Name: readings_between(text, text, timestamp with time zone, timestamp with time zone); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.readings_between(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone) RETURNS TABLE("time" timestamp with time zone, value double precision, value_string text, value_bool boolean, value_sum double precision, received_at timestamp with time zone, late boolean, held boolean)
+    LANGUAGE sql STABLE PARALLEL SAFE
+    BEGIN ATOMIC
+ SELECT r."time",
+     r.value,
+     r.value_string,
+     r.value_bool,
+     r.value_sum,
+     r.received_at,
+     r.late,
+     r.held
+    FROM public.readings r
+   WHERE ((r.device_id = readings_between.device) AND (r."time" >= readings_between.from_time) AND (r."time" < readings_between.to_time) AND (r.metric_id = ( SELECT m.metric_id
+            FROM public.metrics m
+           WHERE ((m.device_id = readings_between.device) AND (m.name = readings_between.metric)))))
+ UNION ALL
+  SELECT s."time",
+     s.value,
+     NULL::text,
+     NULL::boolean,
+     NULL::double precision,
+     c.received_at,
+     (s.sample < c.late_samples),
+     c.held
+    FROM (( SELECT c_1.first_at,
+             c_1.last_at,
+             c_1.received_at,
+             c_1.samples,
+             c_1.late_samples,
+             c_1.held,
+             c_1.device_id,
+             c_1.metrics,
+             c_1.data,
+             c_1.jitter,
+             (POSITION((set_byte('\x00'::bytea, 0, (m.metric_id)::integer)) IN (c_1.metrics)) - 1) AS metric_index
+            FROM ((public.metrics m
+              JOIN public.chunk_ranges USING (device_id, metric_id))
+              CROSS JOIN public.chunks c_1)
+           WHERE ((m.device_id = readings_between.device) AND (m.name = readings_between.metric) AND (c_1.device_id = readings_between.device) AND (c_1.last_at >= readings_between.from_time) AND (c_1.last_at < (readings_between.to_time + '00:01:00'::interval)) AND (c_1.first_at < readings_between.to_time) AND (POSITION((set_byte('\x00'::bytea, 0, (m.metric_id)::integer)) IN (c_1.metrics)) > 0))
+          OFFSET 0) c
+      CROSS JOIN LATERAL public.chunk_samples(c.first_at, c.last_at, (c.samples)::integer, c.data, c.jitter, c.metric_index) s(sample, "time", value))
+   WHERE ((s."time" >= readings_between.from_time) AND (s."time" < readings_between.to_time))
+  ORDER BY 1;
+END;
 
 --
 -- Name: account_countries; Type: TABLE; Schema: public; Owner: -
@@ -191,6 +347,39 @@ CREATE TABLE public.alerts (
 );
 
 --
+-- Name: all_readings; Type: VIEW; Schema: public; Owner: -
+--
+
+CREATE VIEW public.all_readings AS
+ SELECT readings.device_id,
+    readings.metric_id,
+    readings."time",
+    readings.value,
+    readings.value_string,
+    readings.value_bool,
+    readings.value_sum,
+    readings.received_at,
+    readings.late,
+    readings.held,
+    readings."time" AS last_at
+   FROM public.readings
+UNION ALL
+ SELECT c.device_id,
+    (get_byte(c.metrics, metric_index.metric_index))::smallint AS metric_id,
+    s."time",
+    s.value,
+    NULL::text AS value_string,
+    NULL::boolean AS value_bool,
+    NULL::double precision AS value_sum,
+    c.received_at,
+    (s.sample < c.late_samples) AS late,
+    c.held,
+    c.last_at
+   FROM ((public.chunks c
+     CROSS JOIN LATERAL unnest(ARRAY( SELECT generate_series(0, (length(c.metrics) - 1)) AS generate_series)) metric_index(metric_index))
+     CROSS JOIN LATERAL public.chunk_samples(c.first_at, c.last_at, (c.samples)::integer, c.data, c.jitter, metric_index.metric_index) s(sample, "time", value));
+
+--
 -- Name: api_blocks; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -314,6 +503,16 @@ CREATE TABLE public.channels (
     CONSTRAINT channels_kind_check CHECK ((kind = ANY (ARRAY['email'::text, 'webhook'::text, 'push'::text]))),
     CONSTRAINT channels_name_check CHECK (((name <> ''::text) AND (length(name) <= 100))),
     CONSTRAINT channels_zones_check CHECK ((cardinality(zones) > 0))
+);
+
+--
+-- Name: chunk_storage; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.chunk_storage (
+    singleton boolean DEFAULT true NOT NULL,
+    enabled boolean NOT NULL,
+    CONSTRAINT chunk_storage_singleton_check CHECK (singleton)
 );
 
 --
@@ -596,21 +795,6 @@ CREATE TABLE public.machine_tokens (
 );
 
 --
--- Name: metrics; Type: TABLE; Schema: public; Owner: -
---
-
-CREATE TABLE public.metrics (
-    device_id text NOT NULL,
-    metric_id smallint NOT NULL,
-    name text NOT NULL,
-    unit text,
-    created_at timestamp with time zone DEFAULT now() NOT NULL,
-    is_number boolean,
-    CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
-    CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
-);
-
---
 -- Name: newest_positions; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -684,26 +868,6 @@ CREATE TABLE public.push_subscriptions (
     label text NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL
 );
-
---
--- Name: readings; Type: TABLE; Schema: public; Owner: -
---
-
-CREATE TABLE public.readings (
-    device_id text NOT NULL,
-    metric_id smallint NOT NULL,
-    "time" timestamp with time zone NOT NULL,
-    value double precision,
-    value_string text,
-    value_bool boolean,
-    value_sum double precision,
-    received_at timestamp with time zone NOT NULL,
-    late boolean NOT NULL,
-    held boolean DEFAULT false NOT NULL,
-    CONSTRAINT readings_check CHECK ((num_nonnulls(value, value_string, value_bool) <= 1)),
-    CONSTRAINT readings_check1 CHECK ((num_nonnulls(value, value_string, value_bool, value_sum) >= 1))
-)
-PARTITION BY RANGE ("time");
 
 --
 -- Name: readings_hour; Type: TABLE; Schema: public; Owner: -
@@ -1064,6 +1228,20 @@ ALTER TABLE ONLY public.audit_head
 
 ALTER TABLE ONLY public.channels
     ADD CONSTRAINT channels_pkey PRIMARY KEY (id);
+
+--
+-- Name: chunk_ranges chunk_ranges_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.chunk_ranges
+    ADD CONSTRAINT chunk_ranges_pkey PRIMARY KEY (device_id, metric_id);
+
+--
+-- Name: chunk_storage chunk_storage_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.chunk_storage
+    ADD CONSTRAINT chunk_storage_pkey PRIMARY KEY (singleton);
 
 --
 -- Name: deliveries deliveries_pkey; Type: CONSTRAINT; Schema: public; Owner: -

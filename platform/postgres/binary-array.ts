@@ -3,7 +3,7 @@
  * as text. See array_send and the types' send functions in the PostgreSQL source.
  */
 
-const OID = { bool: 16, int2: 21, int4: 23, text: 25, float8: 701, timestamptz: 1184 } as const;
+const OID = { bool: 16, bytea: 17, int2: 21, int4: 23, text: 25, float8: 701, timestamptz: 1184 } as const;
 const HEADER_BYTES = 20;
 const LENGTH_BYTES = 4;
 const NULL_LENGTH = -1;
@@ -65,6 +65,18 @@ export function encodeTextArray(values: readonly (string | null)[]): Buffer {
     previousAt = at + LENGTH_BYTES;
     at = previousAt + length;
     previous = value;
+  }
+  return values.length === 0 ? buffer.subarray(0, EMPTY_BYTES) : buffer;
+}
+
+export function encodeByteaArray(values: readonly Uint8Array[]): Buffer {
+  const bytes = values.reduce((sum, { length }) => sum + LENGTH_BYTES + length, HEADER_BYTES);
+  const buffer = withHeader(OID.bytea, values, bytes);
+  let at = HEADER_BYTES;
+  for (const value of values) {
+    at = buffer.writeInt32BE(value.length, at);
+    buffer.set(value, at);
+    at += value.length;
   }
   return values.length === 0 ? buffer.subarray(0, EMPTY_BYTES) : buffer;
 }

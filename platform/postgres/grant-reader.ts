@@ -7,6 +7,9 @@ const READER_ROLE = 'telltale_reader';
 const READABLE_TABLES = [
   'alert_transitions',
   'alerts',
+  'all_readings',
+  'chunk_ranges',
+  'chunks',
   'device_clocks',
   'device_positions',
   'devices',
@@ -20,8 +23,27 @@ const READABLE_TABLES = [
   'zones',
 ];
 
-/** Grants SELECT to the reader role, if the role exists. */
+/**
+ * Grants SELECT to the reader role, if the role exists. Also makes `readings` mean the view `all_readings` for that
+ * role, so that its queries keep seeing every reading: PostgreSQL searches the schema named after a role first.
+ */
 export async function grantReader(client: pg.Client): Promise<void> {
-  const { rows } = await client.query('SELECT FROM pg_roles WHERE rolname = $1', [READER_ROLE]);
-  if (rows.length > 0) await client.query(`GRANT SELECT ON ${READABLE_TABLES.join(', ')} TO ${READER_ROLE}`);
+  const { rows } = await client.query<{ can_add_view: boolean }>(
+    `SELECT has_database_privilege(current_database(), 'CREATE') AND NOT EXISTS (
+       SELECT FROM pg_namespace WHERE nspname = $1 AND NOT pg_has_role(nspowner, 'USAGE')) AS can_add_view
+     FROM pg_roles WHERE rolname = $1`,
+    [READER_ROLE],
+  );
+  if (rows[0] === undefined) return;
+  await client.query(`GRANT SELECT ON ${READABLE_TABLES.join(', ')} TO ${READER_ROLE}`);
+  const view = `${READER_ROLE}.readings`;
+  if (!rows[0].can_add_view) return;
+  // CREATE OR REPLACE VIEW would wait for running dashboard queries at every start.
+  const missing = await client.query('SELECT WHERE to_regclass($1) IS NULL', [view]);
+  if (missing.rowCount !== 0) {
+    await client.query(`CREATE SCHEMA IF NOT EXISTS ${READER_ROLE}; CREATE VIEW ${view} AS TABLE all_readings`);
+  }
+  await client.query(
+    `GRANT USAGE ON SCHEMA ${READER_ROLE} TO ${READER_ROLE}; GRANT SELECT ON ${view} TO ${READER_ROLE}`,
+  );
 }

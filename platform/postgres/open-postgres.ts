@@ -30,7 +30,8 @@ const socketsOf = new WeakMap<Pool, Set<Socket>>();
 export function openPostgres(options: PostgresOptions, log: Logger): Pool {
   const statementTimeoutMs = options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS;
   const sockets = new Set<Socket>();
-  const sessionOptions = `-c TimeZone=UTC -c statement_timeout=${statementTimeoutMs}`;
+  // Index lookups across many partitions look expensive to the planner, and compiling them takes longer than running them.
+  const sessionOptions = `-c TimeZone=UTC -c jit=off -c statement_timeout=${statementTimeoutMs}`;
   const pool = new SessionPool(options.url, sessionOptions, {
     stream: () => {
       const socket = new Socket();

@@ -4,6 +4,7 @@ import { inTransaction } from './transaction.ts';
 /** The time range that one partition of each table covers. */
 export const PARTITION_PERIODS = {
   readings: 'day',
+  chunks: 'day',
   device_positions: 'day',
   readings_minute: 'day',
   readings_hour: 'month',

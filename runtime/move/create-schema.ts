@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { migrationsDirectory } from '../../platform/postgres/migrate.ts';
+import { indexChunkPartition } from '../../platform/postgres/partitions.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { listTables, selectRows, type Queryable, type Table } from './catalog.ts';
 
@@ -17,6 +18,7 @@ export async function createSchema(source: Queryable, target: Queryable, tables:
     }
     const storage = options === null ? '' : `WITH (${options})`;
     await target.query(`CREATE TABLE ${name} PARTITION OF ${partition.parent} ${partition.bounds} ${storage}`);
+    if (partition.parent === 'chunks') await target.query(indexChunkPartition(name));
   }
 }
 

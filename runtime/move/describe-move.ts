@@ -5,7 +5,9 @@ import type { MoveResult, TargetUrls } from './move-installation.ts';
 /** Summarises what was copied and how to start on the new servers. */
 export function describeMove({ rows, redis }: MoveResult, folder: string, target: TargetUrls): readonly string[] {
   const total = Object.values(rows).reduce((sum, count) => sum + count, 0);
-  const main = ['readings', 'devices', 'alerts', 'accounts'].map((table) => `${table}: ${rows[table] ?? 0}`);
+  const main = ['readings', ...(rows['chunks'] ? ['chunks'] : []), 'devices', 'alerts', 'accounts'].map(
+    (table) => `${table}: ${rows[table] ?? 0}`,
+  );
   const shardCount = redis?.shardCount ?? undefined;
   const stores = [
     assign('DATABASE_URL', hidePasswords(target.databaseUrl)),

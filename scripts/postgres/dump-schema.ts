@@ -36,6 +36,7 @@ export async function dumpSchema(guard: ProcessGuard): Promise<string | undefine
       '--no-privileges',
       // Partition names depend on the current date.
       '--exclude-table=readings_p*',
+      '--exclude-table=chunks_p*',
       '--exclude-table=readings_minute_p*',
       '--exclude-table=readings_hour_p*',
       '--exclude-table=device_positions_p*',

@@ -28,7 +28,7 @@ BEGIN
   END IF;
   FOR one IN
     SELECT oid FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
-      AND relname NOT IN ('spatial_ref_sys', 'schema_migrations', 'registry_state')
+      AND relname NOT IN ('spatial_ref_sys', 'schema_migrations', 'registry_state', 'chunk_storage')
   LOOP
     EXECUTE format('SELECT EXISTS (SELECT FROM %s)', one) INTO has_rows;
     IF has_rows THEN
@@ -41,6 +41,7 @@ BEGIN
   PERFORM setval(format('%I', sequencename), coalesce(last_value, 1), last_value IS NOT NULL) FROM tests.new_sequences;
   TRUNCATE registry_state;
   INSERT INTO registry_state TABLE tests.new_registry_state;
+  UPDATE chunk_storage SET enabled = true;
   RETURN true;
 END
 $$;

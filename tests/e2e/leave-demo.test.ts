@@ -78,7 +78,7 @@ test('with a private alert stream and mutual TLS, npm start runs and one button 
     assert.deepEqual(browser.faults, []);
   }
   await telltale('demo', 'remove', '--yes');
-  for (const table of ['devices', 'rules', 'readings', 'readings_minute', 'alerts'])
+  for (const table of ['devices', 'rules', 'readings', 'chunks', 'readings_minute', 'alerts'])
     assert.equal(await count(table), 0, table);
   // The notifier's probe reaches the broadcaster over mutual TLS.
   await eventually(

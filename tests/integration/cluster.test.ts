@@ -59,7 +59,9 @@ test('on a Redis Cluster readings are stored and alerts raised, also after a mas
         stored += 1;
       }
       await eventually(async () => {
-        const { rows } = await database.query<{ readings: number }>('SELECT count(*)::int AS readings FROM readings');
+        const { rows } = await database.query<{ readings: number }>(
+          'SELECT count(*)::int AS readings FROM all_readings',
+        );
         // A reading that was refused for its outcome may be there all the same.
         assert.ok((rows[0]?.readings ?? 0) >= stored, `${rows[0]?.readings} of ${stored}`);
       }, FAILOVER_MS);

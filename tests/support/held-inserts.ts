@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import pg from 'pg';
 import { eventually } from './eventually.ts';
 
-const READINGS = `relation = 'readings'::regclass`;
+const READINGS = `relation IN ('readings'::regclass, 'chunks'::regclass)`;
 /** Of the lock that those wait for who commit. */
 const KEY = 7_001_001;
 const COMMIT = `locktype = 'advisory' AND objid = ${KEY}`;
@@ -57,7 +57,7 @@ async function connect(databaseUrl: string): Promise<pg.Client> {
 export async function holdInserts(databaseUrl: string): Promise<HeldInserts> {
   const client = await connect(databaseUrl);
   await client.query('BEGIN');
-  await client.query('LOCK TABLE readings IN SHARE MODE');
+  await client.query('LOCK TABLE readings, chunks IN SHARE MODE');
   return new HeldInserts(client, READINGS);
 }
 

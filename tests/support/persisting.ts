@@ -4,7 +4,6 @@ import { z } from 'zod';
 import { parseDeadLetter } from '../../contracts/redis/dead-letter.ts';
 import { consumerGroups, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { DeviceClocks } from '../../services/worker/clocks/device-clocks.ts';
-import { MetricDirectory } from '../../services/worker/persist/metric-directory.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { PackStore } from '../../services/worker/persist/pack-store.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
@@ -17,7 +16,7 @@ import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 import { EVERY_SHARD } from './held.ts';
 
 export function createReadingsStore(database: Pool): ReadingsStore {
-  return new ReadingsStore(database, new MetricDirectory(database), new PartitionCreator(database));
+  return new ReadingsStore(database, SHARD_COUNT);
 }
 
 export interface Persisting {

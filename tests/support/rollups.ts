@@ -9,7 +9,7 @@ function differencesOf(table: 'readings_minute' | 'readings_hour', stride: strin
       FROM (SELECT device_id, metric_id, date_bin('${stride}', time, timestamptz 'epoch') AS time, count(*) AS readings,
                    count(value) AS numbers, sum(value) FILTER (WHERE abs(value) < 1e290) AS sum, min(value) AS min,
                    max(value) AS max
-              FROM readings GROUP BY 1, 2, 3) e
+              FROM all_readings GROUP BY 1, 2, 3) e
       FULL JOIN ${table} r USING (device_id, metric_id, time)
      WHERE (e.readings, e.numbers, e.min, e.max, e.sum IS NULL)
              IS DISTINCT FROM (r.readings, r.numbers, r.min, r.max, r.sum IS NULL)

@@ -14,7 +14,7 @@ const COMPARE = `
     FROM expected
     FULL JOIN (SELECT device_id AS device, metrics.name AS metric, readings.time,
                       coalesce(readings.value, 'NaN') AS value
-                 FROM readings JOIN metrics USING (device_id, metric_id)) AS stored
+                 FROM all_readings AS readings JOIN metrics USING (device_id, metric_id)) AS stored
       USING (device, metric, time)`;
 
 /** All of the table against all that was expected. */

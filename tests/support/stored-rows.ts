@@ -19,7 +19,7 @@ export async function readStoredRows(database: Pool, device: string): Promise<re
             encode(float8send(r.value), 'hex') AS "valueBits",
             encode(convert_to(r.value_string, 'UTF8'), 'hex') AS "textBytes", r.value_bool::text AS bool,
             encode(float8send(r.value_sum), 'hex') AS "sumBits"
-     FROM readings r JOIN metrics m USING (device_id, metric_id) WHERE device_id = $1
+     FROM all_readings r JOIN metrics m USING (device_id, metric_id) WHERE device_id = $1
      ORDER BY m.name COLLATE "C", r.time`,
     [device],
   );
@@ -49,6 +49,6 @@ function bitsOf(value: number): string {
 }
 
 export async function countRows(database: Pool): Promise<number> {
-  const { rows } = await database.query<{ count: number }>('SELECT count(*)::int AS count FROM readings');
+  const { rows } = await database.query<{ count: number }>('SELECT count(*)::int AS count FROM all_readings');
   return rows[0]?.count ?? 0;
 }

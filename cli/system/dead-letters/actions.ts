@@ -1,5 +1,6 @@
-import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { DEAD_LETTER_REASONS } from '../../../contracts/redis/dead-letter.ts';
+import { expandChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../../options/confirm.ts';
 import { formatJson } from '../../../core/text/printable.ts';
@@ -54,7 +55,7 @@ export async function showDeadLetter(text: string, options: OutputOptions): Prom
       reason,
       error,
       entry,
-      pack: parseAdmittedPack(pack) ?? pack,
+      pack: parsePack(pack) ?? pack,
     };
     printResult(options, shown, formatJson(shown, 2).split('\n'));
   });
@@ -140,13 +141,19 @@ function checkReason(reason: string | undefined): void {
   throw new UsageFailure(`--reason is one of ${DEAD_LETTER_REASONS.join(', ')}`);
 }
 
+/** A dead letter has chunks only if a worker of an older release wrote it. */
+function parsePack(json: string): AdmittedPack | undefined {
+  const pack = parseAdmittedPack(json);
+  return pack && expandChunks(pack);
+}
+
 function timeOf({ createdAtMs }: StoredDeadLetter): string {
   return new Date(createdAtMs).toISOString();
 }
 
 function describe(listed: readonly StoredDeadLetter[], total: number): object {
   const letters = listed.map((letter) => {
-    const pack = parseAdmittedPack(letter.pack);
+    const pack = parsePack(letter.pack);
     return {
       name: formatDeadLetterId(letter),
       buried_at: timeOf(letter),
@@ -162,7 +169,7 @@ function describe(listed: readonly StoredDeadLetter[], total: number): object {
 function formatLines(listed: readonly StoredDeadLetter[], total: number): readonly string[] {
   if (total === 0) return ['no dead letters'];
   const lines = listed.map((letter) => {
-    const pack = parseAdmittedPack(letter.pack);
+    const pack = parsePack(letter.pack);
     const what = pack === undefined ? '' : `  ${pack.device}, readings: ${pack.metric.length}`;
     const why = letter.error === '' ? '' : `  ${letter.error}`;
     return `${formatDeadLetterId(letter)}  ${timeOf(letter)}  ${letter.reason}${what}${why}`;

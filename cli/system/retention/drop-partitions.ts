@@ -24,7 +24,7 @@ const TABLES = [...PARTITIONED_TABLES, 'audit_entries'] as const;
 
 export async function dropOldPartitions(options: DropOptions): Promise<void> {
   const beforeMs = parseDay(options.before);
-  const tables = options.table?.map(parseTable) ?? PARTITIONED_TABLES;
+  const tables = options.table === undefined ? PARTITIONED_TABLES : [...new Set(options.table.flatMap(parseTable))];
   await withStores(async (stores) => {
     const old = await listOldPartitions(stores, tables, beforeMs);
     const bytes = old.reduce((sum, partition) => sum + partition.bytes, 0);
@@ -53,8 +53,9 @@ function parseDay(text: string): number {
   return ms;
 }
 
-function parseTable(text: string): OldPartition['table'] {
+/** `readings` includes `chunks`: a reading can be in either table. */
+function parseTable(text: string): OldPartition['table'][] {
   const table = TABLES.find((known) => known === text);
   if (table === undefined) throw new UsageFailure(`--table is one of ${TABLES.join(', ')}`);
-  return table;
+  return table === 'readings' ? [table, 'chunks'] : [table];
 }

@@ -2,36 +2,34 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { numericReadingsOf, positionReadingsOf } from '../../../contracts/redis/pack-readings.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { DELAYED_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../../core/telemetry/reading.ts';
+import { readSeries, type NamedSeries, type SeriesReading } from '../../../platform/postgres/readings/read-series.ts';
+import type { Queryable, SeriesFilter } from '../../../platform/postgres/readings/series-query.ts';
 
 /** How far ahead of the server a device clock may be. */
 const CLOCK_AHEAD_US = 30_000_000;
 
-/** A stored reading with its metric name and unit. */
+/** A stored reading with its metric. */
 export interface HistoryRow {
-  readonly device_id: string;
-  readonly name: string;
-  readonly unit: string | null;
-  readonly time_us: string;
-  readonly received_us: string;
-  readonly value: number | null;
-  readonly value_bool: boolean | null;
-  readonly late: boolean;
-  readonly held: boolean;
+  readonly series: NamedSeries;
+  readonly reading: SeriesReading;
 }
 
-/** SELECT list that produces the `readings` columns of a `HistoryRow`. */
-export const HISTORY_COLUMNS = `(extract(epoch FROM time) * 1000000)::bigint AS time_us,
-  (extract(epoch FROM received_at) * 1000000)::bigint AS received_us, value, value_bool, late, held`;
+/** Reads one window of several series, unsorted. */
+export async function readHistoryRows(
+  database: Queryable,
+  series: readonly NamedSeries[],
+  filter: SeriesFilter,
+): Promise<HistoryRow[]> {
+  const readings = await readSeries(database, series, filter);
+  return series.flatMap((each, index) => (readings[index] ?? []).map((reading) => ({ series: each, reading })));
+}
 
-/**
- * Rebuilds the original packs by grouping rows with the same device and arrival time.
- * @param rows sorted by arrival time, then device
- */
+/** Rebuilds the original packs, in arrival order, by grouping rows with the same device and arrival time. */
 export function* packsOf(rows: readonly HistoryRow[]): Generator<RunPack> {
   let pack: HistoryRow[] = [];
-  for (const row of rows) {
+  for (const row of [...rows].sort((a, b) => compareArrival(a, b) || compareInPack(a, b))) {
     const [first] = pack;
-    if (first !== undefined && (first.device_id !== row.device_id || first.received_us !== row.received_us)) {
+    if (first !== undefined && compareArrival(first, row) !== 0) {
       yield packOf(first, pack);
       pack = [];
     }
@@ -41,8 +39,14 @@ export function* packsOf(rows: readonly HistoryRow[]): Generator<RunPack> {
   if (first !== undefined) yield packOf(first, pack);
 }
 
-function packOf({ device_id: device, received_us: receivedUs }: HistoryRow, rows: readonly HistoryRow[]): RunPack {
-  const names = [...new Map(rows.map(({ name, unit }) => [name, unit]))].flatMap(([name, unit]) => {
+const compareText = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
+const compareArrival = (a: HistoryRow, b: HistoryRow): number =>
+  a.reading.receivedUs - b.reading.receivedUs || compareText(a.series.device, b.series.device);
+const compareInPack = (a: HistoryRow, b: HistoryRow): number =>
+  a.reading.timeUs - b.reading.timeUs || compareText(a.series.name, b.series.name);
+
+function packOf({ series: { device }, reading: { receivedUs } }: HistoryRow, rows: readonly HistoryRow[]): RunPack {
+  const names = [...new Map(rows.map(({ series }) => [series.name, series.unit]))].flatMap(([name, unit]) => {
     const metric = parseMetricName(name);
     return metric === undefined ? [] : [{ metric, unit }];
   });
@@ -51,13 +55,12 @@ function packOf({ device_id: device, received_us: receivedUs }: HistoryRow, rows
     device,
     metrics: names.map(({ metric }) => metric),
     units: names.map(({ unit }) => unit),
-    metric: rows.map(({ name }) => indexByName.get(name) ?? -1),
-    time_us: rows.map(({ time_us: timeUs }) => Number(timeUs)),
-    value: rows.map(({ value, value_bool: bool }) => value ?? bool),
+    metric: rows.map(({ series }) => indexByName.get(series.name) ?? -1),
+    time_us: rows.map(({ reading }) => reading.timeUs),
+    value: rows.map(({ reading: { value } }) => (typeof value === 'string' ? null : value)),
   };
   const readings = [...numericReadingsOf(columns), ...positionReadingsOf(columns)];
-  const arrivedUs = Number(receivedUs);
-  return { device, arrivedUs, createdUs: createdUsOf(rows, arrivedUs), readings };
+  return { device, arrivedUs: receivedUs, createdUs: createdUsOf(rows, receivedUs), readings };
 }
 
 /**
@@ -65,9 +68,9 @@ function packOf({ device_id: device, received_us: receivedUs }: HistoryRow, rows
  * stored with. For a held pack, returns the latest possible time.
  */
 function createdUsOf(rows: readonly HistoryRow[], receivedUs: number): number {
-  if (rows.some(({ held }) => held)) return receivedUs - DELAYED_AFTER_US - 1;
+  if (rows.some(({ reading }) => reading.held)) return receivedUs - DELAYED_AFTER_US - 1;
   const timesOf = (late: boolean): number[] =>
-    rows.filter((row) => row.late === late).map((row) => Number(row.time_us));
+    rows.filter(({ reading }) => reading.late === late).map(({ reading }) => reading.timeUs);
   const live = timesOf(false);
   const newestUs = Math.max(...live, ...timesOf(true).map((timeUs) => timeUs + LATE_AFTER_US + 1));
   const createdUs = Math.max(receivedUs - DELAYED_AFTER_US, Math.min(receivedUs + CLOCK_AHEAD_US, newestUs));

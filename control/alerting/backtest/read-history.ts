@@ -7,7 +7,8 @@ import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { HISTORY_COLUMNS, packsOf, type HistoryRow } from './history-packs.ts';
+import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { packsOf, readHistoryRows } from './history-packs.ts';
 
 /** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
 const MANY_ROWS = 50_000;
@@ -60,24 +61,6 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
   };
 }
 
-/** One index range scan per metric, so that the cost is proportional to the window. */
-const WINDOW = `
-  SELECT m.device_id, m.name, m.unit, r.*
-    FROM metrics m
-    CROSS JOIN LATERAL (
-      SELECT ${HISTORY_COLUMNS}
-        FROM readings
-       WHERE device_id = m.device_id AND metric_id = m.metric_id
-         AND time >= timestamptz 'epoch' + ($1::bigint - $5::bigint) * interval '1 microsecond'
-         AND time < timestamptz 'epoch' + ($2::bigint + ${MAX_FUTURE_US}) * interval '1 microsecond'
-         AND received_at >= timestamptz 'epoch' + $1::bigint * interval '1 microsecond'
-         AND received_at < timestamptz 'epoch' + $2::bigint * interval '1 microsecond'
-         AND (NOT late OR $6)
-    ) r
-   WHERE (m.name = ANY($3) OR ($4 AND m.unit IN ('lat', 'lon')))
-     AND ($7::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$7')}))
-   ORDER BY received_us, device_id, time_us, name`;
-
 /** Selects the readings that a set of rules needs. */
 export interface HistoryFilter {
   readonly metrics: readonly string[];
@@ -100,17 +83,34 @@ export function historyFilterOf(rules: readonly Rule[]): HistoryFilter {
   };
 }
 
+/** Lists the series that match the filter, of the devices that the actor may see. */
+export async function listHistorySeries(
+  { database }: DatabaseStore,
+  { zones }: Actor,
+  { metrics, positions }: HistoryFilter,
+): Promise<NamedSeries[]> {
+  const { rows } = await database.query<NamedSeries>(
+    `SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit FROM metrics m
+     WHERE (m.name = ANY($1) OR ($2 AND m.unit IN ('lat', 'lon')))
+       AND ($3::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$3')}))`,
+    [metrics, positions, zones],
+  );
+  return rows;
+}
+
 /**
  * Streams stored readings as the packs they arrived in, in arrival order.
  *
  * @param fromUs inclusive start of the arrival time range, Unix microseconds; `toUs` is exclusive
  */
 export async function* readHistory(
-  { database }: DatabaseStore,
-  { zones: own }: Actor,
+  stores: DatabaseStore,
+  actor: Actor,
   { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
-  { metrics, positions, oldestS }: HistoryFilter,
+  filter: HistoryFilter,
 ): AsyncGenerator<RunPack> {
+  const { oldestS } = filter;
+  const series = await listHistorySeries(stores, actor, filter);
   // Also covers devices whose clocks are behind.
   const oldestUs = DELAYED_AFTER_US + LATE_AFTER_US + Math.ceil(oldestS * 1e6);
   const maxWidthUs = Math.max(MAX_WINDOW_US, oldestUs);
@@ -118,8 +118,12 @@ export async function* readHistory(
   let atUs = fromUs;
   while (atUs < toUs) {
     const endUs = Math.min(toUs, atUs + widthUs);
-    const values = [atUs, endUs, metrics, positions, oldestUs, oldestS > 0, own];
-    const { rows } = await database.query<HistoryRow>(WINDOW, values);
+    const rows = await readHistoryRows(stores.database, series, {
+      fromUs: atUs - oldestUs,
+      toUs: endUs + MAX_FUTURE_US,
+      arrival: { fromUs: atUs, toUs: endUs },
+      excludeLate: oldestS === 0,
+    });
     yield* packsOf(rows);
     if (rows.length > MANY_ROWS) widthUs = Math.max(MIN_WINDOW_US, Math.round(widthUs / 2));
     else if (rows.length < FEW_ROWS) widthUs = Math.min(maxWidthUs, widthUs * 2);

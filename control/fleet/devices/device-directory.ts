@@ -2,6 +2,8 @@ import { accept } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { listSeries, readNewest } from '../../../platform/postgres/readings/read-series.ts';
+import { formatTimestamp } from '../../../platform/postgres/readings/series-query.ts';
 import { deviceNotFound } from './stored-device.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
@@ -125,16 +127,14 @@ export async function findDeviceRecord(
     `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
     [id],
   );
-  const metrics = await database.query<DeviceRecord['metrics'][number]>(
-    `SELECT m.name AS metric, m.unit, ${iso('r.time')} AS time,
-            coalesce(to_jsonb(r.value), to_jsonb(r.value_string), to_jsonb(r.value_bool), to_jsonb(r.value_sum)) AS value
-     FROM metrics m LEFT JOIN LATERAL (
-       SELECT * FROM readings WHERE device_id = m.device_id AND metric_id = m.metric_id ORDER BY time DESC LIMIT 1
-     ) r ON true
-     WHERE m.device_id = $1 ORDER BY m.metric_id`,
-    [id],
-  );
-  return accept({ ...device, keys: keys.rows, api_keys: apiKeys.rows, metrics: metrics.rows });
+  const series = await listSeries(database, [id]);
+  const newest = await readNewest(database, series);
+  const metrics = series.map(({ name: metric, unit }, index) => {
+    const reading = newest[index];
+    if (reading === undefined) return { metric, unit, time: null, value: null };
+    return { metric, unit, time: formatTimestamp(reading.timeUs), value: reading.value ?? reading.sum };
+  });
+  return accept({ ...device, keys: keys.rows, api_keys: apiKeys.rows, metrics });
 }
 
 const VALIDITY = ['not_before', 'not_after', 'revoked_at', 'created_at']

@@ -3,18 +3,13 @@ import type { DeviceOverview, ListedDevice } from '../../../contracts/api/device
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
+import { readNewest, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 
-type LatestRow = Omit<NonNullable<DeviceOverview['latest']>, 'at'> & { readonly device: string; readonly time: Date };
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
 
-const LATEST_READINGS = `
-  SELECT m.device_id AS device, m.name AS metric, m.unit, r.value, r.time
-  FROM (
-    SELECT DISTINCT ON (device_id) device_id, metric_id, name, unit FROM metrics
-    WHERE device_id = ANY($1) AND is_number IS NOT false ORDER BY device_id, metric_id) m
-  JOIN LATERAL (
-    SELECT value, time FROM readings WHERE device_id = m.device_id AND metric_id = m.metric_id ORDER BY time DESC LIMIT 1
-  ) r ON r.value IS NOT NULL`;
+const FIRST_NUMERIC_METRICS = `
+  SELECT DISTINCT ON (device_id) device_id AS device, metric_id AS "metricId", name, unit FROM metrics
+  WHERE device_id = ANY($1) AND is_number IS NOT false ORDER BY device_id, metric_id`;
 
 const ACTIVE_ALERTS = `
   SELECT DISTINCT ON (a.subject) a.subject AS device, a.id, a.headline, a.severity, a.status FROM alerts a
@@ -28,10 +23,15 @@ export async function loadDeviceOverviews(
   devices: readonly ListedDevice[],
 ): Promise<DeviceOverview[]> {
   const ids = devices.map(({ id }) => id);
-  const readings = await database.query<LatestRow>(LATEST_READINGS, [ids]);
+  const { rows: series } = await database.query<NamedSeries>(FIRST_NUMERIC_METRICS, [ids]);
+  const newest = await readNewest(database, series);
   const alerts = await database.query<AlertRow>(ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
   const latestByDevice = new Map(
-    readings.rows.map(({ device, time, ...reading }) => [device, { ...reading, at: time.toISOString() }]),
+    series.flatMap(({ device, name: metric, unit }, index) => {
+      const { value, timeUs = 0 } = newest[index] ?? {};
+      const at = new Date(Math.floor(timeUs / 1000)).toISOString();
+      return typeof value === 'number' ? [[device, { metric, unit, value, at }] as const] : [];
+    }),
   );
   const alertByDevice = new Map(alerts.rows.map(({ device, ...alert }) => [device, alert]));
   return devices.map((device) => ({

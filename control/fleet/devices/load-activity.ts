@@ -1,6 +1,8 @@
 import type { Pool } from 'pg';
 import type { DeviceActivity } from '../../../contracts/api/devices.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { DeviceStores } from './presence.ts';
 
 /** Maximum readings scanned per query, across all devices. More would block the embedded database for too long. */
@@ -17,43 +19,28 @@ interface ActivityRow {
   readonly device: string;
   readonly metric: string;
   readonly unit: string | null;
-  /** One entry per time bucket: index, minimum, maximum and mean. */
-  readonly steps: readonly (readonly [number, number, number, number])[];
+  readonly steps: readonly Step[];
 }
 
-interface Source {
-  readonly stepS: number;
-  readonly sql: string;
-  /** Number of queries to run, each covering a share of the time buckets. */
-  readonly queries: number;
-}
+/** One time bucket. */
+type Step = readonly [index: number, min: number, max: number, mean: number];
 
 /** Selects the numeric metrics to plot for the devices in $1: the three acceleration axes, or else the first metric. */
 const METRICS = `
-  SELECT m.device_id, m.metric_id, m.name, m.unit FROM metrics m JOIN devices d ON d.id = m.device_id
+  SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit FROM metrics m JOIN devices d ON d.id = m.device_id
   WHERE d.id = ANY($1) AND ${deviceVisibleSql('$2')} AND m.is_number IS NOT false
     AND (m.unit = 'm/s2' AND m.name ~ '_[xyz]$' OR m.metric_id = (
-      SELECT min(f.metric_id) FROM metrics f WHERE f.device_id = m.device_id AND f.is_number IS NOT false))`;
-
-const sqlOf = (rows: string): string => `
-  SELECT m.device_id AS device, m.name AS metric, m.unit, s.steps FROM (${METRICS}) m CROSS JOIN LATERAL (
-    SELECT coalesce(jsonb_agg(jsonb_build_array(step, min, max, mean) ORDER BY step), '[]') AS steps FROM (${rows}) by_step) s
+      SELECT min(f.metric_id) FROM metrics f WHERE f.device_id = m.device_id AND f.is_number IS NOT false))
   ORDER BY m.device_id, m.metric_id`;
 
-/**
- * The last minute in one-second buckets. $3 is the start in Unix seconds, $4 the row limit per metric, and $5 and $6
- * the half-open range of buckets.
- */
-const BY_SECONDS = sqlOf(`
-  SELECT floor(extract(epoch FROM time) - $3::float8)::integer AS step, min(value), max(value), avg(value) AS mean FROM (
-    SELECT time, value FROM readings WHERE device_id = m.device_id AND metric_id = m.metric_id AND value IS NOT NULL
-      AND time >= to_timestamp($3::float8 + $5) AND time < to_timestamp($3::float8 + $6) ORDER BY time DESC LIMIT $4) scanned
-  GROUP BY 1`);
-/** The last hour in one-minute buckets. */
-const BY_MINUTES = sqlOf(`
-  SELECT ((extract(epoch FROM time) - $3::float8) / 60)::integer AS step, min, max, sum / numbers AS mean FROM readings_minute
-  WHERE device_id = m.device_id AND metric_id = m.metric_id AND numbers > 0
-    AND time >= to_timestamp($3::float8 + 60 * $5) AND time < to_timestamp($3::float8 + 60 * $6) LIMIT $4`);
+/** An hour of minute rollups from $3 (Unix seconds), for each series. */
+const BY_MINUTES = `
+  SELECT (
+    SELECT coalesce(jsonb_agg(jsonb_build_array(
+      ((extract(epoch FROM time) - $3::float8) / 60)::integer, min, max, sum / numbers) ORDER BY time), '[]')
+    FROM readings_minute WHERE device_id = s.device_id AND metric_id = s.metric_id AND numbers > 0
+      AND time >= to_timestamp($3::float8) AND time < to_timestamp($3::float8 + ${60 * STEPS})) AS steps
+  FROM unnest($1::text[], $2::smallint[]) WITH ORDINALITY AS s (device_id, metric_id, ordinal) ORDER BY ordinal`;
 
 /**
  * Returns the recent peak values of each device. Omits devices that are hidden from the actor or have no numeric
@@ -70,12 +57,19 @@ export async function loadDeviceActivity(
     return sum + (readings / packs) * (60e6 / Math.max(1000, periodUs));
   }, 0);
   const queries = Math.max(1, Math.ceil(perMinute / MAX_SCANNED_READINGS));
-  const source: Source =
-    queries <= MAX_QUERIES ? { stepS: 1, sql: BY_SECONDS, queries } : { stepS: 60, sql: BY_MINUTES, queries: 1 };
-  const { stepS } = source;
+  const stepS = queries <= MAX_QUERIES ? 1 : 60;
   // Exclude the current bucket: it is incomplete and would look like a gap.
   const fromS = Math.floor(Date.now() / 1000 / stepS - STEPS) * stepS;
-  const rows = await loadRows(database, source, [devices, actor.zones, fromS, MAX_SCANNED_READINGS]);
+  const { rows: series } = await database.query<NamedSeries>(METRICS, [devices, actor.zones]);
+  const steps = await (stepS === 1
+    ? loadSeconds(database, series, fromS, queries)
+    : loadMinutes(database, series, fromS));
+  const rows = series.map(({ device, name, unit }, index) => ({
+    device,
+    metric: name,
+    unit,
+    steps: steps[index] ?? [],
+  }));
   const byDevice = group(rows, ({ device }) => device);
   return [...byDevice].flatMap(([device, metrics]) => {
     const [first] = metrics;
@@ -93,22 +87,35 @@ export async function loadDeviceActivity(
   });
 }
 
-/** Runs the partial queries and merges their buckets into one row per metric. */
-async function loadRows(
+/** Loads a minute of one-second buckets for each series, split over several queries. */
+async function loadSeconds(
   database: Pool,
-  { sql, queries }: Source,
-  values: readonly unknown[],
-): Promise<readonly ActivityRow[]> {
-  const metrics = new Map<string, ActivityRow>();
+  series: readonly NamedSeries[],
+  fromS: number,
+  queries: number,
+): Promise<readonly (readonly Step[])[]> {
+  const steps = series.map((): Step[] => []);
+  const edgeUs = (query: number): number => (fromS + Math.round((query * STEPS) / queries)) * 1e6;
   for (let query = 0; query < queries; query += 1) {
-    const part = [query, query + 1].map((edge) => Math.round((edge * STEPS) / queries));
-    const { rows } = await database.query<ActivityRow>(sql, [...values, ...part]);
-    for (const row of rows) {
-      const key = JSON.stringify([row.device, row.metric]);
-      metrics.set(key, { ...row, steps: [...(metrics.get(key)?.steps ?? []), ...row.steps] });
+    const parts = await readBuckets(database, series, {
+      ...{ fromUs: edgeUs(query), toUs: edgeUs(query + 1), originUs: fromS * 1e6, widthUs: 1e6 },
+      ...{ limit: MAX_SCANNED_READINGS, newest: true },
+    });
+    for (const [at, buckets] of parts.entries()) {
+      steps[at]?.push(...buckets.map(({ index, min, max, sum, count }): Step => [index, min, max, sum / count]));
     }
   }
-  return [...metrics.values()];
+  return steps;
+}
+
+async function loadMinutes(
+  database: Pool,
+  series: readonly NamedSeries[],
+  fromS: number,
+): Promise<readonly (readonly Step[])[]> {
+  const keys = [series.map(({ device }) => device), series.map(({ metricId }) => metricId)];
+  const { rows } = await database.query<{ steps: readonly Step[] }>(BY_MINUTES, [...keys, fromS]);
+  return rows.map(({ steps }) => steps);
 }
 
 function findAxes(

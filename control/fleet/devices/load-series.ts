@@ -6,6 +6,8 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
 import { type Outcome, rejectField } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import {
   chooseResolution,
   MAX_RAW_RANGE_MS,
@@ -128,36 +130,35 @@ async function selectResolution(
   return chooseResolution({ ...size, counts: rows.map(({ count }) => count) });
 }
 
-const RANGE = `device_id = $1 AND metric_id = $2 AND time >= to_timestamp($3::float8) AND time < to_timestamp($4::float8)`;
-const AT = (column: string): string => `(extract(epoch FROM ${column}) * 1000)::float8 AS at_ms`;
-
-const RAW = `SELECT ${AT('time')}, value AS min, value AS max, value AS mean FROM readings
-  WHERE ${RANGE} AND value IS NOT NULL ORDER BY time LIMIT $5`;
-const ROLLED_UP = (
-  table: string,
-): string => `SELECT ${AT('time')}, min, max, sum / nullif(numbers, 0) AS mean FROM ${table}
-  WHERE ${RANGE} AND numbers > 0 ORDER BY time LIMIT $5`;
-const STEPS = `SELECT ${AT('step')}, min(value), max(value), avg(value) AS mean FROM (
-    SELECT date_bin($6::float8 * interval '1 millisecond', time, timestamptz 'epoch') AS step, value FROM readings
-    WHERE ${RANGE} AND value IS NOT NULL ORDER BY time LIMIT ${MAX_SCANNED_READINGS}) scanned
-  GROUP BY step ORDER BY step LIMIT $5`;
-
-const SQL: ReadonlyMap<SeriesResolution, string> = new Map([
-  ['raw', RAW],
-  ['minute', ROLLED_UP('readings_minute')],
-  ['hour', ROLLED_UP('readings_hour')],
-]);
-
 async function loadPoints(
   database: Pool,
   { device, fromMs, toMs }: Span,
-  metric: number,
+  metricId: number,
   resolution: SeriesResolution,
   limit: number,
 ): Promise<readonly Point[]> {
+  if (resolution === 'minute' || resolution === 'hour') {
+    const { rows } = await database.query<Point>(
+      `SELECT (extract(epoch FROM time) * 1000)::float8 AS at_ms, min, max, sum / nullif(numbers, 0) AS mean
+       FROM readings_${resolution} WHERE device_id = $1 AND metric_id = $2 AND numbers > 0
+         AND time >= to_timestamp($3::float8) AND time < to_timestamp($4::float8) ORDER BY time LIMIT $5`,
+      [device, metricId, fromMs / 1000, toMs / 1000, limit],
+    );
+    return rows;
+  }
+  const series = [{ device, metricId, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) }];
   const stepMs = stepMsOf(resolution);
-  const values = [device, metric, fromMs / 1000, toMs / 1000, limit, ...(stepMs === undefined ? [] : [stepMs])];
-  return (await database.query<Point>(SQL.get(resolution) ?? STEPS, values)).rows;
+  if (stepMs === undefined) {
+    const [readings = []] = await readSeries(database, series, { limit, numbersOnly: true });
+    return readings.map(({ timeUs, value }) => {
+      return { at_ms: timeUs / 1000, min: Number(value), max: Number(value), mean: Number(value) };
+    });
+  }
+  const query = { originUs: 0, widthUs: stepMs * 1000, limit: MAX_SCANNED_READINGS };
+  const [buckets = []] = await readBuckets(database, series, query);
+  return buckets
+    .slice(0, limit)
+    .map(({ index, min, max, sum, count }) => ({ at_ms: index * stepMs, min, max, mean: sum / count }));
 }
 
 /** Seconds covered by one point; null for raw readings. */

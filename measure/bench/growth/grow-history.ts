@@ -5,8 +5,6 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
-import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { runConcurrentRequests } from '../api/concurrent-requests.ts';
 import { writeHistory, type LongHistory } from '../api/long-history.ts';
@@ -102,7 +100,7 @@ async function storeAmong(
   devices: readonly string[],
   { toMs, step }: LongHistory & { readonly step: number },
 ): Promise<number> {
-  const store = new ReadingsStore(database, new MetricDirectory(database), new PartitionCreator(database));
+  const store = new ReadingsStore(database, 1);
   const server = await findPostmasterPid(database);
   const packs = Array.from({ length: BATCHES * PACKS_OF_BATCH }, (_, index) =>
     // The offset by `step` keeps timestamps unique across steps.

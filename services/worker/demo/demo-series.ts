@@ -6,6 +6,7 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 /** The per-device time series tables. A row expires once the whole time span it covers has expired. */
 const SERIES = [
   { table: 'readings', spanMs: 0, byMetric: true },
+  { table: 'chunks', spanMs: 0, byMetric: false },
   { table: 'readings_minute', spanMs: 60_000, byMetric: true },
   { table: 'readings_hour', spanMs: 3_600_000, byMetric: true },
   { table: 'device_hours', spanMs: 3_600_000, byMetric: false },
@@ -21,7 +22,7 @@ const DAY_MS = 86_400_000;
 /** Rewriting locks the partition, so it is done only when few rows remain to be copied. */
 const MAX_REWRITTEN_ROWS = 500_000;
 /** Several times the size of a row with its index entry: above this, a partition is mostly free space. */
-const BLOATED_BYTES_PER_ROW = 500;
+const bloatedRowBytes = ({ table }: Series): number => (table === 'chunks' ? 10_000 : 500);
 const MIN_BLOAT_BYTES = 1_000_000;
 
 /** Deletes the demo's rows between two times, and returns the space of finished days to the file system. */
@@ -35,8 +36,8 @@ export async function trimDemoSeries(database: Pool, from: Date, to: Date, signa
       if (signal.aborted) return;
       // Free space in the current partition is reused; in a finished one it would be stranded.
       const isFinished = partition.endMs <= end.getTime();
-      if (isFinished && (deleted > 0 || partition.bytes > partition.rows * BLOATED_BYTES_PER_ROW)) {
-        await compact(database, partition);
+      if (isFinished && (deleted > 0 || partition.bytes > partition.rows * bloatedRowBytes(series))) {
+        await compact(database, series, partition);
       }
     }
   }
@@ -49,25 +50,26 @@ export async function deleteDemoSeries(database: Pool, signal: AbortSignal): Pro
       if (await truncateIfOnlyDemo(database, partition)) continue;
       const deleted = await deleteRows(database, series, partition, ['-infinity', 'infinity'], signal);
       if (signal.aborted) return;
-      if (deleted > 0) await compact(database, partition);
+      if (deleted > 0) await compact(database, series, partition);
     }
   }
 }
 
 async function deleteRows(
   database: Pool,
-  { byMetric }: Series,
+  { table, byMetric }: Series,
   { name }: Partition,
   [from, to]: readonly [Date | string, Date | string],
   signal: AbortSignal,
 ): Promise<number> {
+  const time = table === 'chunks' ? 'r.last_at' : 'r.time';
   // LATERAL with ORDER BY makes this one primary key range scan per series, whatever the planner's statistics say.
   const statement = `
     DELETE FROM ${name} WHERE ctid = ANY(ARRAY(
       SELECT expired.ctid FROM demo_devices d ${byMetric ? 'JOIN metrics m USING (device_id)' : ''} CROSS JOIN LATERAL (
         SELECT ctid FROM ${name} r
-        WHERE r.device_id = d.device_id ${byMetric ? 'AND r.metric_id = m.metric_id' : ''} AND r.time >= $1 AND r.time < $2
-        ORDER BY r.time LIMIT ${ROWS_PER_BATCH}) expired
+        WHERE r.device_id = d.device_id ${byMetric ? 'AND r.metric_id = m.metric_id' : ''} AND ${time} >= $1 AND ${time} < $2
+        ORDER BY ${time} LIMIT ${ROWS_PER_BATCH}) expired
       LIMIT ${ROWS_PER_BATCH}))`;
   let deleted = 0;
   while (!signal.aborted) {
@@ -98,9 +100,9 @@ async function truncateIfOnlyDemo(database: Pool, { name }: Partition): Promise<
   });
 }
 
-async function compact(database: Pool, { name, bytes }: Partition): Promise<void> {
+async function compact(database: Pool, series: Series, { name, bytes }: Partition): Promise<void> {
   if (bytes < MIN_BLOAT_BYTES) return;
-  const maxRows = Math.min(MAX_REWRITTEN_ROWS, Math.floor(bytes / BLOATED_BYTES_PER_ROW));
+  const maxRows = Math.min(MAX_REWRITTEN_ROWS, Math.floor(bytes / bloatedRowBytes(series)));
   const { rowCount } = await database.query(`SELECT FROM ${name} OFFSET $1 LIMIT 1`, [maxRows]);
   if (rowCount === 0) await database.query(`VACUUM (FULL, SKIP_LOCKED) ${name}`);
 }

@@ -18,7 +18,7 @@ export interface LeasesOptions {
   /** Unique id of this worker process. */
   readonly worker: string;
   readonly tags: readonly LeaseTag[];
-  readonly lastsMs: number;
+  readonly durationMs: number;
 }
 
 interface Lease {
@@ -68,7 +68,7 @@ export class Leases implements HeldLeases {
 
   /** The interval at which `check` must be called. */
   get checkIntervalMs(): number {
-    return this.#options.lastsMs / CHECKS_PER_LEASE;
+    return this.#options.durationMs / CHECKS_PER_LEASE;
   }
 
   tokenOf(tag: LeaseTag): number | undefined {
@@ -111,8 +111,8 @@ export class Leases implements HeldLeases {
   }
 
   async #heartbeat(): Promise<readonly unknown[]> {
-    const { worker, lastsMs } = this.#options;
-    const counting = this.#announce([redisKeys.workers], [worker, lastsMs]).then((count) => {
+    const { worker, durationMs } = this.#options;
+    const counting = this.#announce([redisKeys.workers], [worker, durationMs]).then((count) => {
       this.#workers = Number(count);
     });
     return await this.#waitFor([counting]);
@@ -176,10 +176,10 @@ export class Leases implements HeldLeases {
   }
 
   async #send(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
-    const { worker, lastsMs } = this.#options;
+    const { worker, durationMs } = this.#options;
     // Measured from before the request, minus the clock margins, so that the lease expires locally first.
-    const untilMs = performance.now() + lastsMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
-    const token = Number(await this.#lease([redisKeys.lease(tag)], [worker, lastsMs, freeForMs]));
+    const untilMs = performance.now() + durationMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
+    const token = Number(await this.#lease([redisKeys.lease(tag)], [worker, durationMs, freeForMs]));
     if (token > 0) this.#leases.set(tag, { token, untilMs });
     else if (this.#leases.delete(tag)) {
       this.#metrics.leasesLost.inc();

@@ -4,7 +4,6 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DeviceClocks } from '../clocks/device-clocks.ts';
 import type { WorkerConfig } from '../config.ts';
 import { MovedDeviceReporter } from '../security/moved-device-reporter.ts';
-import { MetricDirectory } from './metric-directory.ts';
 import { PackStore } from './pack-store.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PersistLoop } from './persist-loop.ts';
@@ -30,7 +29,7 @@ export function createLane({ config, log, metrics, redis, store, clocks }: LaneD
   return new PersistLoop(
     redis,
     new PackStore({
-      readings: new ReadingsStore(store, new MetricDirectory(store), new PartitionCreator(store)),
+      readings: new ReadingsStore(store, config.TELLTALE_SHARDS),
       positions: new PositionsStore(store, new PartitionCreator(store)),
       strays: new MovedDeviceReporter(redis, log),
       clocks,

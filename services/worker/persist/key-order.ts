@@ -7,6 +7,8 @@ export interface ResolvedPack {
   readonly position: number;
   /** Metric ids, parallel to `pack.metrics`. */
   readonly metricIds: readonly number[];
+  /** Set after deduplication: each single reading's index in the original pack with its chunks expanded. */
+  readonly originalIndexes?: readonly number[];
 }
 
 /** A pack index and a reading index, packed into one integer. */
@@ -24,38 +26,43 @@ export interface OrderedBatch {
   readonly packs: readonly ResolvedPack[];
   /** All readings, sorted by day (UTC), device, metric and time. Equal keys stay in log order. */
   readonly refs: readonly ReadingRef[];
-  /** The start of each UTC day that has readings, in Unix microseconds. */
-  readonly daysUs: readonly number[];
 }
 
-/**
- * Sorts a batch's readings by partition and primary key. A common insert order prevents deadlocks between workers and
- * is also the cheapest.
- */
-export function sortByKey(unordered: readonly ResolvedPack[]): OrderedBatch {
+/** Groups packs by device, in the order of the device ids. Each device's packs stay in log order. */
+export function groupByDevice(packs: readonly ResolvedPack[]): ReadonlyMap<string, readonly ResolvedPack[]> {
   const byDevice = new Map<string, ResolvedPack[]>();
-  for (const resolved of unordered) {
+  for (const resolved of packs) {
     const known = byDevice.get(resolved.pack.device);
     if (known === undefined) byDevice.set(resolved.pack.device, [resolved]);
     else known.push(resolved);
   }
-  const packs: ResolvedPack[] = [];
-  const refs: ReadingRef[] = [];
-  for (const device of [...byDevice.keys()].sort()) {
-    const first = packs.length;
-    for (const resolved of byDevice.get(device) ?? []) packs.push(resolved);
-    addRefs(refs, packs, first);
-  }
-  const daysUs = daysOf(packs);
-  return { packs, refs: daysUs.length === 1 ? refs : byDay(refs, packs, daysUs), daysUs };
+  return new Map([...byDevice].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Appends the readings of one device, whose packs start at index `first`. */
-function addRefs(refs: ReadingRef[], packs: readonly ResolvedPack[], first: number): void {
+/**
+ * Sorts a batch's single readings by partition and primary key. That insert order is the cheapest, and it prevents
+ * deadlocks with workers of older releases, which take no shard locks.
+ *
+ * @param packs in the order of `groupByDevice`
+ */
+export function sortByKey(packs: readonly ResolvedPack[]): OrderedBatch {
+  const refs: ReadingRef[] = [];
+  let first = 0;
+  for (const [index, { pack }] of packs.entries()) {
+    if (packs[index + 1]?.pack.device === pack.device) continue;
+    addRefs(refs, packs, first, index + 1);
+    first = index + 1;
+  }
+  const daysUs = daysOf(packs);
+  return { packs, refs: daysUs.length <= 1 ? refs : byDay(refs, packs, daysUs) };
+}
+
+/** Appends the readings of one device, whose packs are those from index `first` to before `end`. */
+function addRefs(refs: ReadingRef[], packs: readonly ResolvedPack[], first: number, end: number): void {
   const byMetric = new Map<number, ReadingRef[]>();
-  for (let number = first; number < packs.length; number += 1) {
+  for (let number = first; number < end; number += 1) {
     const resolved = packs[number];
-    if (resolved === undefined) continue;
+    if (resolved === undefined || resolved.pack.metric.length === 0) continue;
     const { metricIds, pack } = resolved;
     const own = metricIds.map((id) => {
       let known = byMetric.get(id);
@@ -84,8 +91,8 @@ function timeAt(ref: ReadingRef, packs: readonly ResolvedPack[]): number {
   return packs[packIndexOf(ref)]?.pack.time_us[readingIndexOf(ref)] ?? 0;
 }
 
-/** Returns the start of each UTC day that has readings, in ascending order. */
-function daysOf(packs: readonly ResolvedPack[]): readonly number[] {
+/** Returns the start of each UTC day that has single readings, in ascending order. */
+export function daysOf(packs: readonly ResolvedPack[]): readonly number[] {
   const days = new Set<number>();
   let [fromUs, toUs] = [0, 0];
   for (const { pack } of packs) {

@@ -63,7 +63,8 @@ export class MetricDirectory {
         if (known !== undefined) continue;
         const key = `${device}\n${name}`;
         if (unknown.has(key)) continue;
-        const isNumber = typeof value[metric.indexOf(index)] === 'number';
+        // A metric without single readings is in a chunk, which holds only numbers.
+        const isNumber = metric.includes(index) ? typeof value[metric.indexOf(index)] === 'number' : true;
         unknown.set(key, { device, name, unit, isNumber });
       }
     }

@@ -1,9 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ADMITTED_PACK_FIELD, parseLogEntry, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import {
+  ADMITTED_PACK_FIELD,
+  formatAdmittedPack,
+  parseLogEntry,
+  type AdmittedPack,
+} from '../../../contracts/redis/admitted-pack.ts';
 import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import { pickReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { expandChunks, pickReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { dataErrorOf, isTimeout } from '../../../platform/postgres/data-error.ts';
 import { GroupReader } from '../../../platform/redis/group-reader.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -37,6 +42,8 @@ const BACKLOG_FRACTION = 1 / 4;
 const INITIAL_MEAN_WEIGHT = 100;
 /** Generous size of one reading in the log; used to weigh packs with long strings. */
 const BYTES_PER_READING = 400;
+/** Samples in a chunk that count as one reading, beside two for each metric's rollups. */
+const CHUNK_SAMPLES_PER_READING = 16;
 
 /** Moves packs from the log to the database: reads as a consumer group, stores, and acknowledges after the commit. */
 export class PersistLoop {
@@ -129,7 +136,13 @@ export class PersistLoop {
       if (first === undefined || (dataError === undefined && !(isTimeout(error) && batch.length > 1))) throw error;
       if (dataError !== undefined && batch.length === 1) {
         const { kind: reason, message } = dataError;
-        letters.push({ shard: first.shard, reason, entry: first.id, error: message, pack: JSON.stringify(first.pack) });
+        letters.push({
+          shard: first.shard,
+          reason,
+          entry: first.id,
+          error: message,
+          pack: formatDeadLetter(first.pack),
+        });
         return;
       }
       const half = Math.ceil(batch.length / 2);
@@ -157,9 +170,9 @@ export class PersistLoop {
     for (const [index, { shard, id: entry, pack }] of batch.entries()) {
       const reason = unstorable.get(index);
       const readings = conflicts.get(index);
-      if (reason !== undefined) letters.push({ shard, reason, entry, error: '', pack: JSON.stringify(pack) });
+      if (reason !== undefined) letters.push({ shard, reason, entry, error: '', pack: formatDeadLetter(pack) });
       else if (readings !== undefined) {
-        const differing = JSON.stringify(pickReadings(pack, readings));
+        const differing = formatAdmittedPack(pickReadings(expandChunks(pack), readings));
         letters.push({ shard, reason: 'reading-conflict', entry, error: '', pack: differing });
       }
     }
@@ -203,8 +216,14 @@ function* batchesOf(entries: readonly Entry[], maxWeight: number): Generator<rea
 
 /** Estimates the cost of storing an entry, in units of one ordinary reading. */
 function weightOf({ pack, length }: Entry): number {
-  return Math.max(1, pack.metric.length, length / BYTES_PER_READING);
+  let weight = pack.metric.length;
+  for (const { samples, metrics } of pack.chunks ?? [])
+    weight += metrics.length * (2 + samples / CHUNK_SAMPLES_PER_READING);
+  return Math.max(1, weight, length / BYTES_PER_READING);
 }
+
+/** Dead letters have no chunks, so that people can read their values and every release can replay them. */
+const formatDeadLetter = (pack: AdmittedPack): string => formatAdmittedPack(expandChunks(pack));
 
 function groupIds(entries: readonly Entry[]): Map<number, string[]> {
   const ids = new Map<number, string[]>();

@@ -10,103 +10,101 @@ import {
 /** Larger values are left out of rollup sums: a float8 overflow is an error and would block a valid reading. */
 export const MAX_SUMMED_MAGNITUDE = 1e290;
 
-interface Columns {
-  readonly device: string[];
-  readonly metricId: number[];
-  /** Start of the bucket, in Unix microseconds. */
-  readonly timeUs: number[];
-  readonly readings: number[];
-  /** Number of readings with a numeric value. */
-  readonly numbers: number[];
-  /** Null if the bucket has no summable value. */
-  readonly sum: (number | null)[];
-  readonly min: (number | null)[];
-  readonly max: (number | null)[];
-}
+export const MINUTE_US = 60_000_000;
+export const HOUR_US = 60 * MINUTE_US;
 
-/**
- * Accumulates count, sum, minimum and maximum per device, metric and time bucket. Readings must be added in key order.
- */
-export class RollupAccumulator {
-  readonly #bucketUs: number;
-  readonly #columns: Columns = {
-    device: [],
-    metricId: [],
-    timeUs: [],
-    readings: [],
-    numbers: [],
-    sum: [],
-    min: [],
-    max: [],
-  };
-  #device = '';
-  #metricId = 0;
-  #fromUs = Infinity;
-  #readings = 0;
-  #numbers = 0;
-  #summed = 0;
-  #sum = 0;
-  #min = Infinity;
-  #max = -Infinity;
-
-  constructor(bucketUs: number) {
-    this.#bucketUs = bucketUs;
-  }
+/** The aggregates of some readings of one metric. */
+export class Summary {
+  readings = 0;
+  /** Readings with a numeric value. */
+  numbers = 0;
+  /** Numbers that are included in `sum`. */
+  summed = 0;
+  sum = 0;
+  min = Infinity;
+  max = -Infinity;
 
   /** @param value undefined for a non-numeric reading */
-  add(device: string, metricId: number, timeUs: number, value: number | undefined): void {
-    const isIn = timeUs >= this.#fromUs && timeUs < this.#fromUs + this.#bucketUs;
-    if (!isIn || metricId !== this.#metricId || device !== this.#device) this.#begin(device, metricId, timeUs);
-    this.#readings += 1;
+  add(value: number | undefined): void {
+    this.readings += 1;
     if (value === undefined) return;
-    this.#numbers += 1;
-    if (value < this.#min) this.#min = value;
-    if (value > this.#max) this.#max = value;
+    this.numbers += 1;
+    if (value < this.min) this.min = value;
+    if (value > this.max) this.max = value;
     if (Math.abs(value) >= MAX_SUMMED_MAGNITUDE) return;
-    this.#summed += 1;
-    this.#sum += value;
+    this.summed += 1;
+    this.sum += value;
   }
 
-  /** Encodes the rollups as array parameters, in table column order. */
-  parameters(): readonly Buffer[] {
-    this.#flush();
-    this.#readings = 0;
-    const { device, metricId, timeUs, readings, numbers, sum, min, max } = this.#columns;
-    return [
-      encodeTextArray(device),
-      encodeInt2Array(metricId),
-      encodeTimestamptzArray(timeUs),
-      encodeInt4Array(readings),
-      encodeInt4Array(numbers),
-      encodeFloat8Array(sum),
-      encodeFloat8Array(min),
-      encodeFloat8Array(max),
-    ];
+  merge(other: Summary): void {
+    this.readings += other.readings;
+    this.numbers += other.numbers;
+    this.summed += other.summed;
+    this.sum += other.sum;
+    this.min = Math.min(this.min, other.min);
+    this.max = Math.max(this.max, other.max);
+  }
+}
+
+export function summarise(values: Float64Array, start: number, end: number): Summary {
+  const summary = new Summary();
+  for (let index = start; index < end; index += 1) summary.add(values[index] ?? 0);
+  return summary;
+}
+
+interface Bucket {
+  readonly device: string;
+  readonly metricId: number;
+  /** Start of the bucket, in Unix microseconds. */
+  readonly timeUs: number;
+  readonly summary: Summary;
+}
+
+/** Accumulates the minute and hour rollups of a batch. Everything for one metric and hour must be added in one run, in time order. */
+export class Rollups {
+  readonly #minutes: Bucket[] = [];
+
+  add(device: string, metricId: number, timeUs: number, value: number | undefined): void {
+    summaryAt(this.#minutes, MINUTE_US, device, metricId, timeUs).add(value);
   }
 
-  #begin(device: string, metricId: number, timeUs: number): void {
-    this.#flush();
-    this.#device = device;
-    this.#metricId = metricId;
-    this.#fromUs = Math.floor(timeUs / this.#bucketUs) * this.#bucketUs;
-    this.#readings = this.#numbers = this.#summed = this.#sum = 0;
-    this.#min = Infinity;
-    this.#max = -Infinity;
+  /** @param timeUs any time in the minute that the summary covers */
+  addSummary(device: string, metricId: number, timeUs: number, summary: Summary): void {
+    summaryAt(this.#minutes, MINUTE_US, device, metricId, timeUs).merge(summary);
   }
 
-  #flush(): void {
-    if (this.#readings === 0) return;
-    const columns = this.#columns;
-    const hasNumbers = this.#numbers > 0;
-    columns.device.push(this.#device);
-    columns.metricId.push(this.#metricId);
-    columns.timeUs.push(this.#fromUs);
-    columns.readings.push(this.#readings);
-    columns.numbers.push(this.#numbers);
-    columns.sum.push(this.#summed > 0 ? this.#sum : null);
-    columns.min.push(hasNumbers ? this.#min : null);
-    columns.max.push(hasNumbers ? this.#max : null);
+  /** Merges the rollups into those that are stored. */
+  async store(client: PoolClient): Promise<void> {
+    const hours: Bucket[] = [];
+    for (const { device, metricId, timeUs, summary } of this.#minutes) {
+      summaryAt(hours, HOUR_US, device, metricId, timeUs).merge(summary);
+    }
+    await client.query(MERGE_ROLLUPS, [...parametersOf(this.#minutes), ...parametersOf(hours)]);
   }
+}
+
+/** Returns the summary of the last bucket, after appending a new one unless the last one has this key. */
+function summaryAt(buckets: Bucket[], widthUs: number, device: string, metricId: number, timeUs: number): Summary {
+  const last = buckets[buckets.length - 1];
+  const isSame = last?.metricId === metricId && last.device === device;
+  if (isSame && timeUs >= last.timeUs && timeUs < last.timeUs + widthUs) return last.summary;
+  const summary = new Summary();
+  buckets.push({ device, metricId, timeUs: Math.floor(timeUs / widthUs) * widthUs, summary });
+  return summary;
+}
+
+/** Encodes rollups as array parameters, in table column order. */
+function parametersOf(buckets: readonly Bucket[]): Buffer[] {
+  return [
+    encodeTextArray(buckets.map(({ device }) => device)),
+    encodeInt2Array(buckets.map(({ metricId }) => metricId)),
+    encodeTimestamptzArray(buckets.map(({ timeUs }) => timeUs)),
+    encodeInt4Array(buckets.map(({ summary }) => summary.readings)),
+    encodeInt4Array(buckets.map(({ summary }) => summary.numbers)),
+    encodeFloat8Array(buckets.map(({ summary }) => (summary.summed > 0 ? summary.sum : null))),
+    encodeFloat8Array(buckets.map(({ summary }) => (summary.numbers > 0 ? summary.min : null))),
+    encodeFloat8Array(buckets.map(({ summary }) => (summary.numbers > 0 ? summary.max : null))),
+  ];
 }
 
 export type RollupTable = 'readings_minute' | 'readings_hour';
@@ -133,11 +131,3 @@ function mergeParameters(table: RollupTable, first: number): string {
 }
 
 const MERGE_ROLLUPS = `WITH ${mergeParameters('readings_minute', 1)}, ${mergeParameters('readings_hour', 9)} SELECT`;
-
-export async function mergeRollups(
-  client: PoolClient,
-  minutes: RollupAccumulator,
-  hours: RollupAccumulator,
-): Promise<void> {
-  await client.query(MERGE_ROLLUPS, [...minutes.parameters(), ...hours.parameters()]);
-}

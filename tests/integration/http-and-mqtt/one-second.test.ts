@@ -59,7 +59,7 @@ async function assertHeard({ id }: SignedDevice): Promise<void> {
   const { database } = platform.stores;
   await eventually(async () => {
     const { rows } = await database.query<{ value: number }>(
-      'SELECT value FROM readings WHERE device_id = $1 ORDER BY time',
+      'SELECT value FROM all_readings WHERE device_id = $1 ORDER BY time',
       [id],
     );
     assert.deepEqual(

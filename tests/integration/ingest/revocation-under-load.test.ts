@@ -180,7 +180,7 @@ for (const { what, code, revoke } of [
 /** Readings of the device that arrived after this time. */
 async function countStored(device: SignedDevice, afterMs: number): Promise<number> {
   const { rows } = await stores.database.query<{ count: string }>(
-    'SELECT count(*) FROM readings WHERE device_id = $1 AND received_at > $2',
+    'SELECT count(*) FROM all_readings WHERE device_id = $1 AND received_at > $2',
     [device.id, new Date(afterMs)],
   );
   return Number(rows[0]?.count);

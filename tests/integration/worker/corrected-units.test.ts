@@ -27,7 +27,7 @@ test('a corrected unit loses no reading that is on its way, whichever worker sto
   const stored = async (): Promise<unknown> => {
     const { rows } = await stores.database.query(
       `SELECT m.name, m.unit, array_agg(r.value ORDER BY r.time) AS values
-       FROM readings r JOIN metrics m USING (device_id, metric_id) GROUP BY 1, 2 ORDER BY 1`,
+       FROM all_readings r JOIN metrics m USING (device_id, metric_id) GROUP BY 1, 2 ORDER BY 1`,
     );
     return rows;
   };

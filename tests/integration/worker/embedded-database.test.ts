@@ -14,6 +14,7 @@ import { deviceRegistration } from '../../support/registrations.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
 import { sendArrays } from '../../support/sent-arrays.ts';
 import { readPositions } from '../../support/stored-positions.ts';
+import { assertChunksReadBackExactly } from '../../support/waveforms.ts';
 
 const NOW_US = Date.now() * 1000;
 /** Three minutes before an hour ends, a while ago. */
@@ -88,3 +89,5 @@ test('it rolls up, finds conflicts and names what it refuses as PostgreSQL does'
 test('it reads arrays that are sent in binary', async () => {
   await sendArrays(embedded.database, 30);
 });
+
+test('chunks are stored and read back bit for bit', () => assertChunksReadBackExactly(embedded.database));

@@ -127,7 +127,7 @@ async function dropReadings({ database }: WorkerStores): Promise<void> {
   await new PartitionRetention(database, new PartitionCreator(database), keep, unheardObservers()).check(
     Date.now() + 62 * DAY_MS,
   );
-  const { rows } = await database.query<{ count: number }>('SELECT count(*)::integer AS count FROM readings');
+  const { rows } = await database.query<{ count: number }>('SELECT count(*)::integer AS count FROM all_readings');
   assert.equal(rows[0]?.count, 0);
 }
 

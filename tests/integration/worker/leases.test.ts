@@ -37,9 +37,9 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-function worker(name: string, lastsMs = LASTS_MS): { readonly leases: Leases; readonly metrics: Registry } {
+function worker(name: string, durationMs = LASTS_MS): { readonly leases: Leases; readonly metrics: Registry } {
   const metrics = new Registry();
-  const options = { worker: name, tags: TAGS, lastsMs };
+  const options = { worker: name, tags: TAGS, durationMs };
   return { leases: new Leases(redis, options, { metrics: createWorkerMetrics(metrics), log }), metrics };
 }
 
@@ -157,9 +157,9 @@ test('a worker that listed itself and then died keeps no lease from being taken'
 test('however workers stand still, start and stop, no two have one lease, and its tokens only grow', async () => {
   // Real time: the invariants hold at any pace, and the test ends after a number of handovers.
   clock[Symbol.dispose]();
-  const lastsMs = 120;
+  const durationMs = 120;
   const names = ['a', 'b', 'c'];
-  const workers = names.map((name) => worker(name, lastsMs).leases);
+  const workers = names.map((name) => worker(name, durationMs).leases);
   const done = new AbortController();
   const highest = new Map<LeaseTag, { readonly token: number; readonly owner: number }>();
   let changes = 0;
@@ -184,7 +184,7 @@ test('however workers stand still, start and stop, no two have one lease, and it
     while (!done.signal.aborted) {
       const fate = Math.random();
       if (fate < 0.05) await leases.release();
-      else if (fate < 0.15) await delay(lastsMs * 1.5);
+      else if (fate < 0.15) await delay(durationMs * 1.5);
       else await leases.check();
       await delay(Math.random() * leases.checkIntervalMs);
     }

@@ -44,7 +44,12 @@ function watchStoring(database: Pool, tell: (statement: StoreStatement) => void)
       },
     });
   const watchClient = (client: PoolClient) =>
-    watched(client, (name, [statement]) => {
+    watched(client, (name, [statement, parameters]) => {
+      if (name === 'query' && typeof statement === 'string' && statement.includes('INSERT INTO readings\n')) {
+        const devices: unknown = Array.isArray(parameters) ? parameters[0] : undefined;
+        // The number of elements of the first array.
+        tell({ way: 'careful', rows: devices instanceof Buffer ? devices.readInt32BE(12) : 0 });
+      }
       if (name !== 'query' || !(statement instanceof Writable)) return undefined;
       try {
         tell({ way: 'plain', rows: Math.round(statement.writableLength / BYTES_PER_ROW) });
@@ -54,14 +59,7 @@ function watchStoring(database: Pool, tell: (statement: StoreStatement) => void)
         return statement;
       }
     });
-  return watched(database, (name, [sql, parameters]) => {
-    if (name === 'connect') return database.connect().then(watchClient);
-    if (name !== 'query' || typeof sql !== 'string' || !sql.includes('INSERT INTO readings\n')) return undefined;
-    const devices: unknown = Array.isArray(parameters) ? parameters[0] : undefined;
-    // The number of elements of the first array.
-    tell({ way: 'careful', rows: devices instanceof Buffer ? devices.readInt32BE(12) : 0 });
-    return undefined;
-  });
+  return watched(database, (name) => (name === 'connect' ? database.connect().then(watchClient) : undefined));
 }
 
 /** Statements that store readings, as they are sent. */

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import {
+  daysOf,
+  groupByDevice,
   sortByKey,
   packIndexOf,
   readingIndexOf,
@@ -50,13 +52,13 @@ test('whatever devices send, their readings are ordered by day, device, metric a
             a.metric - b.metric ||
             a.timeUs - b.timeUs,
         );
-      const batch = sortByKey(numbered);
+      const batch = sortByKey([...groupByDevice(numbered).values()].flat());
       assert.deepEqual(
         batch.refs.map((place) => [batch.packs[packIndexOf(place)]?.position, readingIndexOf(place)]),
         expected.map(({ place }) => place),
       );
       assert.deepEqual(
-        batch.daysUs.map((us) => us / DAY_US),
+        daysOf(numbered).map((us) => us / DAY_US),
         [...new Set(expected.map(({ day }) => day))],
       );
     }),

@@ -1,0 +1,90 @@
+/** Aggregates that PostgreSQL computes for rows, and this code for chunks, so that neither is sent sample by sample. */
+import {
+  microsecondsOf,
+  querySeries,
+  type Queryable,
+  type SeriesFilter,
+  type SeriesKey,
+  type TimeRange,
+} from './series-query.ts';
+
+/** The numeric readings of one series in one time bucket. */
+export interface Bucket {
+  /** The bucket starts at `originUs + index * widthUs`. */
+  readonly index: number;
+  count: number;
+  sum: number;
+  min: number;
+  max: number;
+}
+
+export interface BucketQuery extends TimeRange, Pick<SeriesFilter, 'newest'> {
+  readonly originUs: number;
+  readonly widthUs: number;
+  /** Bounds the work: about this many readings of each series are read from each table, and the rest are left out. */
+  readonly limit?: number;
+}
+
+const SELECT_BUCKETS = `
+  SELECT floor((${microsecondsOf('time')} - $12::float8) / $13::float8) AS index, count(*)::integer AS count,
+    sum(value), min(value), max(value) FROM scanned GROUP BY 1`;
+
+/** Returns the non-empty buckets of each series, in time order. */
+export async function readBuckets(
+  database: Queryable,
+  series: readonly SeriesKey[],
+  { originUs, widthUs, ...filter }: BucketQuery,
+): Promise<Bucket[][]> {
+  const numbers = { ...filter, numbersOnly: true };
+  const parts = await querySeries<Bucket>(database, series, numbers, SELECT_BUCKETS, [originUs, widthUs]);
+  return parts.map(({ rows, blocks }) => {
+    const buckets = new Map(rows.map(({ index, count, sum, min, max }) => [index, { index, count, sum, min, max }]));
+    let bucket: Bucket | undefined;
+    for (const { timesUs, values } of blocks) {
+      for (let sample = 0; sample < timesUs.length; sample += 1) {
+        const index = Math.floor(((timesUs[sample] ?? 0) - originUs) / widthUs);
+        const value = values[sample] ?? 0;
+        if (bucket?.index !== index) {
+          bucket = buckets.get(index) ?? { index, count: 0, sum: 0, min: value, max: value };
+          buckets.set(index, bucket);
+        }
+        bucket.count += 1;
+        bucket.sum += value;
+        if (value < bucket.min) bucket.min = value;
+        if (value > bucket.max) bucket.max = value;
+      }
+    }
+    return [...buckets.values()].sort((a, b) => a.index - b.index);
+  });
+}
+
+export interface ArrivalCounts {
+  readonly readings: number;
+  /** Readings that were neither late nor held, and younger than the maximum age when they arrived. */
+  readonly timely: number;
+}
+
+const SELECT_ARRIVALS = `
+  SELECT count(*)::integer AS readings, (count(*) FILTER (
+    WHERE NOT late AND NOT held AND received_at - time < $12::float8 * interval '1 microsecond'))::integer AS timely
+  FROM scanned`;
+
+/** Counts the readings of all the series together. */
+export async function countArrivals(
+  database: Queryable,
+  series: readonly SeriesKey[],
+  range: TimeRange,
+  maxAgeUs: number,
+): Promise<ArrivalCounts> {
+  let [readings, timely] = [0, 0];
+  const parts = await querySeries<ArrivalCounts>(database, series, range, SELECT_ARRIVALS, [maxAgeUs]);
+  for (const { rows, blocks } of parts) {
+    readings += rows[0]?.readings ?? 0;
+    timely += rows[0]?.timely ?? 0;
+    for (const { timesUs, lateSamples, receivedUs, held } of blocks) {
+      readings += timesUs.length;
+      if (!held) timely += timesUs.subarray(lateSamples).filter((timeUs) => receivedUs - timeUs < maxAgeUs).length;
+    }
+  }
+  return { readings, timely };
+}

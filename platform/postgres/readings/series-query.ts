@@ -1,0 +1,197 @@
+/**
+ * A reading is stored either as a row of `readings` or as a sample in a row of `chunks`. This folder is the only code
+ * that reads the two tables. Each query covers both in one statement, and so in one snapshot.
+ */
+import type { ClientBase } from 'pg';
+import { MAX_CHUNK_SPAN_US, unpackTimes, unpackValues } from '../../../core/telemetry/chunk/chunk.ts';
+
+export type Queryable = Pick<ClientBase, 'query'>;
+
+/** Unix microseconds by the device's clock; `toUs` is exclusive. A missing bound is unlimited. */
+export interface TimeRange {
+  readonly fromUs?: number | undefined;
+  readonly toUs?: number | undefined;
+}
+
+/** One metric of one device, optionally with its own time range, which narrows the query's. */
+export interface SeriesKey extends TimeRange {
+  readonly device: string;
+  readonly metricId: number;
+}
+
+export interface SeriesFilter extends TimeRange {
+  /** Only readings that arrived in this range, by the server's clock. */
+  readonly arrival?: TimeRange;
+  readonly excludeLate?: boolean;
+  readonly numbersOnly?: boolean;
+  /** Maximum number of readings of each series. */
+  readonly limit?: number;
+  /** Applies `limit` to the newest readings instead of the oldest. */
+  readonly newest?: boolean;
+}
+
+/** The samples of one metric in one chunk, restricted to the filter's time range. */
+export interface SampleBlock {
+  readonly timesUs: Float64Array;
+  readonly values: Float64Array;
+  /** This many of the first samples are late. */
+  readonly lateSamples: number;
+  readonly receivedUs: number;
+  readonly held: boolean;
+}
+
+export interface SeriesParts<Row> {
+  readonly rows: Row[];
+  /** Unordered. With a `limit`, they contain at least the samples within it. */
+  readonly blocks: SampleBlock[];
+}
+
+interface ChunkColumns {
+  readonly series: number;
+  /** Null in a result row that comes from `readings`. */
+  readonly data: Buffer | null;
+  readonly jitter: Buffer;
+  readonly samples: number;
+  readonly late_samples: number;
+  readonly first_us: number;
+  readonly last_us: number;
+  readonly chunk_received_us: number;
+  readonly chunk_held: boolean;
+}
+
+/** SQL for a timestamp in Unix microseconds. */
+export const microsecondsOf = (column: string): string => `(extract(epoch FROM ${column}) * 1000000)::float8`;
+
+/** The years 1 to 9999, which JavaScript and PostgreSQL write alike. */
+const [MIN_TIMESTAMP_US, MAX_TIMESTAMP_US] = [-62_135_596_800e6, 253_402_300_799e6];
+
+/** Formats a `timestamptz` parameter. Unlike an expression, it lets the planner skip partitions. Rounds up. */
+export function formatTimestamp(unixUs: number): string {
+  if (unixUs < MIN_TIMESTAMP_US) return '-infinity';
+  if (unixUs > MAX_TIMESTAMP_US) return 'infinity';
+  const wholeUs = Math.ceil(unixUs);
+  const fractionUs = ((wholeUs % 1000) + 1000) % 1000;
+  const iso = new Date(Math.round((wholeUs - fractionUs) / 1000)).toISOString();
+  return `${iso.slice(0, -1)}${String(fractionUs).padStart(3, '0')}Z`;
+}
+
+/**
+ * Reads several series from both tables. Returns their parts in the order of `series`.
+ *
+ * @param selectRows SQL that selects or aggregates from `scanned`, the matching rows of one series in `readings`
+ * @param parameters for `selectRows`, from $12 on
+ */
+export async function querySeries<Row extends object>(
+  database: Queryable,
+  series: readonly SeriesKey[],
+  filter: SeriesFilter,
+  selectRows: string,
+  parameters: readonly unknown[] = [],
+): Promise<SeriesParts<Row>[]> {
+  if (series.length === 0) return [];
+  const ranges = series.map((key) => ({
+    fromUs: Math.max(key.fromUs ?? -Infinity, filter.fromUs ?? -Infinity),
+    toUs: Math.min(key.toUs ?? Infinity, filter.toUs ?? Infinity),
+  }));
+  const fromUs = ranges.reduce((min, range) => Math.min(min, range.fromUs), Infinity);
+  const toUs = ranges.reduce((max, range) => Math.max(max, range.toUs), -Infinity);
+  const { arrival = {} } = filter;
+  const { rows } = await database.query<Row & ChunkColumns>(buildQuery(filter, selectRows), [
+    series.map(({ device }) => device),
+    series.map(({ metricId }) => metricId),
+    ranges.map((range) => formatTimestamp(range.fromUs)),
+    ranges.map((range) => formatTimestamp(range.toUs)),
+    ...[fromUs, toUs, toUs + MAX_CHUNK_SPAN_US, arrival.fromUs ?? -Infinity, arrival.toUs ?? Infinity].map(
+      formatTimestamp,
+    ),
+    filter.excludeLate === true,
+    filter.limit ?? null,
+    ...parameters,
+  ]);
+  const parts = series.map((): SeriesParts<Row> => ({ rows: [], blocks: [] }));
+  for (const row of rows) {
+    const [own, range] = [parts[row.series], ranges[row.series]];
+    if (own === undefined || range === undefined) continue;
+    if (row.data === null) own.rows.push(row);
+    else own.blocks.push(decodeBlock(row, row.data, range, filter.excludeLate === true));
+  }
+  return parts;
+}
+
+function decodeBlock(
+  row: ChunkColumns,
+  data: Buffer,
+  { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
+  excludeLate: boolean,
+): SampleBlock {
+  const { samples, first_us: firstUs, last_us: lastUs } = row;
+  const chunk = { samples, firstUs, lastUs, data, jitter: row.jitter.length === 0 ? undefined : row.jitter };
+  const timesUs = unpackTimes(chunk);
+  let [start, end] = [excludeLate ? row.late_samples : 0, samples];
+  while (start < end && (timesUs[start] ?? 0) < fromUs) start += 1;
+  while (end > start && (timesUs[end - 1] ?? 0) >= toUs) end -= 1;
+  return {
+    timesUs: timesUs.subarray(start, end),
+    values: unpackValues(chunk, 0).subarray(start, end),
+    lateSamples: Math.max(0, row.late_samples - start),
+    receivedUs: row.chunk_received_us,
+    held: row.chunk_held,
+  };
+}
+
+const SPAN = `interval '${MAX_CHUNK_SPAN_US} microseconds'`;
+const ARRIVED = 'received_at >= $8::timestamptz AND received_at < $9::timestamptz';
+/** Offset of the series' header in `data`; negative if the chunk does not have the metric. */
+const HEADER = `8 * (position(set_byte('\\x00'::bytea, 0, s.metric_id) IN metrics) - 1)`;
+/** The constant bounds repeat those of the series, so that other partitions are left out of the plan. */
+const MATCHING_CHUNKS = `
+  chunks WHERE device_id = s.device_id AND last_at >= $5::timestamptz AND last_at < $7::timestamptz
+    AND last_at >= greatest(s.from_at, g.from_at) AND last_at < least(s.to_at + ${SPAN}, g.to_at) AND first_at < s.to_at
+    AND ${HEADER} >= 0 AND ${ARRIVED} AND (late_samples < samples OR NOT $10::boolean)`;
+/** `data` as if the chunk had only this metric: its header with a new offset, and its samples. */
+const SERIES_DATA = `
+  substring(data FROM header + 1 FOR 6) || '\\x0008'::bytea || substring(data
+    FROM 256 * get_byte(data, header + 6) + get_byte(data, header + 7) + 1
+    FOR (samples * get_byte(data, header + 1) + 7) / 8)`;
+
+/**
+ * Restricts chunks to those that a limit needs. It counts the samples of chunks that lie entirely in the range until
+ * the limit is reached. Any chunk that overlaps those is needed too, since chunks may interleave.
+ */
+function limitChunks(newest: boolean): string {
+  const order = `ORDER BY last_at ${newest ? 'DESC' : ''}`;
+  const edge = `(
+    SELECT edge FROM (
+      SELECT ${newest ? 'min(first_at) OVER so_far' : 'last_at'} AS edge,
+             sum(samples - CASE WHEN $10 THEN late_samples ELSE 0 END) OVER so_far AS total
+      FROM (SELECT first_at, last_at, samples, late_samples FROM ${MATCHING_CHUNKS}
+              AND first_at >= s.from_at AND last_at < s.to_at ${order} LIMIT $11) whole
+      WINDOW so_far AS (${order} ROWS UNBOUNDED PRECEDING)) counted
+    WHERE total >= $11 LIMIT 1)`;
+  return `CROSS JOIN LATERAL (SELECT coalesce(${edge}, '${newest ? '-' : ''}infinity') AS edge OFFSET 0) e`;
+}
+
+function buildQuery({ limit, newest = false, numbersOnly = false }: SeriesFilter, selectRows: string): string {
+  const withinEdge = newest ? 'AND last_at >= e.edge' : `AND last_at <= e.edge + ${SPAN} AND first_at <= e.edge`;
+  // LATERAL with LIMIT or OFFSET forces one index scan per series. FULL JOIN ON false is a union of unlike columns.
+  return `
+    SELECT s.ordinal::integer - 1 AS series, found.*
+    FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::timestamptz[])
+      WITH ORDINALITY AS s (device_id, metric_id, from_at, to_at, ordinal)
+    CROSS JOIN LATERAL (
+      SELECT * FROM (
+        WITH scanned AS (
+          SELECT * FROM readings WHERE device_id = s.device_id AND metric_id = s.metric_id
+            AND time >= $5::timestamptz AND time < $6::timestamptz AND time >= s.from_at AND time < s.to_at
+            AND ${ARRIVED} AND NOT (late AND $10::boolean) ${numbersOnly ? 'AND value IS NOT NULL' : ''}
+          ORDER BY time ${newest ? 'DESC' : ''} LIMIT $11::integer)
+        ${selectRows}) from_rows
+      FULL JOIN (
+        SELECT ${SERIES_DATA} AS data, jitter, samples, late_samples, held AS chunk_held,
+          ${microsecondsOf('first_at')} AS first_us, ${microsecondsOf('last_at')} AS last_us,
+          ${microsecondsOf('received_at')} AS chunk_received_us
+        FROM chunk_ranges g ${limit === undefined ? '' : limitChunks(newest)}
+        CROSS JOIN LATERAL (
+          SELECT *, ${HEADER} AS header FROM ${MATCHING_CHUNKS} ${limit === undefined ? '' : withinEdge} OFFSET 0) c
+        WHERE g.device_id = s.device_id AND g.metric_id = s.metric_id) from_chunks ON false) found`;
+}

@@ -1,0 +1,185 @@
+import type { PoolClient } from 'pg';
+import { MAX_CHUNK_SPAN_US, unpackTimes, unpackValues } from '../../../core/telemetry/chunk/chunk.ts';
+import { encodeInt2Array, encodeTextArray, encodeTimestamptzArray } from '../../../platform/postgres/binary-array.ts';
+import { formatTimestamp, microsecondsOf } from '../../../platform/postgres/readings/series-query.ts';
+import type { ResolvedPack } from './key-order.ts';
+
+/** Values by metric id and time. NaN stands for a reading that no chunk sample equals: a string, boolean or sum. */
+export class SampleIndex {
+  readonly #byMetric = new Map<number, Map<number, number>>();
+
+  get(metricId: number, timeUs: number): number | undefined {
+    return this.#byMetric.get(metricId)?.get(timeUs);
+  }
+
+  /** The first value of a key stays. */
+  add(metricId: number, timeUs: number, value: number): void {
+    let values = this.#byMetric.get(metricId);
+    if (values === undefined) this.#byMetric.set(metricId, (values = new Map<number, number>()));
+    if (!values.has(timeUs)) values.set(timeUs, value);
+  }
+}
+
+/** The readings of one device that a batch could collide with, by the table that holds them. */
+export interface Overlaps {
+  readonly inChunks: SampleIndex;
+  readonly inRows: SampleIndex;
+}
+
+/** Both ends are inclusive. */
+interface Interval {
+  readonly fromUs: number;
+  toUs: number;
+}
+
+/** Intervals this close share one index scan. Bridging a long gap would fetch everything stored in between. */
+const MAX_BRIDGED_GAP_US = 5_000_000;
+
+class Probes {
+  readonly devices: string[] = [];
+  readonly metricIds: number[] = [];
+  readonly fromUs: number[] = [];
+  readonly toUs: number[] = [];
+
+  add(device: string, metricId: number, intervals: readonly Interval[]): void {
+    for (const { fromUs, toUs } of intervals) {
+      this.devices.push(device);
+      this.metricIds.push(metricId);
+      this.fromUs.push(fromUs);
+      this.toUs.push(toUs);
+    }
+  }
+
+  parameters(): Buffer[] {
+    const times = [this.fromUs, this.toUs].map(encodeTimestamptzArray);
+    return [encodeTextArray(this.devices), encodeInt2Array(this.metricIds), ...times];
+  }
+}
+
+/** Metric id of a probe that matches chunks of any metric. */
+const ANY_METRIC = 0;
+
+/**
+ * One statement, so that it sees chunks that are being expanded into rows in exactly one of the tables. OFFSET 0 forces
+ * an index scan per probe; the constant bounds keep other partitions out of the plan.
+ */
+const SEARCH = `
+  SELECT p.device_id, c.metrics, c.samples, c.data, c.jitter, ${microsecondsOf('c.first_at')} AS first_us,
+    ${microsecondsOf('c.last_at')} AS last_us, NULL AS metric_id, NULL AS value
+  FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
+  CROSS JOIN LATERAL (
+    SELECT * FROM chunks WHERE device_id = p.device_id AND last_at BETWEEN $9::timestamptz AND $10::timestamptz
+      AND last_at BETWEEN p.from_at AND p.to_at + interval '${MAX_CHUNK_SPAN_US} microseconds' AND first_at <= p.to_at
+      AND (p.metric_id = ${ANY_METRIC} OR position(set_byte('\\x00'::bytea, 0, p.metric_id) IN metrics) > 0) OFFSET 0) c
+  UNION ALL
+  SELECT p.device_id, NULL, NULL, NULL, NULL, NULL, ${microsecondsOf('r.time')}, p.metric_id,
+    CASE WHEN r.value_sum IS NULL THEN r.value END
+  FROM unnest($5::text[], $6::smallint[], $7::timestamptz[], $8::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
+  CROSS JOIN LATERAL (
+    SELECT time, value, value_sum FROM readings WHERE device_id = p.device_id AND metric_id = p.metric_id
+      AND time BETWEEN $9::timestamptz AND $10::timestamptz AND time BETWEEN p.from_at AND p.to_at OFFSET 0) r`;
+
+type FoundRow = { readonly device_id: string; readonly last_us: number } & (
+  | { readonly metrics: null; readonly metric_id: number; readonly value: number | null }
+  | {
+      readonly metrics: Buffer;
+      readonly samples: number;
+      readonly first_us: number;
+      readonly data: Buffer;
+      readonly jitter: Buffer;
+    }
+);
+
+/**
+ * Finds what a batch could collide with, other than rows with rows, which the primary key of `readings` detects.
+ * The result has an entry for each device whose packs overlap stored data or each other; usually there is none.
+ * The caller must hold the devices' shard locks.
+ */
+export async function findOverlaps(
+  client: PoolClient,
+  byDevice: ReadonlyMap<string, readonly ResolvedPack[]>,
+): Promise<Map<string, Overlaps>> {
+  const overlaps = new Map<string, Overlaps>();
+  const overlapsOf = (device: string): Overlaps => {
+    const known = overlaps.get(device) ?? { inChunks: new SampleIndex(), inRows: new SampleIndex() };
+    overlaps.set(device, known);
+    return known;
+  };
+  const [inChunks, inRows] = [new Probes(), new Probes()];
+  for (const [device, packs] of byDevice) {
+    if (addProbes(device, packs, inChunks, inRows)) overlapsOf(device);
+  }
+  const { rows } = await client.query<FoundRow>(SEARCH, [
+    ...inChunks.parameters(),
+    ...inRows.parameters(),
+    formatTimestamp(inChunks.fromUs.reduce((min, us) => Math.min(min, us), Infinity)),
+    formatTimestamp(inChunks.toUs.reduce((max, us) => Math.max(max, us), -Infinity) + MAX_CHUNK_SPAN_US),
+  ]);
+  for (const row of rows) {
+    const found = overlapsOf(row.device_id);
+    if (row.metrics === null) {
+      found.inRows.add(row.metric_id, row.last_us, row.value ?? NaN);
+      continue;
+    }
+    const jitter = row.jitter.length === 0 ? undefined : row.jitter;
+    const chunk = { samples: row.samples, firstUs: row.first_us, lastUs: row.last_us, data: row.data, jitter };
+    const timesUs = unpackTimes(chunk);
+    for (const [position, metricId] of row.metrics.entries()) {
+      const values = unpackValues(chunk, position);
+      for (const [index, timeUs] of timesUs.entries()) found.inChunks.add(metricId, timeUs, values[index] ?? 0);
+    }
+  }
+  return overlaps;
+}
+
+/** Adds the probes for one device. Returns whether its chunks might collide with each other or with its new rows. */
+function addProbes(device: string, packs: readonly ResolvedPack[], inChunks: Probes, inRows: Probes): boolean {
+  const chunked = new Map<number, Interval[]>();
+  const chunkIntervals: Interval[] = [];
+  for (const { pack, metricIds } of packs) {
+    for (const { firstUs: fromUs, lastUs: toUs, metrics } of pack.chunks ?? []) {
+      chunkIntervals.push({ fromUs, toUs });
+      for (const metric of metrics) append(chunked, metricIds[metric] ?? 0, { fromUs, toUs });
+    }
+  }
+  let mayCollide = false;
+  inChunks.add(device, ANY_METRIC, merge(chunkIntervals));
+  for (const [metricId, intervals] of chunked) {
+    inRows.add(device, metricId, merge(intervals));
+    mayCollide ||= intervals.some(({ fromUs }, index) => fromUs <= (intervals[index - 1]?.toUs ?? -Infinity));
+  }
+
+  const single = new Map<number, Interval[]>();
+  for (const { pack, metricIds } of packs) {
+    for (let index = 0; index < pack.metric.length; index += 1) {
+      const metricId = metricIds[pack.metric[index] ?? 0] ?? 0;
+      const timeUs = pack.time_us[index] ?? 0;
+      const last = single.get(metricId)?.at(-1);
+      if (last !== undefined && timeUs >= last.toUs && timeUs - last.toUs <= MAX_BRIDGED_GAP_US) last.toUs = timeUs;
+      else append(single, metricId, { fromUs: timeUs, toUs: timeUs });
+    }
+  }
+  for (const [metricId, intervals] of single) {
+    inChunks.add(device, metricId, merge(intervals));
+    mayCollide ||= chunked.has(metricId);
+  }
+  return mayCollide;
+}
+
+function append<Item>(lists: Map<number, Item[]>, key: number, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}
+
+/** Sorts `intervals` in place, and returns them with close neighbours joined. */
+function merge(intervals: Interval[]): readonly Interval[] {
+  if (intervals.length < 2) return intervals;
+  const merged: Interval[] = [];
+  for (const { fromUs, toUs } of intervals.sort((a, b) => a.fromUs - b.fromUs)) {
+    const last = merged.at(-1);
+    if (last !== undefined && fromUs - last.toUs <= MAX_BRIDGED_GAP_US) last.toUs = Math.max(last.toUs, toUs);
+    else merged.push({ fromUs, toUs });
+  }
+  return merged;
+}

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import type { Pool } from 'pg';
+import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
+import { extractChunks } from '../../core/telemetry/chunk/pack-columns.ts';
+import { listSeries, readSeries } from '../../platform/postgres/readings/read-series.ts';
+import { formatTimestamp, microsecondsOf } from '../../platform/postgres/readings/series-query.ts';
+import { metricName } from './admitted-packs.ts';
+import { createReadingsStore } from './persisting.ts';
+import { assertRollupsAgree } from './rollups.ts';
+
+export interface Waveform {
+  readonly device: string;
+  readonly timesUs: readonly number[];
+  /** The value of each metric at a time. */
+  readonly metrics: Readonly<Record<string, (timeUs: number, index: number) => number | string>>;
+  /** Defaults to the last timestamp. */
+  readonly createdUs?: number;
+  /** Defaults to `createdUs`. */
+  readonly receivedUs?: number;
+}
+
+export const evenTimes = (firstUs: number, count: number, stepUs = 10_000): number[] =>
+  Array.from({ length: count }, (_, index) => firstUs + index * stepUs);
+
+/** Eight bits of noise that depend only on the time, so that overlapping messages agree. */
+export const noise = (timeUs: number): number => (((timeUs % 1_000_003) * 7919) % 251) / 1e4;
+
+/** A message as ingest logs it while chunks are disabled. */
+export function rowPack(waveform: Waveform): AdmittedPack {
+  const { device, timesUs } = waveform;
+  const createdUs = waveform.createdUs ?? timesUs.at(-1) ?? 0;
+  const receivedUs = waveform.receivedUs ?? createdUs;
+  const metrics = Object.entries(waveform.metrics);
+  return {
+    ...{ device, key: 'thumbprint', nonce: receivedUs, created_us: createdUs, received_us: receivedUs },
+    metrics: metrics.map(([name]) => metricName(name)),
+    units: metrics.map(() => 'm/s2'),
+    metric: timesUs.flatMap(() => metrics.map((_, index) => index)),
+    time_us: timesUs.flatMap((timeUs) => metrics.map(() => timeUs)),
+    value: timesUs.flatMap((timeUs, index) => metrics.map(([, valueAt]) => valueAt(timeUs, index))),
+  };
+}
+
+export const chunkPack = (waveform: Waveform): AdmittedPack => extractChunks(rowPack(waveform));
+
+export async function countTableRows(database: Pool, table: 'chunks' | 'readings', device: string): Promise<number> {
+  return (await database.query(`SELECT FROM ${table} WHERE device_id = $1`, [device])).rowCount ?? 0;
+}
+
+/** One metric for each way in which values are packed. */
+const EDGE_VALUES: Readonly<Record<string, readonly number[]>> = {
+  constant: [7, 7, 7, 7, 7, 7],
+  decimals: [9.80665, -0.00003, 0.1, 0.2, 0.3, 1.00001],
+  tiny: [1e-22, 3e-22, -7e-22, 0, 123456789e-22, 2e-22],
+  widest: [-2147483647, 2147483647, 0, 1, -1, 65536],
+  singles: [0.1, -1e-45, 3.4e38, -0, 1.1754944e-38, Math.PI].map(Math.fround),
+  doubles: [0.1 + 0.2, 5e-324, -1.7976931348623157e308, -0, 2.2250738585072014e-308, -2.225073858507201e-308],
+};
+
+/** Stores chunks of every encoding across midnight, and checks that each way of reading returns them bit for bit. */
+export async function assertChunksReadBackExactly(database: Pool): Promise<void> {
+  const midnightUs = Math.floor(Date.now() / 86_400_000) * 86_400e6;
+  const metrics = Object.fromEntries(
+    Object.entries(EDGE_VALUES).map(([name, values]) => [name, (_: number, index: number) => values[index] ?? 0]),
+  );
+  const timings = {
+    even: evenTimes(midnightUs - 25_000, 6),
+    jittered: [-59_999_990, -59_999_989, -31_234_567, -2, 3, 10].map((us) => midnightUs + us),
+  };
+  for (const [device, timesUs] of Object.entries(timings)) {
+    // The first three samples are late.
+    const createdUs = (timesUs[3] ?? 0) + 60_000_000;
+    await createReadingsStore(database).store([chunkPack({ device, timesUs, metrics, createdUs })]);
+    assert.deepEqual(
+      [await countTableRows(database, 'chunks', device), await countTableRows(database, 'readings', device)],
+      [1, 0],
+    );
+    const columns = `${microsecondsOf('time')} AS "timeUs", value, ${microsecondsOf('received_at')} AS "receivedUs", late, held`;
+    for (const series of await listSeries(database, [device])) {
+      const expected = timesUs.map((timeUs, index) => {
+        return {
+          timeUs,
+          value: EDGE_VALUES[series.name]?.[index],
+          receivedUs: createdUs,
+          late: index < 3,
+          held: false,
+        };
+      });
+      const [read] = await readSeries(database, [series], {});
+      assert.deepEqual(
+        read,
+        expected.map((reading) => ({ ...reading, sum: null })),
+      );
+      const view = await database.query(
+        `SELECT ${columns} FROM all_readings WHERE device_id = $1 AND metric_id = $2 ORDER BY time`,
+        [device, series.metricId],
+      );
+      assert.deepEqual(view.rows, expected);
+      const range = [timesUs[1] ?? 0, timesUs[5] ?? 0].map(formatTimestamp);
+      const between = await database.query(`SELECT ${columns} FROM readings_between($1, $2, $3, $4)`, [
+        device,
+        series.name,
+        ...range,
+      ]);
+      assert.deepEqual(between.rows, expected.slice(1, 5));
+    }
+  }
+  await assertRollupsAgree(database);
+}
