@@ -20,6 +20,7 @@ import { addMigrationCommands } from './system/migrations/commands.ts';
 import { addMoveCommand } from './system/move/commands.ts';
 import { addNotificationCommands } from './notifications/commands.ts';
 import { addReadingCommands } from './fleet/readings/commands.ts';
+import { addChunkCommands } from './system/chunks/commands.ts';
 import { addRetentionCommands } from './system/retention/commands.ts';
 import { addRuleCommands } from './alerting/rules/commands.ts';
 import { addSecretCommands } from './security/secrets/commands.ts';
@@ -66,6 +67,7 @@ export function createProgram(): Command {
   addDeadLetterCommands(program);
   addAuditCommands(program);
   addRetentionCommands(program);
+  addChunkCommands(program);
   addAccountCommands(program);
   addInvitationCommands(program);
   addApiTokenCommands(program);

@@ -104,7 +104,8 @@ function commonOptions(
   'connectionName' | 'autoResendUnfulfilledCommands' | 'maxRetriesPerRequest' | 'socketTimeout' | 'commandTimeout'
 > {
   return {
-    connectionName: name,
+    // The prefix also tells this release's processes from older ones: see control/system/chunks/older-processes.ts.
+    connectionName: `telltale-${name}`,
     socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
     ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
     ...(mode === 'persistent' ? RESEND : NO_RESEND),

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { WORKER_ID_PREFIX } from '../../control/system/chunks/older-processes.ts';
 import type { Registry } from 'prom-client';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
@@ -156,9 +157,9 @@ async function openContext(
   const leases = new Leases(
     redis,
     {
-      worker: randomUUID(),
+      worker: WORKER_ID_PREFIX + randomUUID(),
       tags: [...shards, 'alerts', 'registry', 'security', 'triggers'],
-      lastsMs: config.TELLTALE_WORKER_LEASE_MS,
+      durationMs: config.TELLTALE_WORKER_LEASE_MS,
     },
     { metrics, log },
   );
@@ -186,7 +187,7 @@ async function openRegistryView(
   return view;
 }
 
-/** Creates the loops that project the registry to Redis and update mobile devices' positions. */
+/** Creates the loops that copy the registry and the chunk setting to Redis, and update mobile devices' positions. */
 function createRegistryLoops({ databases }: WorkerContext, projector: RegistryProjector): readonly WorkerLoop[] {
   const positions = new MobilePositionUpdater(databases.write);
   return [

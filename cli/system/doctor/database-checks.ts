@@ -5,6 +5,7 @@ import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { explainCertificate, explainFailure, errorMessageOf } from '../../explain-failure.ts';
 import { checkChannels } from './channels-check.ts';
+import { checkChunks } from './chunks-check.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
 import { checkRules } from './rules-check.ts';
@@ -55,7 +56,11 @@ export async function checkDatabase(
     const { findings, isMigrated } = await checkMigrations(database);
     const devices = findings.some(isProblem)
       ? []
-      : [await checkStorage(database, url, await readingsDays), ...(await checkChannels(database))];
+      : [
+          await checkStorage(database, url, await readingsDays),
+          await checkChunks(database),
+          ...(await checkChannels(database)),
+        ];
     return {
       findings: [reachable, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,

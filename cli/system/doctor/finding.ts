@@ -12,6 +12,7 @@ export type CheckName =
   | 'dead-letters'
   | 'database'
   | 'storage'
+  | 'chunks'
   | 'postgis'
   | 'migrations'
   | 'database-clock'

@@ -38,6 +38,7 @@ export const AUDIT_ACTIONS = [
   'alert.comment',
   'alert.explain',
   'partition.drop',
+  'storage.change',
   'demo.remove',
   'audit.read',
   'account.add',

@@ -83,6 +83,7 @@ import { recordSignInCountries } from '../../../control/security/traffic/record-
 import { blockAbusiveClients } from '../../../control/security/traffic/block-abusive-clients.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
 import { removeDemo } from '../../../control/system/demo/remove-demo.ts';
+import { setChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import { dropPartition } from '../../../control/system/retention/drop-partition.ts';
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
@@ -260,6 +261,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const old = { name: 'readings_p20200101', table: 'readings', endMs: 0, bytes: 0, rows: 0 } as const;
     valueOf(await dropPartition(stores, ADMIN, old));
   },
+  setChunksEnabled: async () => valueOf(await setChunksEnabled(stores, ADMIN, false)),
   retireDevice: async () => resultOf(await retireDevice(stores, ADMIN, 'dev-1')),
   addAccount: async () =>
     valueOf(await addAccount(people, ADMIN, valueOf(parseInput(newAccountSchema, { handle: 'maria', zones: null })))),

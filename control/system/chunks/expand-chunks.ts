@@ -1,0 +1,41 @@
+import { MAX_CHUNK_SPAN_US } from '../../../core/telemetry/chunk/chunk.ts';
+import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+/** About 80 messages and 25,000 readings, in a statement that is short even on the embedded database. */
+const PAGES_PER_BATCH = 4;
+const DAY_US = 86_400_000_000;
+
+/** One statement, so that readers and writers see each reading in exactly one table. The rollups already count it. */
+const moveToRows = (partition: string): string => `
+  WITH moved AS (DELETE FROM ${partition} WHERE ctid >= $1::tid AND ctid < $2::tid RETURNING *)
+  INSERT INTO readings (device_id, metric_id, time, value, received_at, late, held)
+  SELECT c.device_id, get_byte(c.metrics, metric_index), s.time, s.value, c.received_at, s.sample < c.late_samples, c.held
+  FROM moved c
+  CROSS JOIN LATERAL unnest(ARRAY(SELECT generate_series(0, length(c.metrics) - 1))) AS metric_index
+  CROSS JOIN LATERAL chunk_samples(c.first_at, c.last_at, c.samples, c.data, c.jitter, metric_index) s
+  ON CONFLICT DO NOTHING`;
+
+/**
+ * Converts all chunks to rows of `readings`, and yields the number of readings after each batch. It can be interrupted
+ * and run again, and services can keep running. Chunks that are stored meanwhile may be missed, so disable them first.
+ */
+export async function* expandStoredChunks({ database }: DatabaseStore): AsyncGenerator<number> {
+  for (const { name, endMs } of await listPartitions(database, 'chunks')) {
+    const { rows } = await database.query<{ pages: number }>(
+      `SELECT (pg_relation_size($1::regclass) / current_setting('block_size')::integer)::integer AS pages`,
+      [name],
+    );
+    const pages = rows[0]?.pages ?? 0;
+    if (pages === 0) continue;
+    // A chunk can start on the day before its partition's.
+    const startUs = endMs * 1000 - DAY_US;
+    await new PartitionCreator(database).ensureFor('readings', [startUs - MAX_CHUNK_SPAN_US, startUs]);
+    for (let page = 0; page < pages; page += PAGES_PER_BATCH) {
+      const range = [page, page + PAGES_PER_BATCH].map((each) => `(${each},0)`);
+      yield (await database.query(moveToRows(name), range)).rowCount ?? 0;
+    }
+    await database.query(`VACUUM ${name}`);
+  }
+}

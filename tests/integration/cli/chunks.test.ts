@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { test } from 'node:test';
+import { Redis } from 'ioredis';
+import { checkChunks } from '../../../cli/system/doctor/chunks-check.ts';
+import { formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
+import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
+import { WORKER_ID_PREFIX } from '../../../control/system/chunks/older-processes.ts';
+import { ChunkSwitch } from '../../../services/worker/project/chunk-switch.ts';
+import { appendEntry } from '../../support/admitted-packs.ts';
+import { runTelltale } from '../../support/command-line.ts';
+import { eventually } from '../../support/eventually.ts';
+import { createPersistGroups, createPersisting, createReadingsStore, persistAll } from '../../support/persisting.ts';
+import { assertRollupsAgree } from '../../support/rollups.ts';
+import { chunkPack, countTableRows, evenTimes, noise, rowPack } from '../../support/waveforms.ts';
+import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
+
+const MIDNIGHT_US = Math.floor(Date.now() / 86_400_000) * 86_400e6;
+const AXES = { x: noise, y: noise, z: noise };
+
+const telltale = ({ databaseUrl, server }: WorkerStores, ...args: readonly string[]) =>
+  runTelltale(args, { DATABASE_URL: databaseUrl, REDIS_URL: server.url });
+
+test('chunks cannot be enabled while a process of an older release is connected', async () => {
+  await using stores = await openWorkerStores();
+  await stores.database.query('UPDATE chunk_storage SET enabled = false');
+  await stores.openRedis('api').ping();
+  const older = new Redis(stores.server.url, { connectionName: 'jobs' });
+  await older.ping();
+  const refused = await telltale(stores, 'chunks', 'enable').finally(() => older.quit());
+  assert.equal(refused.code, 1);
+  assert.match(refused.stderr, /cannot read chunks: jobs at 127\.0\.0\.1\. Upgrade or stop them/);
+
+  await stores.redis.zadd(redisKeys.workers, Date.now(), 'older');
+  assert.match((await telltale(stores, 'chunks', 'enable', '--assume-upgraded')).stderr, /cannot read chunks: worker/);
+  assert.equal(await loadChunksEnabled(stores), false);
+  await stores.redis.del(redisKeys.workers);
+  assert.equal((await telltale(stores, 'chunks', 'enable')).code, 0);
+  assert.equal(await loadChunksEnabled(stores), true);
+});
+
+test('ingest may write chunks only while they are enabled and every worker can read them', async () => {
+  await using stores = await openWorkerStores();
+  const { redis } = stores;
+  const chunkSwitch = new ChunkSwitch(redis, stores.database, stores.log);
+  const expiresInMs = async (): Promise<number> => {
+    await chunkSwitch.readSetting();
+    await chunkSwitch.publish();
+    return await redis.pttl(redisKeys.chunksEnabled);
+  };
+  await redis.zadd(redisKeys.workers, Date.now(), WORKER_ID_PREFIX + randomUUID());
+  assert.ok((await expiresInMs()) > 0);
+  const older = randomUUID();
+  await redis.zadd(redisKeys.workers, Date.now(), older);
+  assert.equal(await expiresInMs(), -2);
+  await redis.zrem(redisKeys.workers, older);
+  assert.ok((await expiresInMs()) > 0);
+  await stores.database.query('UPDATE chunk_storage SET enabled = false');
+  assert.equal(await expiresInMs(), -2);
+});
+
+test('disabling waits for the log, and expanding leaves every reading as a row', async () => {
+  await using stores = await openWorkerStores();
+  const { database, redis } = stores;
+  await redis.set(redisKeys.shardCount, SHARD_COUNT);
+  await createPersistGroups(redis);
+  const second = (index: number) => ({
+    ...{ device: 'dev-1', metrics: AXES, timesUs: evenTimes(MIDNIGHT_US - 500_000 + index * 1e6, 100) },
+    createdUs: MIDNIGHT_US + 70e6,
+  });
+  await createReadingsStore(database).store(Array.from({ length: 100 }, (_, index) => chunkPack(second(index))));
+  await appendEntry(redis, shardOf('dev-1', SHARD_COUNT), formatAdmittedPack(chunkPack(second(100))));
+  assert.match((await telltale(stores, 'chunks', 'expand', '--yes')).stderr, /run "telltale chunks disable" first/);
+
+  const disabling = telltale(stores, 'chunks', 'disable');
+  await eventually(async () => assert.equal(await loadChunksEnabled(stores), false));
+  await persistAll(createPersisting(stores).loop, redis);
+  assert.equal((await disabling).code, 0);
+  assert.match((await telltale(stores, 'chunks')).stdout, /disabled\nthey hold about 30300 readings/);
+  const digest = (table: string) =>
+    database.query(
+      `SELECT md5(string_agg((metric_id, time, value, received_at, late, held)::text, '' ORDER BY metric_id, time)) FROM ${table}`,
+    );
+  const before = await digest('all_readings');
+  assert.deepEqual(JSON.parse((await telltale(stores, 'chunks', 'expand', '--yes', '--json')).stdout), {
+    readings: 30_300,
+  });
+  assert.deepEqual((await digest('readings')).rows, before.rows);
+  assert.equal(await countTableRows(database, 'chunks', 'dev-1'), 0);
+  await assertRollupsAgree(database);
+});
+
+test('doctor estimates what chunks would save from the stored waveforms', async () => {
+  await using stores = await openWorkerStores();
+  await stores.database.query('UPDATE chunk_storage SET enabled = false');
+  const store = createReadingsStore(stores.database);
+  const startUs = (Date.now() - 100_000) * 1000;
+  await store.store(
+    evenTimes(startUs, 30, 1e6).map((us) => rowPack({ device: 'slow', metrics: { x: noise }, timesUs: [us] })),
+  );
+  assert.match((await checkChunks(stores.database)).found, /would save little/);
+  await store.store(
+    evenTimes(startUs, 30, 1e6).map((us) => rowPack({ device: 'fast', metrics: AXES, timesUs: evenTimes(us, 100) })),
+  );
+  assert.match(
+    (await checkChunks(stores.database)).found,
+    /about 1\.3 MB as rows, and would take about 1\d\.\d kB with chunks/,
+  );
+});
