@@ -153,13 +153,13 @@ test('a platform that the environment names is not mistaken for the one that run
     assert.deepEqual([sent.code, sent.stdout], [2, '']);
     assert.match(
       sent.stderr,
-      new RegExp(`${names} a platform, and not its ingest URL: pass --url or set TELLTALE_INGEST_URL`),
+      new RegExp(`${names} a platform, but not its ingest URL: pass --url or set TELLTALE_INGEST_URL`),
     );
     const heard = await tailIn(stores);
     assert.equal(heard.code, 2);
     assert.match(
       heard.stderr,
-      new RegExp(`${names} a platform, and not its alert stream URL: pass --url or set TELLTALE_ALERTS_URL`),
+      new RegExp(`${names} a platform, but not its alert stream URL: pass --url or set TELLTALE_ALERTS_URL`),
     );
   }
   const elsewhere = { REDIS_URL: 'redis://elsewhere.invalid' };
