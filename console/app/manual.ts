@@ -6,7 +6,7 @@ const PAGES = {
   '/drills': 'notifications.html#drills',
   '/rules': 'rules.html',
   '/security': 'security.html',
-  '/security/audit': 'people.html#who-changed-what',
+  '/security/audit': 'people.html#audit-log',
   '/settings/channels': 'notifications.html',
   '/settings/people': 'people.html',
   '/settings/places': 'places.html',

@@ -18,7 +18,7 @@ curl -H "Authorization: Bearer $TELLTALE_TOKEN" -H 'Content-Type: application/js
   -d '{"id":"dev-101","position":{"type":"Point","coordinates":[-99.13,19.43]}}' http://127.0.0.1:8082/v1/devices
 \`\`\`
 
-A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more rights than its account: see [People and rights](people.md#api-tokens).
+A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more permissions than its account: see [Users and permissions](people.md#api-tokens).
 [examples/api-client.ts](../examples/api-client.ts) is a program with types made from \`/docs/json\`.
 
 ## Conventions

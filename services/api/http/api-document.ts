@@ -14,8 +14,8 @@ const MANUAL = {
   Notifications: 'notifications.html',
   'Public page': 'notifications.html#public-page',
   Rules: 'rules.html',
-  Security: 'people.html#who-changed-what',
-  Tokens: 'people.html#programs',
+  Security: 'people.html#audit-log',
+  Tokens: 'people.html#api-tokens',
   Zones: 'rules.html#zones',
 };
 
