@@ -38,7 +38,7 @@ test('a flood is slowed down, while a device at the same address and proxy is ac
     assertAccepted((await connection.read())!, 1);
   });
   try {
-    await eventually(async () => assert.ok((await delayed()) >= 2 * CONNECTIONS));
+    await eventually(async () => assert.ok((await delayed()) >= 2 * CONNECTIONS, 'the flood is not delayed'));
     assertAccepted(await send(platform.port, proxied(device.request())), 1);
   } finally {
     state.isOver = true;
