@@ -48,7 +48,7 @@ export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, Env
   }
   const headerText = Buffer.from(headerBytes).toString('utf8');
   const input = parseJson(headerText);
-  if (input === undefined) return malformed('the protected header is not JSON with each member once');
+  if (input === undefined) return malformed('the protected header is not JSON, or has a duplicate field');
 
   const parsed = headerSchema.safeParse(input.json);
   const { kid, created } = parsed.data ?? statedSchema.safeParse(input.json).data ?? {};

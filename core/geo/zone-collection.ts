@@ -86,7 +86,7 @@ function parseFeature(
   }
   const id = makeZoneId(label);
   if (id === undefined) {
-    return `no id can be made of ${JSON.stringify(label)}: give it an "id" of small letters, digits and -, such as "harbour"`;
+    return `no id can be made of ${JSON.stringify(label)}: give it an "id" of lowercase letters, digits and -, such as "harbour"`;
   }
   const name = title ?? label;
   if (name.length > MAX_NAME_LENGTH || CONTROL_CHARACTER.test(name)) {

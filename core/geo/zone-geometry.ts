@@ -86,9 +86,9 @@ function explainAmbiguousEdge(vertices: readonly LonLat[]): string | undefined {
 
 function explainInvalidDegrees(lon: number, lat: number): string | undefined {
   if (Math.abs(lon) > MAX_LONGITUDE || Math.abs(lat) > MAX_LONGITUDE) {
-    return `[${lon}, ${lat}] are no degrees, but metres or feet of another coordinate system; ${CONVERT_TO_WGS84_HINT}`;
+    return `[${lon}, ${lat}] are not degrees, but metres or feet of another coordinate system; ${CONVERT_TO_WGS84_HINT}`;
   }
   if (Math.abs(lat) <= 90) return undefined;
-  const hint = Math.abs(lon) <= 90 ? '; longitude comes first, so these two may have to change places' : '';
+  const hint = Math.abs(lon) <= 90 ? '; longitude comes first, so the two may be swapped' : '';
   return `latitude ${lat} is not from -90 to 90${hint}`;
 }

@@ -12,7 +12,7 @@ export function parseDeviceName(text: string): Result<string, string> {
   const name = text.trim().normalize('NFC');
   if (FORBIDDEN_CHARACTERS.test(name)) return reject('has control characters or a line break in it: leave them out');
   // U+FFFD means that a terminal or program decoded the name with the wrong encoding.
-  if (name.includes('\ufffd')) return reject('has characters that were lost on their way: set the terminal to UTF-8');
+  if (name.includes('\ufffd')) return reject('has characters that were decoded wrongly: set the terminal to UTF-8');
   const length = Array.from(name).length;
   return length <= MAX_NAME_LENGTH
     ? accept(name)

@@ -5,7 +5,7 @@ const WITH_COMMA = /^[+-]?\d+,\d+$/;
 /** 1,234 could use a thousands separator or a decimal comma. */
 const AMBIGUOUS = /^[+-]?[1-9]\d{0,2},\d{3}$/;
 
-const AMBIGUOUS_NUMBER = reject('is not clear: write a decimal point, and nothing between thousands');
+const AMBIGUOUS_NUMBER = reject('is ambiguous: use a decimal point and no thousands separator');
 
 /** Parses the numbers of a table. A decimal comma is accepted only if the whole table uses it consistently. */
 export class TableNumberParser {

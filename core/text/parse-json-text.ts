@@ -15,12 +15,12 @@ export function parseJsonText(text: string): Result<unknown, string> {
 function explainJson(text: string): string {
   if (text.trim() === '') return 'it is empty';
   const at = validPrefixLength(text);
-  if (at >= text.trimEnd().length) return 'it ends too early: its end is missing, or a quote or a bracket';
+  if (at >= text.trimEnd().length) return 'it ends too early: it is truncated, or a quote or bracket is missing';
   const before = text.slice(0, at);
   const line = before.split('\n').length;
   const column = at - before.lastIndexOf('\n');
   const rest = text.slice(at).split(/[\r\n]/, 1)[0] ?? '';
-  if (rest === '') return `line ${line}: the line ends within a text; write \\n there`;
+  if (rest === '') return `line ${line}: the line ends inside a string; write \\n there`;
   const excerpt = rest.length > MAX_EXCERPT_LENGTH ? `${rest.slice(0, MAX_EXCERPT_LENGTH)}…` : rest;
   return `line ${line}, column ${column}: not JSON from ${JSON.stringify(excerpt)} on${adviceFor(before, rest)}`;
 }
@@ -48,7 +48,7 @@ function isValidPrefix(text: string): boolean {
 }
 
 function adviceFor(before: string, rest: string): string {
-  if (/^['‘’“”„]/.test(rest)) return '; names and texts stand between straight double quotes';
+  if (/^['‘’“”„]/.test(rest)) return '; names and strings need straight double quotes';
   if (/\d,$/.test(before) && /^\d/.test(rest)) return '; a decimal point is needed, not a comma';
   if (/,\s*$/.test(before) && /^[}\]]/.test(rest)) return '; remove the comma before it';
   if (/^(\/[/*]|#)/.test(rest)) return '; JSON has no comments';

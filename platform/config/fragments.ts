@@ -19,7 +19,7 @@ export const networksSetting = z.string().transform((text, context) =>
     const network = parseNetwork(part.trim());
     if (network === undefined)
       context.addIssue(
-        `"${part.trim()}" is no address or network, such as 10.0.0.1 or 10.0.0.0/8 (without leading zeros)`,
+        `"${part.trim()}" is not an IP address or network, such as 10.0.0.1 or 10.0.0.0/8 (without leading zeros)`,
       );
     return network === undefined ? [] : [network];
   }),
@@ -102,7 +102,7 @@ export const publicUrlSettings = {
     .optional()
     .meta({
       description: 'address at which people reach the console, such as https://telltale.example.org',
-      defaultText: 'none: this machine alone is served',
+      defaultText: 'none: only this machine is served',
     }),
 };
 

@@ -19,7 +19,7 @@ export function readSettingValues(names: readonly string[], given: Environment):
     const value = readValue(name, environment, problems);
     if (value === '') continue;
     if (/[\r\n]/.test(value) && !MULTILINE.has(name))
-      problems.push(`${name}: it has several lines, and a setting is one`);
+      problems.push(`${name}: it has several lines, but must be a single line`);
     else values[name] = value;
   }
   return { values, problems };

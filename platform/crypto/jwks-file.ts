@@ -30,7 +30,7 @@ export function readJwksFile(path: string): JSONWebKeySet {
   if (!parsed.success) {
     const isPrivate = parsed.error.issues.some(({ path: [, , field] }) => field === 'd');
     throw new Error(
-      isPrivate ? 'it has a private key, which nobody but its owner may have' : 'it has no list "keys" of JWKs',
+      isPrivate ? 'it contains a private key, which must not be shared' : 'it has no list "keys" of JWKs',
     );
   }
   const keys = parsed.data.keys.flatMap((key) => es256KeySchema.safeParse(key).data ?? []);
@@ -40,7 +40,7 @@ export function readJwksFile(path: string): JSONWebKeySet {
       length === 0 ? 'its list "keys" is empty' : `none of its ${length} keys is one for ES256 with a kid`,
     );
   }
-  if (new Set(keys.map(({ kid }) => kid)).size < keys.length) throw new Error('two keys have one kid');
+  if (new Set(keys.map(({ kid }) => kid)).size < keys.length) throw new Error('two keys have the same kid');
   return { keys: keys.map(({ kid, kty, crv, x, y }) => checkKey({ kid, kty, crv, x, y })) };
 }
 
@@ -48,7 +48,7 @@ function checkKey(key: JWK & { readonly kid: string }): JWK {
   try {
     createPublicKey({ key, format: 'jwk' });
   } catch {
-    throw new Error(`the key ${JSON.stringify(key.kid)} is no point on P-256`);
+    throw new Error(`the key ${JSON.stringify(key.kid)} is not a point on P-256`);
   }
   return key;
 }

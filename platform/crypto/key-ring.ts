@@ -72,7 +72,7 @@ export class KeyRing {
   /** Decrypts a secret. Throws if its key is missing, or if it was modified or encrypted for another location. */
   open(sealed: string, location: SecretLocation): string {
     const [, name, body] = SEALED.exec(sealed) ?? [];
-    if (name === undefined || body === undefined) throw new KeyRingError('this is no sealed secret');
+    if (name === undefined || body === undefined) throw new KeyRingError('this is not an encrypted secret');
     const bytes = Buffer.from(body, 'base64url');
     if (bytes.length < IV_BYTES + TAG_BYTES) throw new KeyRingError('this sealed secret is too short');
     const decipher = createDecipheriv('aes-256-gcm', this.#keyFor(name), bytes.subarray(0, IV_BYTES));

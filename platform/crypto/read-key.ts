@@ -38,7 +38,7 @@ export function readPrivateKey(content: Uint8Array, file: string): Result<KeyObj
   if (text?.ok === false) return reject(`is ${text.error}`);
   const key = openKey(content, text?.value, 'private', file);
   return !key.ok && readPublicKey(content, file).ok
-    ? reject('has a public key alone, and the private one is needed')
+    ? reject('contains only a public key, but the private key is needed')
     : key;
 }
 

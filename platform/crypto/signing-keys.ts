@@ -25,7 +25,7 @@ export async function openSigningKeys(folder: string, isNewKey: boolean): Promis
     throw new CommandFailure(`${keyPath} is not a signing key of Telltale. Move it away, or use --new-key.`);
   }
   const published = jwksSchema.safeParse(readIfPresent(jwksPath) ?? { keys: [] });
-  if (!published.success) throw new CommandFailure(`${jwksPath} is no JWKS file. Move it away.`);
+  if (!published.success) throw new CommandFailure(`${jwksPath} is not a JWKS file. Move it away.`);
   const { d: _private, ...publicKey } = jwk;
   if (!published.data.keys.some(({ kid }) => kid === jwk.kid)) {
     // Publish the public key first, so that verifiers know it before it signs a token.

@@ -7,7 +7,7 @@ import { readTextFile } from './read-text-file.ts';
 export function readJsonFile(path: string): unknown {
   const text = readTextFile(path);
   const json = parseJsonText(text);
-  if (!json.ok) throw new CommandFailure(`${path} is no JSON: ${json.error}`);
+  if (!json.ok) throw new CommandFailure(`${path} is not valid JSON: ${json.error}`);
   const repeated = findDuplicateJsonKey(text);
   if (repeated !== undefined) {
     throw new CommandFailure(`${path} has the member ${JSON.stringify(repeated)} twice in one object: keep one`);

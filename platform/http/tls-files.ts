@@ -35,7 +35,7 @@ function readPem(path: string, command: 'x509' | 'pkey'): Buffer {
     throw new Error(`${path} begins with a byte order mark: save it as UTF-8 without one`);
   }
   if (/^-----BEGIN /m.test(text)) return bytes;
-  throw new Error(`${path} is no PEM file; this makes one: openssl ${command} -in ${path} -out new.pem`);
+  throw new Error(`${path} is not a PEM file; convert it with: openssl ${command} -in ${path} -out new.pem`);
 }
 
 /** Returns a string that changes whenever any of the files does. A renewal replaces them one at a time. */

@@ -19,7 +19,7 @@ export function describeError(error: unknown, depth = 0): ErrorDescription {
     const message: unknown = typeof error === 'object' && error !== null ? Reflect.get(error, 'message') : error;
     return {
       type: typeof error,
-      message: typeof message === 'string' ? message : 'something that is no error was thrown',
+      message: typeof message === 'string' ? message : 'a non-Error value was thrown',
     };
   }
   const code: unknown = Reflect.get(error, 'code');

@@ -39,7 +39,7 @@ async function checkServerIsSafe(redis: Redis, neededBy: RedisAclScope): Promise
 export const REDIS_ACL_HINT = 'Give it the rights that docs/install.md names under "Redis"';
 
 export function describeMissingRights(missing: readonly string[]): string {
-  return `The user of REDIS_URL may not do what Telltale does: ${missing.join(', ')}`;
+  return `The user in REDIS_URL lacks permissions that Telltale needs: ${missing.join(', ')}`;
 }
 
 /** Redis 7 added the script flags that let alerts go out when memory is full. */

@@ -134,7 +134,7 @@ function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: numbe
     case 'nonce-too-old':
       return rejected(admission);
     case 'unit-conflict':
-      return invalidPack('a metric is in another unit since its first reading, a moment ago');
+      return invalidPack('a metric was just registered with another unit');
     case 'too-many-metrics':
       return invalidPack(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics`);
     case 'backlog-full':

@@ -20,7 +20,7 @@ export function explainInvalidJson(content: Uint8Array): string {
   const text = textOf(content);
   try {
     JSON.parse(text);
-    return 'the content is not JSON with each member once: a record names one twice';
+    return 'the content has a duplicate JSON field';
   } catch {
     return `the content is not JSON: ${explainJsonSyntaxError(text)}`;
   }

@@ -11,7 +11,7 @@ import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
-import { within } from '../../platform/lifecycle/within.ts';
+import { waitAtMost } from '../../platform/lifecycle/wait-at-most.ts';
 import { BacklogMetrics } from './backlog.ts';
 import { openSenders } from './channels/open-senders.ts';
 import type { NotifierConfig } from './config.ts';
@@ -98,8 +98,8 @@ export async function startNotifier({
     queue.pause();
     // Without a standby, keep coordinating to record the results of the last sends.
     if (coordinator.hasStandby) void coordinator.close();
-    await within(STOP_TIMEOUT_MS, runner.drain());
-    await within(
+    await waitAtMost(STOP_TIMEOUT_MS, runner.drain());
+    await waitAtMost(
       STOP_TIMEOUT_MS,
       runner.abandon().then(async () => await Promise.all([coordinator.close(), queue.close()])),
     );
@@ -154,7 +154,7 @@ export async function startNotifier({
   registerNotifierGauges(registry, backlog);
   registerHealthGauges(registry, health);
   resources.defer('loops', async () => {
-    await within(STOP_TIMEOUT_MS, Promise.all(loops.map((loop) => loop.close())));
+    await waitAtMost(STOP_TIMEOUT_MS, Promise.all(loops.map((loop) => loop.close())));
   });
   const admin = new AdminServer({
     host: config.TELLTALE_NOTIFIER_HOST,

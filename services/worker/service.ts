@@ -5,7 +5,7 @@ import { AdminServer } from '../../platform/http/admin-server.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
-import { within } from '../../platform/lifecycle/within.ts';
+import { waitAtMost } from '../../platform/lifecycle/wait-at-most.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import { SecurityEventStore } from '../../platform/postgres/security-event-store.ts';
@@ -117,7 +117,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     }
   };
   const end = async (): Promise<void> => {
-    await within(LOOP_SHUTDOWN_TIMEOUT_MS, finish());
+    await waitAtMost(LOOP_SHUTDOWN_TIMEOUT_MS, finish());
     if (open.size > 0) log.warn({ loops: [...open] }, 'stopped with unfinished work, which will be retried');
   };
   resources.defer('loops', end, () => [...open]);

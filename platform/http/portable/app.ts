@@ -194,7 +194,7 @@ export class PortableApp implements TemplatedApp {
         return;
       default:
         if (error.code?.startsWith('HPE_') !== true) socket.destroy();
-        else this.#reject(socket, 'malformed-request', 'this is not HTTP/1.1 as RFC 9112 has it');
+        else this.#reject(socket, 'malformed-request', 'this is not valid HTTP/1.1 (RFC 9112)');
     }
   }
 
@@ -204,7 +204,7 @@ export class PortableApp implements TemplatedApp {
       rawPacket?.toString('latin1', 0, MAX_HEAD_BYTES) ?? '',
     );
     if (line === null) {
-      this.#reject(socket, 'malformed-request', 'this is not HTTP/1.1 as RFC 9112 has it');
+      this.#reject(socket, 'malformed-request', 'this is not valid HTTP/1.1 (RFC 9112)');
       return;
     }
     const request = Object.assign(new IncomingMessage(socket), {

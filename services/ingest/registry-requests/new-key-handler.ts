@@ -70,7 +70,7 @@ export class NewKeyHandler {
 
   #checkSignature(claim: SignedRequestClaim, signer: DeviceKeyRecord, content: Uint8Array): Rejected | undefined {
     if (sha256('sha256', content, 'base64') !== claim.digestBase64) {
-      return invalidSignature('Content-Digest is not that of the content');
+      return invalidSignature('Content-Digest does not match the content');
     }
     const { verifier } = this.#parts;
     const matches = verifier.verify(signer.public_key, claim.signed, claim.signature);

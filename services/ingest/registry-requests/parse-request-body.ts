@@ -21,7 +21,7 @@ const TYPES: Readonly<Record<string, string>> = { string: 'a text', number: 'a n
 function explain(issue: z.core.$ZodIssue): string {
   switch (issue.code) {
     case 'invalid_type':
-      return `must be ${TYPES[issue.expected] ?? 'an object with the members of docs/protocol.md'}`;
+      return `must be ${TYPES[issue.expected] ?? 'an object with the fields listed in docs/protocol.md'}`;
     case 'unrecognized_keys':
       return `this request has no ${issue.keys.map((key) => `"${key.slice(0, 32)}"`).join(', ')}: leave it out`;
     case 'too_big':

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { within } from '../../../platform/lifecycle/within.ts';
+import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { SendJob } from '../send-job.ts';
 import { COORDINATOR_LEASE_MS, logFields, type HeartbeatResult } from '../store/notifier-store.ts';
 import { AlertFeed, isCursorAfter, type FeedContext } from './alert-feed.ts';
@@ -115,7 +115,7 @@ export class CoordinatorTerm {
     await feed.catchUp();
     const rebuilt = sync.rebuild().catch(() => undefined);
     void rebuilt.then(() => (this.#sync = sync));
-    await within(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
+    await waitAtMost(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
     if (isStale) await feed.applyRecords();
     await feed.endOrphans();
     return feed;
@@ -127,7 +127,7 @@ export class CoordinatorTerm {
     const done = work.finally(() => (state.isDone = true));
     const settled = done.catch(() => undefined);
     while (!state.isDone) {
-      await within(RENEW_INTERVAL_MS, settled);
+      await waitAtMost(RENEW_INTERVAL_MS, settled);
       await this.#write({ fields: new Map() });
     }
     return await done;
@@ -179,6 +179,6 @@ export class CoordinatorTerm {
   async #sleepUntil(atMs: number): Promise<void> {
     const sleepMs = Math.min(MAX_SLEEP_MS, atMs - Date.now());
     if (this.#isWoken || sleepMs <= 0) return await nextTurn();
-    await within(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
+    await waitAtMost(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
   }
 }

@@ -181,7 +181,7 @@ test('a file of keys that nobody could sign for, or that tells a secret, is refu
   const path = join(folder, 'bad-jwks.json');
   for (const [bad, why] of [
     [[secret], /private key/],
-    [[published[0], published[0]], /one kid/],
+    [[published[0], published[0]], /the same kid/],
     [[{ ...published[0], x: published[0]!.y, y: published[0]!.x }], /JWKS/],
   ] as const) {
     await writeFile(path, JSON.stringify({ keys: bad }));

@@ -96,14 +96,14 @@ test('without the right to publish nothing is half done, a worker says so in one
   assert.equal(await stores.redis.xlen(redisKeys.alerts), 0);
   await assert.rejects(
     startWorkerProcess(url, stores.databaseUrl),
-    /may not do what Telltale does: PUBLISH tt:\{alerts\}/,
+    /lacks permissions that Telltale needs: PUBLISH tt:\{alerts\}/,
   );
   // Ingest tells nobody: a user of its own that may not publish is enough for it.
   const narrow = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
   await checkRedisIsSafe(narrow, 'ingest');
   narrow.disconnect();
   assertFinds(await diagnose({ REDIS_URL: url }), 'redis', 'problem', {
-    found: /may not do what Telltale does: PUBLISH/,
+    found: /lacks permissions that Telltale needs: PUBLISH/,
     fix: /docs\/install\.md/,
   });
 });

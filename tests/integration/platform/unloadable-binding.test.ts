@@ -24,7 +24,7 @@ after(async () => {
 function assertSaysOnce({ running }: TestService): void {
   const said = running.lastLines(Infinity).filter((line) => line.includes('uWebSockets.js'));
   assert.equal(said.length, 1, said.join('\n'));
-  assert.match(said[0] ?? '', /"level":30.*node:http serves in place of uWebSockets\.js.*supports other systems/);
+  assert.match(said[0] ?? '', /"level":30.*using node:http instead of uWebSockets\.js.*supports other systems/);
 }
 
 test('where uWebSockets.js cannot be loaded ingest serves all the same, and says so in one line', async () => {

@@ -233,7 +233,7 @@ test('an alert that Redis has lost again before the checkpoint goes out once mor
   const [first] = await readTransitions(stores.redis);
 
   await stores.redis.del(redisKeys.alerts, redisKeys.alertState);
-  await assert.rejects(loop.checkpoint(), /have gone back/);
+  await assert.rejects(loop.checkpoint(), /was rolled back/);
   await assert.rejects(loop.checkpoint(), /were lost since/);
   await loop.pass(EVERY_SHARD);
   assert.deepEqual(await describeTransitions(stores.redis), ['raised dev-1 1']);

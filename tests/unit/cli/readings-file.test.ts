@@ -83,13 +83,13 @@ test('what is not clear is refused with its line, its name, its value and the re
     [line({}).replace('}', ', "value": 3}'), /"value" appears twice/],
     [
       table('dev-1;t;2026-11-22T10:00:00Z;1,234'),
-      /^r, line 2: invalid reading\. It should.*\n.*"value" "1,234" is not clear: write a decimal point/,
+      /^r, line 2: invalid reading\. It should.*\n.*"value" "1,234" is ambiguous: use a decimal point/,
     ],
     [
       table('dev-1;t;2026-11-22T10:00:00Z;1.5', 'dev-1;t;2026-11-22T10:00:00Z;2,5'),
-      /^r, line 3: invalid reading\. It should.*\n.*"value" "2,5" is not clear/,
+      /^r, line 3: invalid reading\. It should.*\n.*"value" "2,5" is ambiguous/,
     ],
-    [table('dev-1;t;2026-11-22T10:00:00Z;1.031,5'), /"1\.031,5" is not clear: write a decimal point/],
+    [table('dev-1;t;2026-11-22T10:00:00Z;1.031,5'), /"1\.031,5" is ambiguous: use a decimal point/],
     ['device,metric,time,value,units\ndev-1,t,1,2,Cel', /"units" is not a field of a reading/],
     [line({ metric: 'Temp °C' }), /"metric" "Temp °C" is not a valid metric name$/],
     ['Readings of November\n', /^r, line 1: invalid reading\..*\n.*begins with the line device,metric,time,value$/],

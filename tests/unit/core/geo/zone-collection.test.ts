@@ -63,7 +63,10 @@ test('each feature that is wrong is named, with what to change', () => {
     [{ type: 'FeatureCollection', features: [] }, /has no features/],
     [{ type: 'FeatureCollection', features: [7] }, /^feature 1: its "type" is not "Feature"/],
     [feature({ id: undefined }, []), /^feature 1 \("The harbour"\): no rings/],
-    [feature({ id: '中央' }), /^feature 1 \("中央"\): no id can be made of "中央": give it an "id" of small letters/],
+    [
+      feature({ id: '中央' }),
+      /^feature 1 \("中央"\): no id can be made of "中央": give it an "id" of lowercase letters/,
+    ],
     [feature({ id: undefined, properties: {} }), /^feature 1: it has neither an id nor a name: give it an "id"/],
     [feature({ crs: { properties: { name: 'EPSG:28992' } } }), /in another system, EPSG:28992: export it as WGS 84/],
     [{ type: 'Topology', objects: {} }, /^this is TopoJSON: /],
@@ -202,10 +205,10 @@ test('WGS 84 under any of its names is taken, and numbers that are no degrees ar
   const metres = RING.map(([x, y]) => [Number(x) + 131_307, Number(y) + 482_947]);
   assert.match(
     problemsOf(feature({}, [metres]))[0] ?? '',
-    /\[131307, 482947\] are no degrees.*ogr2ogr -t_srs EPSG:4326/,
+    /\[131307, 482947\] are not degrees.*ogr2ogr -t_srs EPSG:4326/,
   );
   const besideTheOrigin = RING.map(([x, y]) => [x, Number(y) + 482_947]);
-  assert.match(problemsOf(feature({}, [besideTheOrigin]))[0] ?? '', /\[0, 482947\] are no degrees/);
+  assert.match(problemsOf(feature({}, [besideTheOrigin]))[0] ?? '', /\[0, 482947\] are not degrees/);
 });
 
 test('an area across the antimeridian may count its longitudes on past 180', () => {

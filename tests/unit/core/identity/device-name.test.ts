@@ -21,7 +21,7 @@ test('a name is refused for what would be read as something else', () => {
     ['a\u2029b', control],
     ['a\u202eb', control],
     ['a\u2066b', control],
-    ['K\ufffdhlraum', 'has characters that were lost on their way: set the terminal to UTF-8'],
+    ['K\ufffdhlraum', 'has characters that were decoded wrongly: set the terminal to UTF-8'],
     ['🌊'.repeat(101), 'has 101 characters, and 100 is the most'],
   ] as const) {
     assert.deepEqual(parseDeviceName(text), { ok: false, error });

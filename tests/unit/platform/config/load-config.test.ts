@@ -78,14 +78,14 @@ test('what is wrong is told with its value, unless that may be a secret', () => 
     [{ TELLTALE_INGEST_VERIFIER: 'nod' }, 'TELLTALE_INGEST_VERIFIER: must be node or noble, and it is "nod"'],
     [
       { TELLTALE_INGEST_TRUSTED_PROXIES: '010.0.0.1' },
-      'TELLTALE_INGEST_TRUSTED_PROXIES: "010.0.0.1" is no address or network, such as 10.0.0.1 or 10.0.0.0/8 (without leading zeros)',
+      'TELLTALE_INGEST_TRUSTED_PROXIES: "010.0.0.1" is not an IP address or network, such as 10.0.0.1 or 10.0.0.0/8 (without leading zeros)',
     ],
     [
       { REDIS_URL: 'http://:secret@host' },
       'REDIS_URL: must be a redis:// or rediss:// URL, or several of a cluster separated by commas',
     ],
     [{ REDIS_URL: '' }, 'REDIS_URL: it is not set'],
-    [{ REDIS_URL: `${REDIS_URL}\nolder` }, 'REDIS_URL: it has several lines, and a setting is one'],
+    [{ REDIS_URL: `${REDIS_URL}\nolder` }, 'REDIS_URL: it has several lines, but must be a single line'],
   ] as const) {
     assert.deepEqual(problems({ REDIS_URL, ...settings }), [why]);
   }

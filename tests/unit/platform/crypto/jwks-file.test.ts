@@ -30,8 +30,8 @@ test('of the key set of an identity provider those keys are read that sign by ES
 test('private keys, two keys of one kid and a point that is none are refused', () => {
   assert.throws(
     () => read([ours, { ...privateKey.export({ format: 'jwk' }), kid: 'p' }]),
-    /a private key, which nobody/,
+    /a private key, which must not be shared/,
   );
-  assert.throws(() => read([ours, ours]), /two keys have one kid/);
-  assert.throws(() => read([{ ...ours, x: ours.y }]), /the key "a1" is no point on P-256/);
+  assert.throws(() => read([ours, ours]), /two keys have the same kid/);
+  assert.throws(() => read([{ ...ours, x: ours.y }]), /the key "a1" is not a point on P-256/);
 });

@@ -79,7 +79,7 @@ test('another form is named, with the command that makes it readable', () => {
   }
   for (const [content, why] of [
     [encrypted, /^is encrypted; without its passphrase: openssl pkey -in k -out key\.pem$/],
-    [pem('PUBLIC KEY', spki), /^has a public key alone, and the private one is needed$/],
+    [pem('PUBLIC KEY', spki), /^contains only a public key, but the private key is needed$/],
     [pem('OPENSSH PRIVATE KEY', spki), /ssh-keygen -p -m PEM -f k$/],
   ] as const) {
     const read = readPrivateKey(Buffer.from(content), 'k');

@@ -32,7 +32,7 @@ test('what cannot be read is told with the file, the cause and what to do', () =
   }
   for (const [content, why] of [
     [Buffer.from('{"site": "Kühlhaus"}', 'latin1'), /file\.json is not UTF-8: save it as UTF-8/],
-    ['{"site": }', /file\.json is no JSON: line 1, column 10/],
+    ['{"site": }', /file\.json is not valid JSON: line 1, column 10/],
     ['{"limit": 30, "limit": 45}', /file\.json has the member "limit" twice in one object: keep one$/],
   ] as const) {
     assert.throws(() => readJsonFile(written(content)), why);
