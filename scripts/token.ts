@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { mintToken } from '../cli/identity/tokens/mint-token.ts';
+import { mintToken } from '../cli/identity/tokens/sign-token.ts';
 import { addTokenOptions, type TokenOptions } from '../cli/identity/tokens/token-options.ts';
 import { runMain } from '../runtime/process/failure.ts';
 

@@ -3,7 +3,7 @@ import { channelChangeSchema, newChannelSchema, type ChannelChange } from '../..
 import * as changes from '../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels as list } from '../../control/notifications/channels/list-channels.ts';
 import { sendTestNotification } from '../../control/notifications/channels/send-test.ts';
-import { findDelivery } from '../../control/notifications/deliveries/list-deliveries.ts';
+import { findDelivery } from '../../control/notifications/deliveries/deliveries.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';

@@ -1,6 +1,5 @@
 import { deliveriesQuerySchema, type Delivery } from '../../contracts/api/notifications.ts';
-import { listDeliveries as list } from '../../control/notifications/deliveries/list-deliveries.ts';
-import { resendDelivery as repeat } from '../../control/notifications/deliveries/repeat-delivery.ts';
+import { listDeliveries as list, resendDelivery as repeat } from '../../control/notifications/deliveries/deliveries.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';

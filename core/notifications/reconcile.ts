@@ -1,15 +1,84 @@
+import type { Evidence } from '../alerts/alert.ts';
+import { distanceM, type Position } from '../geo/position.ts';
+import { MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { expectedFootprints, intensityAt, intensityInArea, shakingAt } from '../seismology/shaking.ts';
 import { chooseSends, type ReadySend } from './choose-sends.ts';
-import { DeliveryPlan, type DeliveryIdFactory } from './delivery-plan.ts';
-import { destinationOf, type Delivery } from './delivery.ts';
+import { DeliveryPlan, type DeliveryIdFactory, type RequiredNotification } from './delivery-plan.ts';
+import { destinationOf, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
+import { nextEarthquakeWarningForPerson, toExposure } from './earthquake-notifications.ts';
+import { nextForMachine, mayHaveBeenNotified, nextForPerson } from './next-notification.ts';
 import type { AlertProgress, NotificationLog } from './notification-log.ts';
-import { planMandatoryEnds } from './plan-ends.ts';
-import { planRoute, type PlanContext } from './plan-route.ts';
-import { planSubscribers } from './plan-subscribers.ts';
+import { planRoute, type PlanContext, MAX_HOLD_MS, MAX_WARNING_AGE_MS } from './plan-route.ts';
 import { nextQuietStartMs } from './quiet-hours.ts';
-import type { Routing } from './routing.ts';
+import { type Routing, mayReceiveAlert, type RoutingChannel, type Subscriber } from './routing.ts';
 import { settleDeliveries } from './settle.ts';
 import type { StormWindow, StormWindows } from './storm.ts';
-import type { TrackedAlert } from './tracked-alert.ts';
+import { type TrackedAlert, toZonedAlert } from './tracked-alert.ts';
+
+/** How far an earthquake without an estimate of shaking is assumed to be felt: about the intensity III radius of an M5.3. */
+const UNKNOWN_SIZE_RADIUS_M = 100_000;
+
+/** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and if it is cancelled. */
+function planSubscribers({ plan, routing, nowMs }: PlanContext, alert: TrackedAlert): void {
+  const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
+  const scope = { alert, route: null, everyChannel: false };
+  if (alert.end === null && routing.subscribers.length > 0) plan.wakeAt(alert.detectedMs + MAX_WARNING_AGE_MS + 1);
+  for (const subscriber of routing.subscribers) {
+    const chain = channels.map((channel) => ({ channel, recipient: `subscriber:${subscriber.id}` }));
+    plan.want(scope, chain, (hop) => nextForSubscriber(alert, subscriber, plan.historyOf(scope, hop), nowMs));
+  }
+}
+
+function nextForSubscriber(
+  alert: TrackedAlert,
+  subscriber: Subscriber,
+  history: readonly Delivery[],
+  nowMs: number,
+): RequiredNotification | undefined {
+  const { version, kind, severity, status, evidence } = alert.latest;
+  const level = { purpose: 'alert', severity, status } as const;
+  if (kind === 'cancelled') {
+    const isOwed =
+      mayHaveBeenNotified(history) && !history.some((each) => each.kind === 'cancelled' && isDeliverySettled(each));
+    return isOwed ? { ...level, version, kind, reason: 'cancelled' } : undefined;
+  }
+  const [first] = history;
+  if (first === undefined && !isWarned(alert, subscriber, nowMs)) return undefined;
+  if (alert.end !== null) {
+    return history.some(isDeliverySettled)
+      ? undefined
+      : { ...level, version: first?.version ?? version, kind: 'cleared', reason: 'missed' };
+  }
+  if (nowMs - alert.detectedMs > MAX_WARNING_AGE_MS) return undefined;
+  // Use the current estimate, which is the one that the email shows.
+  const { shaking } = evidence;
+  const intensity = shaking ? intensityAt(expectedFootprints(shaking), subscriber.position) : MIN_INTENSITY;
+  return nextEarthquakeWarningForPerson(alert, history, version, toExposure(intensity, true));
+}
+
+const isWarned = (alert: TrackedAlert, subscriber: Subscriber, nowMs: number): boolean =>
+  alert.isPublic === true &&
+  confirmedInTime(alert, subscriber, nowMs) &&
+  reachesArea(alert.latest.evidence, subscriber);
+
+/** A subscriber who confirms during an earthquake is warned only if the shaking has not reached them yet. */
+function confirmedInTime(alert: TrackedAlert, { confirmedMs, position }: Subscriber, nowMs: number): boolean {
+  if (confirmedMs <= alert.raisedMs) return true;
+  if (alert.end !== null) return false;
+  const arrivalUs = shakingAt(alert.latest.evidence, position)?.arrivalUs;
+  // Without an arrival time, only a later detection shows that the earthquake is ongoing.
+  return arrivalUs === undefined ? confirmedMs <= alert.detectedMs : nowMs < arrivalUs / 1000;
+}
+
+function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minIntensity }: Subscriber): boolean {
+  const distanceToAreaM = (from: Position): number => Math.max(0, distanceM(from, position) - radiusM);
+  if (shaking === undefined) return origin !== undefined && distanceToAreaM(origin) <= UNKNOWN_SIZE_RADIUS_M;
+  // No estimate yet: warn only if the epicentre is inside the subscribed area.
+  if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
+  // A chosen minimum applies to what the email shows: the current estimate at the subscriber's location.
+  if (minIntensity) return intensityAt(expectedFootprints(shaking), position) >= minIntensity;
+  return intensityInArea(shaking.warned, distanceToAreaM) >= WARNING_INTENSITY;
+}
 
 export interface ReconcileInput {
   /** Alerts of one rule and subject, oldest first. Only the last can be active. */
@@ -94,4 +163,59 @@ function findSentVersions(deliveries: readonly Delivery[]): ReadonlyMap<string, 
     versions.set(key, Math.max(versions.get(key) ?? 0, delivery.sentVersion ?? 0));
   }
   return versions;
+}
+
+/**
+ * Plans the notifications that no mute, schedule or route change may suppress: the end of an alert for stateful
+ * receivers that may have received its start, and a cancellation for everyone who was notified.
+ */
+function planMandatoryEnds(context: PlanContext, alert: TrackedAlert): void {
+  const { plan, routing, sentVersions, nowMs } = context;
+  const { latest } = alert;
+  const seen = new Set<string>();
+  for (const delivery of plan.deliveries) {
+    const { route, recipient } = delivery;
+    const channel = routing.channels.get(delivery.channel) ?? findDisabled(context, alert, delivery);
+    const key = `${route}|${destinationOf(delivery)}`;
+    if (delivery.alert !== alert.id || route === null || channel === undefined || seen.has(key)) continue;
+    const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
+    const hop = { channel, recipient };
+    if (
+      !(mayBeOn || (latest.kind === 'cancelled' && mayHaveBeenNotified([delivery]))) ||
+      !mayReceiveAlert(routing, hop, toZonedAlert(latest))
+    )
+      continue;
+    seen.add(key);
+    const everyChannel = routing.routes.find(({ id }) => id === route)?.route.every_channel ?? false;
+    const scope = { alert, route, everyChannel };
+    const history = plan.historyOf(scope, hop);
+    // Skip if the route has already planned the end, with its fallbacks or earlier transitions.
+    const isPlanned = (each: Delivery): boolean =>
+      isStateUpdate(each) && each.state === 'waiting' && plan.isWanted(each) && each.dueMs <= nowMs;
+    if (
+      history.some(isPlanned) ||
+      (!mayBeOn && history.some((each) => each.kind === 'cancelled' && plan.isWanted(each)))
+    )
+      continue;
+    const own = history.filter(({ isCovered }) => isCovered !== true);
+    const first = Math.max(latest.version, sentVersions.get(`${alert.id}|${destinationOf(delivery)}`) ?? 0);
+    const need = channel.isMachine
+      ? nextForMachine(alert, own, first, nowMs)
+      : nextForPerson(alert, mayBeOn ? own : history, first, true);
+    plan.want(scope, [hop], () => need);
+  }
+}
+
+/** The delivery's channel, if it is disabled and its stateful receiver may still show the alert as active. */
+function findDisabled(
+  { plan, routing, nowMs }: PlanContext,
+  alert: TrackedAlert,
+  delivery: Delivery,
+): RoutingChannel | undefined {
+  const channel = routing.disabledChannels.get(delivery.channel);
+  const untilMs = alert.latest.decidedMs + MAX_HOLD_MS;
+  if (delivery.alert !== alert.id || channel?.needsEnd !== true || delivery.arrived === undefined || nowMs >= untilMs)
+    return undefined;
+  plan.wakeAt(untilMs);
+  return channel;
 }

@@ -1,18 +1,111 @@
 import type { SimulatedDevice } from '../device/simulated-device.ts';
 import type { Encoding } from '../envelope/encoding.ts';
+import type { Envelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
 import { pause } from '../pause.ts';
 import { HttpConnection } from '../transport/http-connection.ts';
 import { localAddressOf } from '../transport/local-address.ts';
-import type { Transport } from '../transport/transport.ts';
+import type { Transport, DeliveryResult } from '../transport/transport.ts';
+import { createAttackGenerator } from './attack-generators.ts';
 import type { AttackTally } from './attack-tally.ts';
 import { runAttacker, type AttackerOptions } from './attacker.ts';
-import { CapturedEnvelopes } from './captured-envelopes.ts';
-import { FLOOD_CONNECTIONS, runFlooder } from './flooder.ts';
-import { createAttackGenerator } from './attack-generators.ts';
-import { createRestingSample } from './resting-pack.ts';
+import { sendAttack } from './attempt.ts';
+import { FloodAllowance } from './flood-allowance.ts';
 import type { PlannedAttacker } from './plan-attackers.ts';
+import { ACCEPTED_OUTCOME } from './required-outcome.ts';
+import { createRestingSample } from './resting-pack.ts';
+
+const FLOOD_CONNECTIONS = 16;
+/** A burst ends after this many rejections; the flooder then pauses so that the rate limit refills. */
+const MAX_BURST_REJECTIONS = 50;
+const MAX_BURST_MS = 2000;
+const BETWEEN_BURSTS_MS = 4000;
+
+/** Sends bursts at full speed over many connections from one source address. */
+async function runFlooder(parts: AttackerOptions, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
+  const allowance = new FloodAllowance(performance.now());
+  while (!stop.aborted) {
+    const burst = new Burst(stop);
+    const lanes = Array.from({ length: FLOOD_CONNECTIONS }, () => runLane(parts, allowance, burst, abandon));
+    await Promise.all(lanes);
+    await pause(BETWEEN_BURSTS_MS, stop);
+  }
+  const excess = allowance.excess(performance.now());
+  if (excess > 0) parts.tally.recordOverLimit(parts.kind, excess);
+}
+
+class Burst {
+  rejections = 0;
+  readonly #startedMs = performance.now();
+  readonly #stop: AbortSignal;
+
+  constructor(stop: AbortSignal) {
+    this.#stop = stop;
+  }
+
+  get isOver(): boolean {
+    const isLong = performance.now() - this.#startedMs > MAX_BURST_MS;
+    return this.#stop.aborted || isLong || this.rejections >= MAX_BURST_REJECTIONS;
+  }
+}
+
+async function runLane(
+  { kind, forge, connection, tally }: AttackerOptions,
+  allowance: FloodAllowance,
+  burst: Burst,
+  abandon: AbortSignal,
+): Promise<void> {
+  while (!burst.isOver) {
+    const attack = forge();
+    const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
+    if (attack === undefined || attempted === undefined) return;
+    if (attempted.outcome.code === ACCEPTED_OUTCOME.code) allowance.recordAccepted();
+    else burst.rejections += 1;
+    allowance.recordPolicy(attempted.reply?.rateLimitPolicy);
+    tally.record(kind, attempted.outcome, attack.required);
+  }
+}
+
+const MAX_CAPTURED = 32;
+/** Well inside the freshness window, so that replay is the only reason to reject a captured envelope. */
+const MAX_AGE_S = 60;
+
+/** Wraps a victim's transport and captures its recently acknowledged envelopes for replay. */
+class CapturedEnvelopes implements Transport {
+  readonly #transport: Transport;
+  readonly #captured: Envelope[] = [];
+  #cursor = 0;
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  get repeats(): boolean {
+    return this.#transport.repeats;
+  }
+
+  async deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
+    const delivery = await this.#transport.deliver(envelope, signal);
+    if (delivery.kind === 'accepted') {
+      this.#captured.push(envelope);
+      if (this.#captured.length > MAX_CAPTURED) this.#captured.shift();
+    }
+    return delivery;
+  }
+
+  /** Returns the captured envelopes round-robin. */
+  next(): Envelope | undefined {
+    const since = Date.now() / 1000 - MAX_AGE_S;
+    const usable = this.#captured.filter(({ createdS }) => createdS > since);
+    this.#cursor += 1;
+    return usable[this.#cursor % usable.length];
+  }
+
+  [Symbol.dispose](): void {
+    this.#transport[Symbol.dispose]();
+  }
+}
 
 const VICTIM_PERIOD_MS = 1000;
 

@@ -1,9 +1,32 @@
+import { coseSigStructure, formatCoseEnvelope, formatCoseProtected } from '../../contracts/protocol/cose-envelope.ts';
+import { SENML_CBOR } from '../../contracts/protocol/envelope-claim.ts';
+import { encodeSenmlCbor } from '../../contracts/protocol/senml-cbor.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
-import { CoseSigner } from './cose-signer.ts';
+import type { Pack } from '../pack.ts';
+import { DeviceSigner } from './device-signer.ts';
+import { senmlRecordsOf } from './encode-senml.ts';
 import type { Encoding } from './encoding.ts';
-import type { PackSigner } from './envelope.ts';
+import type { PackSigner, Envelope } from './envelope.ts';
 import { HttpSignatureSigner } from './http-signature-signer.ts';
 import { JwsSigner } from './jws-signer.ts';
+import { createSelfContainedEnvelope } from './self-contained.ts';
+
+const COSE_MEDIA_TYPE = 'application/cose; cose-type="cose-sign1"';
+
+/** COSE_Sign1 (RFC 9052) over SenML CBOR. */
+class CoseSigner extends DeviceSigner {
+  signContent(content: Uint8Array, createdS: number, nonce: number): Envelope {
+    const header = { createdS, keyId: this.key.name, nonce, mediaType: SENML_CBOR } as const;
+    const protectedBytes = formatCoseProtected(header);
+    const signature = this.key.sign(coseSigStructure(protectedBytes, content));
+    const message = formatCoseEnvelope(protectedBytes, content, signature);
+    return createSelfContainedEnvelope(header, { apiKey: this.apiKey, mediaType: COSE_MEDIA_TYPE, message });
+  }
+
+  protected encode(pack: Pack): Uint8Array {
+    return encodeSenmlCbor(senmlRecordsOf(pack));
+  }
+}
 
 export function createSigner(encoding: Encoding, device: FleetDevice): PackSigner {
   switch (encoding) {

@@ -1,10 +1,19 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+  closeSync,
+  openSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../usage-error.ts';
 import { createDevice, type DevicePlacement } from './create-device.ts';
 import { formatFleet, parseFleet, type FleetDevice } from './fleet-device.ts';
-import { lockFleet } from './fleet-lock.ts';
 
 /** The devices in one fleet file, persisted between runs and locked by one process at a time. */
 export class Fleet {
@@ -73,5 +82,39 @@ function loadFleet(path: string): readonly FleetDevice[] {
     const [issue] = error instanceof z.ZodError ? error.issues : [];
     const what = issue === undefined ? 'not JSON' : `${issue.path.join('.')}: ${issue.message}`;
     throw new UsageError(`${path} is not a fleet file (${what}): move it away, or give another folder with --fleet`);
+  }
+}
+
+/** Locks the fleet file, because two processes signing with the same key would reuse nonces. */
+function lockFleet(path: string): Disposable {
+  const lockPath = `${path}.lock`;
+  const holder = readHolder(lockPath);
+  if (holder !== undefined && holder !== process.pid && isAlive(holder)) {
+    throw new UsageError(
+      `process ${holder} uses the fleet ${path}: wait for it to exit, or choose another folder with --fleet`,
+    );
+  }
+  rmSync(lockPath, { force: true });
+  const file = openSync(lockPath, 'wx', 0o600);
+  writeSync(file, String(process.pid));
+  closeSync(file);
+  return { [Symbol.dispose]: () => rmSync(lockPath, { force: true }) };
+}
+
+function readHolder(lockPath: string): number | undefined {
+  try {
+    const pid = Number(readFileSync(lockPath, 'utf8'));
+    return Number.isSafeInteger(pid) && pid > 0 ? pid : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }

@@ -1,6 +1,6 @@
 import { addPlace } from '../../control/alerting/places/change-places.ts';
 import { importZones } from '../../control/fleet/zones/import-zones.ts';
-import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
 import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { ParsedZone } from '../../core/geo/zone-collection.ts';

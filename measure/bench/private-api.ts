@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { createLocalOperator } from '../../control/actor.ts';
-import { addAccount } from '../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';

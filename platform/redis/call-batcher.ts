@@ -1,4 +1,4 @@
-import { inOneWrite } from './in-one-write.ts';
+import { Cluster } from 'ioredis';
 import type { Redis } from './open-redis.ts';
 
 interface QueuedItem<Item, Reply> {
@@ -98,5 +98,20 @@ export class CallBatcher<Item, Reply> {
       slot.waiting = [];
       for (const waiting of [...batch, ...others]) waiting.fail(error);
     }
+  }
+}
+
+/** Corks the socket, so that the commands `send` issues synchronously share one system call. No effect in a cluster. */
+function inOneWrite(redis: Redis, send: () => void): void {
+  if (redis instanceof Cluster || redis.status !== 'ready') {
+    send();
+    return;
+  }
+  const { stream } = redis;
+  stream.cork();
+  try {
+    send();
+  } finally {
+    stream.uncork();
   }
 }

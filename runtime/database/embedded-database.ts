@@ -4,8 +4,39 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { brotliDecompress } from 'node:zlib';
-import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions } from '@electric-sql/pglite';
-import { PostgisOnDemand } from './postgis-on-demand.ts';
+import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions, type Extension } from '@electric-sql/pglite';
+import { postgis } from '@electric-sql/pglite-postgis';
+import { readBundledFiles, type BundledFile } from '../settings/bundled-files.ts';
+
+/** PostgreSQL's installation prefix in PGlite's virtual file system. */
+const INSTALLATION = '/pglite';
+
+interface FileTarget {
+  readonly copyToFS: (path: string, content: Uint8Array) => void;
+}
+
+/**
+ * Loads PostGIS so that its library is compiled on first use. By default PGlite compiles all three of the package's
+ * libraries at every start, including raster and topology, which costs 3 s of CPU time.
+ */
+class PostgisOnDemand {
+  #files: Promise<readonly BundledFile[]> = Promise.resolve([]);
+
+  /** The extension to pass in PGlite's options. */
+  readonly extension: Extension = {
+    name: postgis.name,
+    setup: async (db, settings) => {
+      const { bundlePath, ...result } = await postgis.setup(db, settings);
+      this.#files = readBundledFiles(bundlePath);
+      return result;
+    },
+  };
+
+  /** Copies the extension's files into the database. Must run before the first query. */
+  async installInto(target: FileTarget): Promise<void> {
+    for (const { name, content } of await this.#files) target.copyToFS(`${INSTALLATION}/${name}`, content);
+  }
+}
 
 // By default V8 optimises WebAssembly functions that have barely run, which costs a third of the startup CPU time.
 setFlagsFromString('--wasm-tiering-budget=18000000');

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
 import { readNewRules } from '../../cli/rules-file.ts';
 import { waitForProjection, withRedis } from '../../cli/stores/with-stores.ts';
 import { unwrapOutcome } from '../../cli/unwrap-outcome.ts';
@@ -17,7 +17,7 @@ import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
 import type { StackConnections } from '../settings/environment.ts';
 import type { PlatformStack } from '../stack.ts';
 import { deleteRule } from '../../control/alerting/rules/delete-rule.ts';
-import { listRules } from '../../control/alerting/rules/list-rules.ts';
+import { listRules } from '../../control/alerting/rules/visible-rules.ts';
 
 /** `auto` runs the demo where it is installed, and installs it only in an empty installation. */
 export type DemoChoice = 'auto' | 'on' | 'off';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
-import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/refresh-logins.ts';
+import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
 import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../process/free-port.ts';
 import type { ProcessGuard } from '../process/guard.ts';

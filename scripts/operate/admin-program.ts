@@ -10,8 +10,7 @@ import { disableDevices, enableDevices, type DeviceStateOptions } from '../../cl
 import { printEnrolmentToken } from '../../cli/fleet/enrolment/create-enrolment-token.ts';
 import { registerFleet } from '../../cli/fleet/manifests/register-fleet.ts';
 import { revokeKey } from '../../cli/fleet/keys/change-keys.ts';
-import { applyRules } from '../../cli/alerting/rules/apply-rules.ts';
-import { muteRule, unmuteRule } from '../../cli/alerting/rules/mute-rule.ts';
+import { applyRules, muteRule, unmuteRule } from '../../cli/alerting/rules/change-rules.ts';
 import { createLegacyProgram } from './legacy-program.ts';
 
 /** `npm run admin`: legacy names for `telltale` commands, retained for compatibility. */

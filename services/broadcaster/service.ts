@@ -1,3 +1,4 @@
+import type { ServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { ClientAddressResolver } from '../../platform/http/client-address.ts';
 import { logUwsFallback } from '../../platform/http/load-binding.ts';
@@ -17,10 +18,9 @@ import { ConnectionPolicy } from './access/connection-policy.ts';
 import { TokenVerifier } from './access/token-verifier.ts';
 import type { BroadcasterConfig } from './config.ts';
 import { fanOut } from './delivery/fan-out.ts';
-import { FilterSets } from './delivery/filter-sets.ts';
+import { FilterSets, type FilterSet } from './delivery/filter-sets.ts';
 import { AlertDocuments } from './documents/alert-documents.ts';
 import { addDocumentRoutes } from './documents/document-routes.ts';
-import { ReceivedProbes } from './stream/received-probes.ts';
 import { addActiveAlertsRoute } from './http/active-route.ts';
 import { EventStreams } from './http/event-streams.ts';
 import { addCorsPreflight } from './http/preflight.ts';
@@ -28,9 +28,61 @@ import { addProbeRoute } from './http/probe-route.ts';
 import { createBroadcasterMetrics, registerBroadcasterGauges } from './metrics.ts';
 import { AlertSockets } from './sockets/alert-sockets.ts';
 import { AlertStream } from './stream/alert-stream.ts';
+import { ReceivedProbes } from './stream/received-probes.ts';
 import { AlertStreamReader } from './stream/stream-reader.ts';
-import { startSubscriberLoops } from './subscriber-loops.ts';
 import { RegistryLookup } from './views/registry-lookup.ts';
+
+/** The connections of one transport: WebSocket or server-sent events. */
+interface Connections {
+  /** Sends a heartbeat to the set's live subscribers. */
+  heartbeat(set: FilterSet, text: string): void;
+  /** Closes connections that timed out or whose token expired. */
+  checkTimeouts(): void;
+}
+
+interface SubscriberLoopOptions {
+  readonly stream: Pick<AlertStream, 'window' | 'alive'>;
+  readonly sets: FilterSets;
+  readonly targets: readonly Connections[];
+  readonly policy: ConnectionPolicy;
+  readonly heartbeatS: number;
+}
+
+const TIMEOUT_CHECK_INTERVAL_MS = 500;
+const JWKS_RELOAD_INTERVAL_MS = 5000;
+
+/** Starts the timers for heartbeats, connection timeouts and JWKS reloading. */
+function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS }: SubscriberLoopOptions): {
+  close: () => void;
+} {
+  let wasAlive = stream.alive;
+  const sendHeartbeats = (sets: Iterable<FilterSet>): void => {
+    const { epoch, end } = stream.window;
+    const message: ServerMessage = {
+      type: 'heartbeat',
+      epoch,
+      cursor: `${end.ms}-${end.seq}`,
+      live: stream.alive,
+    };
+    const text = JSON.stringify(message);
+    for (const set of sets) {
+      for (const target of targets) target.heartbeat(set, text);
+    }
+  };
+  const check = (): void => {
+    for (const target of targets) target.checkTimeouts();
+    // Report a change of the stream's state immediately instead of at the next heartbeat.
+    if (stream.alive !== wasAlive) sendHeartbeats(sets.idleSince(Infinity));
+    wasAlive = stream.alive;
+  };
+  const timers = [
+    // Alerts also count as heartbeats. The longest silence is therefore 1.5 intervals.
+    setInterval(() => sendHeartbeats(sets.idleSince(performance.now() - (heartbeatS * 1000) / 2)), heartbeatS * 1000),
+    setInterval(check, TIMEOUT_CHECK_INTERVAL_MS),
+    setInterval(() => policy.tokens?.reload(), JWKS_RELOAD_INTERVAL_MS),
+  ];
+  return { close: () => timers.forEach((timer) => clearInterval(timer)) };
+}
 
 const REDIS_START_TIMEOUT_MS = 20_000;
 /** Reconnect backoff range that is announced to clients. */

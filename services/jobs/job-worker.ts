@@ -1,18 +1,69 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { UnrecoverableError, WaitingError } from 'bullmq';
-import type { JobResult } from '../../contracts/api/jobs.ts';
+import { z } from 'zod';
+import { type JobResult, startBacktestSchema, type JobKind } from '../../contracts/api/jobs.ts';
+import { joinRule, ruleFieldsSchema } from '../../contracts/redis/rule-extensions.ts';
 import type { Actor } from '../../control/actor.ts';
+import { backtestRule } from '../../control/alerting/backtest/backtest-rule.ts';
 import type { DatabaseBudget } from '../../control/alerting/backtest/database-budget.ts';
-import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
-import type { JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
-import type { JobRunContext } from '../../control/system/jobs/job-context.ts';
-import type { Outcome } from '../../control/outcome.ts';
+import { importDevices } from '../../control/fleet/device-files/import-devices.ts';
 import { findPermissionsByName } from '../../control/identity/sessions/find-permissions.ts';
+import type { Outcome } from '../../control/outcome.ts';
 import type { Stores } from '../../control/stores.ts';
+import { warnAboutFleet } from '../../control/system/health/save-warnings.ts';
+import type { JobRunContext } from '../../control/system/jobs/job-context.ts';
+import { jobDataSchema, type JobData, type JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
+import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import type { Job } from '../../platform/jobs/job-queues.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { JobOutcome, JobsMetrics } from './metrics.ts';
-import { JOB_HANDLERS } from './run-job.ts';
+
+interface JobInput {
+  readonly id: string;
+  readonly input: unknown;
+}
+
+interface JobStores {
+  readonly stores: Stores;
+  readonly payloads: JobPayloadStore;
+}
+
+/** Returns undefined if the job was interrupted. */
+type JobHandler = (
+  given: JobStores,
+  actor: Actor,
+  job: JobInput,
+  context: JobRunContext,
+) => Promise<Outcome<JobResult> | undefined>;
+
+const importSchema = z.object({ content: z.string() });
+const planSchema = z.object({ tokens: z.record(z.string(), z.string()), expires_at: z.string() });
+
+const backtestSchema = z
+  .object({
+    rule: ruleFieldsSchema,
+    rule_extensions: ruleFieldsSchema.optional(),
+    period: startBacktestSchema.shape.period,
+  })
+  .transform(({ rule, rule_extensions: extensions, period }) => ({
+    rule: ruleSchema.parse(joinRule(rule, extensions)),
+    period,
+  }));
+
+const JOB_HANDLERS: Readonly<Record<JobKind, JobHandler>> = {
+  'rule-backtest': async ({ stores }, actor, { input }, context) =>
+    await backtestRule(stores, actor, backtestSchema.parse(input), context),
+  'device-import': async ({ stores, payloads }, actor, { id, input }, context) => {
+    const imported = await importDevices(stores, actor, Buffer.from(importSchema.parse(input).content, 'base64'), {
+      ...context,
+      savedPlan: planSchema.optional().parse(await payloads.read('plan', id)),
+      savePlan: async (plan) => await payloads.write('plan', id, plan),
+    });
+    if (imported?.ok !== true || imported.value.mistake_count > 0) return imported;
+    const warnings = await warnAboutFleet(stores, actor).catch(() => []);
+    return warnings.length === 0 ? imported : { ok: true, value: { ...imported.value, warnings } };
+  },
+};
 
 const STOP_POLL_INTERVAL_MS = 1000;
 

@@ -1,7 +1,6 @@
 import { EMBEDDED_BUDGET, SERVER_BUDGET } from '../../control/alerting/backtest/database-budget.ts';
-import { jobDataSchema, type JobData } from '../../control/system/jobs/job-data.ts';
+import { jobDataSchema, type JobData, JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS } from '../../control/system/jobs/job-service.ts';
-import { JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openJobQueue, openJobWorker } from '../../platform/jobs/job-queues.ts';

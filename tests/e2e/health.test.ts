@@ -6,7 +6,7 @@ import type { PublicPage } from '../../contracts/api/public.ts';
 import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { addAccount } from '../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { HealthMonitor } from '../../control/system/health/monitor.ts';
 import { toHealthResponse } from '../../control/system/health/present.ts';

@@ -12,7 +12,7 @@ import { z } from 'zod';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { newTokenSchema } from '../../contracts/operations/tokens.ts';
 import { createLocalOperator } from '../../control/actor.ts';
-import { addAccount } from '../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';

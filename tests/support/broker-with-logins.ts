@@ -5,7 +5,7 @@ import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { startMosquitto, type RunningMosquitto } from '../../runtime/servers/start-mosquitto.ts';
-import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/refresh-logins.ts';
+import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
 import { INGEST_LOGIN } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { endWithTests } from './end-with-tests.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
-import { parseManifest } from '../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
 import type { AcknowledgementKind } from '../../firmware-sim/device/outbox-observer.ts';
 import { DeviceClock } from '../../firmware-sim/device/device-clock.ts';
 import { Outbox } from '../../firmware-sim/device/outbox.ts';

@@ -7,7 +7,7 @@ import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { addAccount } from '../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import type { AccountRecord } from '../../control/identity/accounts/stored-account.ts';
 import { addChannel, type SavedChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addRoute, changeRoute } from '../../control/notifications/routes/change-routes.ts';

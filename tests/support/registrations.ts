@@ -1,9 +1,9 @@
 import { createHash, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { createApiKey } from '../../core/identity/api-key.ts';
 import { parsePublicKey } from '../../platform/crypto/p256-key.ts';
-import { parseApiKeyText, type ApiKeyRegistration } from '../../control/fleet/credentials/api-key-registration.ts';
+import { parseApiKeyText, type ApiKeyRegistration } from '../../control/fleet/credentials/write-api-keys.ts';
 import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
-import { parseKeyBytes, type DeviceKeyRegistration } from '../../control/fleet/credentials/key-registration.ts';
+import { parseKeyBytes, type DeviceKeyRegistration } from '../../control/fleet/credentials/write-keys.ts';
 import { valueOf } from './control.ts';
 
 export function newDeviceKey(id: string): DeviceKeyRegistration {

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLocalOperator, type Actor } from '../../control/actor.ts';
-import { addAccount } from '../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { createSignInLink } from '../../control/identity/accounts/create-sign-in-link.ts';
 import type { AccountStores } from '../../control/identity/accounts/stored-account.ts';
 import type { NewAccount } from '../../contracts/operations/account.ts';

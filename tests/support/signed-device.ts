@@ -3,7 +3,7 @@ import { createApiKey } from '../../core/identity/api-key.ts';
 import { createSigningKey } from '../../firmware-sim/fleet/create-signing-key.ts';
 import { parsePublicKey } from '../../platform/crypto/p256-key.ts';
 import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
-import type { DeviceKeyRegistration } from '../../control/fleet/credentials/key-registration.ts';
+import type { DeviceKeyRegistration } from '../../control/fleet/credentials/write-keys.ts';
 import type { RawRequest } from './raw-http.ts';
 
 /** Every part of a request. Each has its default from the ones before it, so that a test changes any one of them alone. */

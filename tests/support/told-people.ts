@@ -2,7 +2,7 @@ import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../contracts/operations/drills.ts';
 import { newRouteSchema } from '../../contracts/operations/routes.ts';
-import { addAccount } from '../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../control/identity/accounts/change-account.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addPushTarget } from '../../control/notifications/channels/push-subscriptions.ts';

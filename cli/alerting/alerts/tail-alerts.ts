@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { AlertClient, type AlertFilter, type AlertMessage } from '../../../clients/js/src/index.ts';
-import { listZones } from '../../../control/fleet/zones/list-zones.ts';
+import { listZones } from '../../../control/fleet/zones/visible-zones.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../../core/alerts/warned-area.ts';
 import { explainZoneName } from '../../../core/detection/rules/rule-validation.ts';

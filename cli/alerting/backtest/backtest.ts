@@ -1,16 +1,57 @@
+import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
 import { historyFilterOf, readHistory, loadBacktestFleet } from '../../../control/alerting/backtest/read-history.ts';
-import { runRules } from '../../../control/alerting/backtest/run-rules.ts';
+import { type DryRunResult, runRules } from '../../../control/alerting/backtest/run-rules.ts';
+import type { Evidence } from '../../../core/alerts/alert.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { localOperator } from '../../operator.ts';
 import { createInterruptSignal } from '../../options/interrupt.ts';
-import { openProgressBar } from '../../output/progress.ts';
+import { describeEvidence } from '../../output/describe-evidence.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { openProgressBar } from '../../output/progress.ts';
+import { formatTable } from '../../output/table.ts';
 import { readBacktestRules } from '../../rules-file.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { terminal } from '../../terminal.ts';
 import { validatePeriod, type BacktestOptions } from './backtest-options.ts';
-import { formatBacktest } from './backtest-report.ts';
+
+const HEADERS = ['time', 'delay', 'transition', 'severity', 'rule', 'subject', 'evidence'] as const;
+
+/** Formats a backtest as a table of transitions followed by a summary line. */
+export function formatBacktest({ transitions, readings, devices, raised }: DryRunResult): readonly string[] {
+  const table = transitions.length === 0 ? [] : formatTransitions(transitions);
+  const found = `${number(readings, 'reading')} of ${number(devices, 'device')}`;
+  return [...table, `${found}: ${number(raised, 'alert')} would have been raised`];
+}
+
+function number(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+function formatTransitions(transitions: readonly BacktestTransition[]): readonly string[] {
+  const rows = transitions.map(
+    ({ at, decided_at: decidedAt, kind, severity, rule, rule_kind: ruleKind, subject, evidence, past }) => [
+      at,
+      `${((Date.parse(decidedAt) - Date.parse(at)) / 1000).toFixed(1)} s`,
+      past === true ? `${kind} (past)` : kind,
+      severity,
+      rule,
+      subject,
+      explain(evidence, ruleKind),
+    ],
+  );
+  return formatTable(HEADERS, rows);
+}
+
+function explain(evidence: Evidence, ruleKind: string): string {
+  const { zone, origin } = evidence;
+  const parts = [
+    ...describeEvidence(evidence, ruleKind),
+    ...(zone === undefined ? [] : [`zone ${zone}`]),
+    ...(origin === undefined ? [] : [`from ${origin.lat.toFixed(2)}, ${origin.lon.toFixed(2)}`]),
+  ];
+  return parts.join(', ');
+}
 
 const INTERRUPTED = 130;
 

@@ -2,7 +2,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { describeNamedPlace, listNamedPlaces, placeNotFound } from '../../../control/alerting/places/named-places.ts';
+import { describeNamedPlace, listNamedPlaces, placeNotFound } from '../../../control/alerting/places/list-places.ts';
 import { parsePosition, type PositionOptions } from '../../fleet/devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';

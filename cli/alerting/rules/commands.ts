@@ -2,8 +2,7 @@ import { Option, type Command } from 'commander';
 import { parseTime } from '../backtest/backtest-options.ts';
 import { addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
-import type { deleteRule } from './delete-rule.ts';
-import type { muteRule } from './mute-rule.ts';
+import type { deleteRule, muteRule } from './change-rules.ts';
 import type { testRules } from './test-rules.ts';
 
 export function addRuleCommands(program: Command): void {
@@ -13,7 +12,7 @@ export function addRuleCommands(program: Command): void {
     description: 'create or update rules from a JSON file, such as the output of "rules list --json"',
     examples: ['rules apply deploy/demo/rules.json'],
   }).action(async (file: string, options: OutputOptions) =>
-    (await import('./apply-rules.ts')).applyRules(file, options),
+    (await import('./change-rules.ts')).applyRules(file, options),
   );
   addCommand(rules, {
     usage: 'list',
@@ -27,7 +26,7 @@ export function addRuleCommands(program: Command): void {
   })
     .option('--yes', 'do not ask for confirmation', false)
     .action(async (rule: string, options: Parameters<typeof deleteRule>[1]) =>
-      (await import('./delete-rule.ts')).deleteRule(rule, options),
+      (await import('./change-rules.ts')).deleteRule(rule, options),
     );
   addCommand(rules, {
     usage: 'test <file>',
@@ -51,11 +50,13 @@ export function addRuleCommands(program: Command): void {
     .option('--for <duration>', 'how long, such as 30m, 1h or 7d; required')
     .option('--device <id...>', 'only for these devices')
     .action(async (rule: string, options: Parameters<typeof muteRule>[1]) =>
-      (await import('./mute-rule.ts')).muteRule(rule, options),
+      (await import('./change-rules.ts')).muteRule(rule, options),
     );
   addCommand(program, {
     usage: 'unmute <rule>',
     description: 'remove all mutes from a rule',
     examples: ['unmute strong-motion'],
-  }).action(async (rule: string, options: OutputOptions) => (await import('./mute-rule.ts')).unmuteRule(rule, options));
+  }).action(async (rule: string, options: OutputOptions) =>
+    (await import('./change-rules.ts')).unmuteRule(rule, options),
+  );
 }

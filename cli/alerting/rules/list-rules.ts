@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { listRules as list, type ListedRule } from '../../../control/alerting/rules/list-rules.ts';
+import { listRules as list, type ListedRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { muteSchema } from '../../../core/detection/rules/active-hours.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';

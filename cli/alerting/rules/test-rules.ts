@@ -2,10 +2,9 @@ import { loadBacktestFleet, type BacktestFleet } from '../../../control/alerting
 import { runRules } from '../../../control/alerting/backtest/run-rules.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { backtestStoredReadings } from '../backtest/backtest.ts';
+import { backtestStoredReadings, formatBacktest } from '../backtest/backtest.ts';
 import { validatePeriod } from '../backtest/backtest-options.ts';
 import { parseReadingsFile, placeholderDevices } from '../backtest/readings-file.ts';
-import { formatBacktest } from '../backtest/backtest-report.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';

@@ -1,17 +1,45 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
+import { loadBrokerLogins } from '../../../platform/postgres/broker-logins.ts';
+import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
-import { refreshLogins, type LoginsTarget } from './refresh-logins.ts';
 import type { BrokerLoginMetrics } from './logins-metrics.ts';
+import { writeLogins } from './write-logins.ts';
+
+export interface LoginsTarget {
+  readonly databaseUrl: string;
+  /** Directory from which Mosquitto reads the password and ACL files. */
+  readonly folder: string;
+  /** Hash of the ingest service's MQTT password, in Mosquitto's format. */
+  readonly ingestHash: string;
+}
+
+interface RefreshedLogins {
+  readonly devices: number;
+  /** Whether either file changed, so that Mosquitto must reload. */
+  readonly changed: boolean;
+}
+
+/** Regenerates the broker's password and ACL files from the registry. */
+export async function refreshLogins({ databaseUrl, folder, ingestHash }: LoginsTarget): Promise<RefreshedLogins> {
+  const log = createLogger('broker-logins', 'silent');
+  const database = openPostgres({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);
+  try {
+    const devices = await loadBrokerLogins(database);
+    return { devices: devices.length, changed: await writeLogins(folder, { ingestHash, devices }) };
+  } finally {
+    await database.end();
+  }
+}
 
 /** Polling interval for the registry version. Bounds how long a newly enrolled device waits for its login. */
 const POLL_MS = 500;
 /** API keys also become valid and expire over time without a registry change, so logins are refreshed periodically. */
 const MAX_REFRESH_INTERVAL_MS = 10_000;
 
-export interface BrokerLoginSyncOptions {
+interface BrokerLoginSyncOptions {
   readonly target: LoginsTarget;
   /** Signals the broker to reload its files. Returns false if it could not be signalled; the reload is then retried. */
   readonly reload: () => boolean;

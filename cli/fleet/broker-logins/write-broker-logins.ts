@@ -3,7 +3,7 @@ import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { requireStoreUrls } from '../../stores/find-stores.ts';
-import { refreshLogins } from './refresh-logins.ts';
+import { refreshLogins } from './broker-login-sync.ts';
 import { readPidFile, signalBrokerReload } from './signal-broker.ts';
 
 const MIN_PASSWORD_LENGTH = 16;

@@ -1,14 +1,31 @@
-import { explainTagName, explainZoneName } from '../../../core/detection/rules/rule-validation.ts';
+import { loadClockSkewSummary, type ClockSkewSummary } from '../../../control/fleet/devices/device-clock.ts';
 import { listDevices as list, type DeviceListEntry } from '../../../control/fleet/devices/device-directory.ts';
+import { explainTagName, explainZoneName } from '../../../core/detection/rules/rule-validation.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { loadClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
-
 import { localOperator } from '../../operator.ts';
-import { formatTable } from '../../output/table.ts';
-import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
-import { describeClockOffsets, MAX_NAMED_CLOCKS, CLOCK_OFFSET_FIX } from './describe-clocks.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { formatTable } from '../../output/table.ts';
+import { withStores } from '../../stores/with-stores.ts';
+
+const CLOCK_OFFSET_FIX =
+  'synchronise them with NTP or with the server_time in ingest responses; "telltale devices clocks" lists them';
+
+/** Maximum number of devices named in the clock offset warning. */
+const MAX_NAMED_CLOCKS = 3;
+
+/** Returns a warning about devices with large clock offsets, or undefined if there are none. */
+function describeClockOffsets({ count, furthest }: ClockSkewSummary): string | undefined {
+  if (count === 0) return undefined;
+  const named = furthest.map(({ device, offsetMs }) => `${device} ${describeOffset(offsetMs)}`).join(', ');
+  const others = count > furthest.length ? ` and ${count - furthest.length} more` : '';
+  return `device clocks are more than ${CLOCK_SKEW_WARNING_MS / 1000} s off: ${named}${others}`;
+}
+
+function describeOffset(offsetMs: number): string {
+  return `${Math.round(Math.abs(offsetMs) / 1000)} s ${offsetMs > 0 ? 'behind' : 'ahead'}`;
+}
 
 const MAX_LIMIT = 100_000;
 

@@ -1,4 +1,4 @@
-import { listClockOffsets } from '../../../control/fleet/devices/list-clocks.ts';
+import { listClockOffsets } from '../../../control/fleet/devices/device-clock.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';

@@ -1,13 +1,22 @@
 import { createRegistration, parseManifestDevices } from '../../../control/fleet/devices/fleet-manifest.ts';
-import { registerDevices, type DeviceRegistration } from '../../../control/fleet/devices/register-devices.ts';
+import { type DeviceRegistration, registerDevices } from '../../../control/fleet/devices/register-devices.ts';
+import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { readJsonFile } from '../../../platform/files/read-json-file.ts';
-import { printFleetWarnings } from '../devices/warn-about-fleet.ts';
+import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { openProgressBar } from '../../output/progress.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { openProgressBar } from '../../output/progress.ts';
 import { applyChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { printFleetWarnings } from '../devices/warn-about-fleet.ts';
+
+/** Parses a fleet manifest. Throws a CommandFailure if it is invalid. */
+export function parseManifest(json: string): readonly DeviceRegistration[] {
+  const input = parseJsonText(json);
+  if (!input.ok) throw new CommandFailure(`the manifest is not valid JSON: ${input.error}`);
+  return unwrapOutcome(parseManifestDevices(input.value)).map((device) => unwrapOutcome(createRegistration(device)));
+}
 
 export async function registerFleet(file: string, options: OutputOptions): Promise<void> {
   const listed = unwrapOutcome(parseManifestDevices(readJsonFile(file)));

@@ -9,7 +9,7 @@ import { printNotice, printConfirmation, type OutputOptions, printResult } from 
 import { waitForProjection, withStores, applyChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome } from '../../unwrap-outcome.ts';
 import { deleteZone as remove } from '../../../control/fleet/zones/delete-zone.ts';
-import { listZones as list } from '../../../control/fleet/zones/list-zones.ts';
+import { listZones as list } from '../../../control/fleet/zones/visible-zones.ts';
 import { formatTable } from '../../output/table.ts';
 
 interface ImportOptions extends OutputOptions {

@@ -1,8 +1,8 @@
 import { accountChangeSchema, newAccountSchema, type AccountChange } from '../../../contracts/operations/account.ts';
-import { addAccount as add } from '../../../control/identity/accounts/add-account.ts';
+import { addAccount as add } from '../../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { endAccountSessions } from '../../../control/security/traffic/end-sessions-of.ts';
+import { endAccountSessions } from '../../../control/security/traffic/open-sessions.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';

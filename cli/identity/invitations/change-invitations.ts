@@ -1,6 +1,6 @@
 import { addInvitationSchema, type Invitation } from '../../../contracts/api/sessions.ts';
-import * as control from '../../../control/identity/invitations/change-invitations.ts';
-import { listInvitations as list } from '../../../control/identity/invitations/find-invitations.ts';
+import * as control from '../../../control/identity/invitations/invitations.ts';
+import { listInvitations as list } from '../../../control/identity/invitations/invitations.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { findConsoleUrl } from '../accounts/sign-in-link.ts';

@@ -9,5 +9,5 @@ export function addTokenCommands(program: Command): void {
       description: 'print an alert subscriber token; the first call also generates the signing key',
       examples: ['token --ttl 1h --account app', 'token --zone north --zone coast'],
     }),
-  ).action(async (options: TokenOptions) => (await import('./mint-token.ts')).mintToken(options));
+  ).action(async (options: TokenOptions) => (await import('./sign-token.ts')).mintToken(options));
 }

@@ -1,6 +1,9 @@
+import { resolve } from 'node:path';
 import { SignJWT } from 'jose';
 import type { RunFile } from '../../../platform/config/run-file.ts';
 import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { terminal } from '../../terminal.ts';
+import type { TokenOptions } from './token-options.ts';
 
 const LOCAL_TOKEN_TTL_S = 3600;
 
@@ -13,10 +16,7 @@ interface SubscriberClaims {
   readonly ttlS: number;
 }
 
-export async function signSubscriberToken(
-  { privateKey, keyId }: SigningKeys,
-  claims: SubscriberClaims,
-): Promise<string> {
+async function signSubscriberToken({ privateKey, keyId }: SigningKeys, claims: SubscriberClaims): Promise<string> {
   const { account, audience, issuer, zones, issuedAtS, ttlS } = claims;
   const jwt = new SignJWT({ ...(zones && { zones }) })
     .setProtectedHeader({ alg: 'ES256', kid: keyId, typ: 'JWT' })
@@ -37,4 +37,24 @@ export function createLocalTokenSource(
     const validity = { issuedAtS: Math.floor(Date.now() / 1000), ttlS: LOCAL_TOKEN_TTL_S };
     return await signSubscriberToken(await openSigningKeys(folder, false), { ...claims, ...validity, account });
   };
+}
+
+/** Signs an alert subscriber token and prints only the token on stdout. */
+export async function mintToken(options: TokenOptions): Promise<void> {
+  const { ttl, account, audience, issuer, zone, dir, newKey, json } = options;
+  const keys = await openSigningKeys(resolve(dir), newKey);
+  const { keyId, jwksPath } = keys;
+  const nowS = Math.floor(Date.now() / 1000);
+  const zones = zone && [...new Set(zone)];
+  const token = await signSubscriberToken(keys, { account, audience, issuer, zones, issuedAtS: nowS, ttlS: ttl });
+  const expiresAt = new Date((nowS + ttl) * 1000).toISOString();
+  if (json) {
+    const minted = { token, account, audience, zones, key_id: keyId, expires_at: expiresAt, jwks_path: jwksPath };
+    terminal().stdout.write(`${JSON.stringify(minted)}\n`);
+    return;
+  }
+  terminal().stderr.write(
+    `for ${account}${zones ? `, limited to ${zones.join(', ')}` : ''}, until ${expiresAt}; the broadcaster needs TELLTALE_BROADCASTER_JWKS_PATH=${jwksPath}\n`,
+  );
+  terminal().stdout.write(`${token}\n`);
 }

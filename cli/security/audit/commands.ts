@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addCommand, addGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
-import type { printAuditEntries } from './list-entries.ts';
+import type { printAuditEntries } from './audit-log.ts';
 
 export function addAuditCommands(program: Command): void {
   const audit = addGroup(program, 'audit', 'inspect the audit log');
@@ -23,11 +23,11 @@ export function addAuditCommands(program: Command): void {
     .option('--before <number>', 'only entries before this number; pass the last one of the previous list')
     .option('--limit <number>', 'maximum number of results', '100')
     .action(async (options: Parameters<typeof printAuditEntries>[0]) =>
-      (await import('./list-entries.ts')).printAuditEntries(options),
+      (await import('./audit-log.ts')).printAuditEntries(options),
     );
   addCommand(audit, {
     usage: 'verify',
     description: 'check that no entry was altered, removed or inserted; exits with 1 and names the first bad entry',
     examples: ['audit verify', 'audit verify --json'],
-  }).action(async (options: OutputOptions) => (await import('./verify-entries.ts')).verifyAuditLog(options));
+  }).action(async (options: OutputOptions) => (await import('./audit-log.ts')).verifyAuditLog(options));
 }

@@ -1,6 +1,5 @@
-import type { JobData } from '../../../control/system/jobs/job-data.ts';
+import { type JobData, JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS, JobService } from '../../../control/system/jobs/job-service.ts';
-import { JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { resealSecrets } from '../../../control/security/secrets/reseal.ts';
 import { jobsSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';

@@ -1,16 +1,22 @@
 import { readdirSync } from 'node:fs';
 import type { Pool } from 'pg';
+import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
+import { RULES_WITH_EXTENSIONS } from '../../../control/alerting/rules/rule-extensions.ts';
+import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
+import { adviseOnEarthquakeRule } from '../../../core/detection/rules/earthquake-fields.ts';
+import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { explainCertificate, explainFailure, errorMessageOf } from '../../explain-failure.ts';
-import { checkChannels } from './channels-check.ts';
 import { checkChunks } from './chunks-check.ts';
+import { countWithVerb } from '../../output/counted.ts';
+import { withRedis } from '../../stores/with-stores.ts';
+import { checkChannels } from './health-check.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
-import { checkRules } from './rules-check.ts';
 import { checkStorage } from './storage-check.ts';
-import { checkZones } from './zones-check.ts';
 
 const MIN_POSTGRES_VERSION = 15;
 const MIGRATE = 'run "telltale migrate" with this DATABASE_URL';
@@ -181,4 +187,56 @@ async function checkMigrations(
 async function readVersion(database: Pool): Promise<string | undefined> {
   const { rows } = await database.query<{ version: string }>('SELECT version::text FROM registry_state');
   return rows[0]?.version;
+}
+
+/** Warns about enabled rules that cannot fire or are likely to be misconfigured. */
+async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly Finding[]> {
+  const { rows } = await database.query<{ id: string; definition: object }>(
+    `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
+     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
+  );
+  const rules: Rule[] = [];
+  const findings: Finding[] = [];
+  const warn = (id: string, found: string): void => {
+    findings.push(warning('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
+  };
+  for (const { id, definition } of rows) {
+    const parsed = ruleSchema.safeParse(definition);
+    if (!parsed.success) warn(id, 'this version cannot read it, and does not evaluate it');
+    else rules.push(parsed.data);
+  }
+  const inspections = await (redisUrl === undefined
+    ? lintRules(rules, { database }, null)
+    : withRedis(redisUrl, (redis) => lintRules(rules, { database, redis }, null)));
+  for (const rule of rules) {
+    for (const { member, detail } of ruleValidationErrors(rule)) warn(rule.id, `${member}: ${detail}`);
+    const { errors: misfits = [], warnings: doubts = [] } = inspections.get(rule.id) ?? {};
+    for (const each of [...misfits, ...doubts]) warn(rule.id, each);
+    if (rule.kind !== 'quorum') continue;
+    for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {
+      const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
+      findings.push(warning('rules', `rule ${rule.id}: ${found}`, fix));
+    }
+  }
+  return findings.length > 0
+    ? findings
+    : [ok('rules', `${countWithVerb(rules.length, 'rule')} enabled, with no configuration warnings`)];
+}
+
+/** Finds zones that an earlier release stored unsplit across the antimeridian, which swaps their inside and outside. */
+async function checkZones(database: Pool): Promise<readonly Finding[]> {
+  const { rows } = await database.query<{ id: string }>(
+    `SELECT id FROM zones
+     WHERE ST_XMax(area) - ST_XMin(area) > 180 AND EXISTS (
+       SELECT FROM ST_DumpSegments(area) AS edge
+       WHERE abs(ST_X(ST_StartPoint(edge.geom)) - ST_X(ST_EndPoint(edge.geom))) BETWEEN 180.000001 AND 359.999999)
+     ORDER BY id`,
+  );
+  return rows.map(({ id }) =>
+    warning(
+      'zones',
+      `zone ${id} goes around the world the long way: if it is meant to lie across 180°, its inside and outside are swapped`,
+      'import its file again; zones are now split at the antimeridian',
+    ),
+  );
 }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
@@ -6,8 +7,7 @@ import type { Finding as HealthFinding, FindingCode } from '../../../core/health
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
-import { ok, problem, warning, type CheckName, type Finding } from './finding.ts';
-import { retryCheck } from './retry-check.ts';
+import { ok, problem, warning, type CheckName, type Finding, isProblem } from './finding.ts';
 
 /** Grace period for lease handover, which takes up to 2 s, or 4 s if the previous owner died. */
 const HAND_OVER_MS = 5000;
@@ -95,4 +95,40 @@ function describeHealthy(
       ? [ok('health', `every rule for real alerts (${actual.length}) can fire, and its alerts would be delivered`)]
       : []),
   ];
+}
+
+/**
+ * Warns about shared channels whose destination no global admin has confirmed. Delivery failures are covered by
+ * `checkHealth`.
+ */
+export async function checkChannels(database: Pool): Promise<readonly Finding[]> {
+  const { rows } = await database.query<{ id: string }>(
+    'SELECT id FROM channels WHERE needs_review AND NOT disabled ORDER BY id',
+  );
+  return rows.map(({ id }) =>
+    warning(
+      'channels',
+      `a zone admin set the destination of the shared channel ${id}: it delivers alerts, but no sign-in links`,
+      `check its destination and replace its credentials, then confirm it with {"zones": null} in "telltale channels set ${id} <file>"`,
+    ),
+  );
+}
+
+const RETRY_INTERVAL_MS = 250;
+
+/**
+ * Repeats a check until it has no transient findings (such as a lease handover) or the timeout expires. Returns the
+ * last findings.
+ */
+export async function retryCheck(
+  timeoutMs: number,
+  check: () => Promise<readonly Finding[]>,
+  isTransient: (finding: Finding) => boolean = isProblem,
+): Promise<readonly Finding[]> {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (;;) {
+    const findings = await check();
+    if (!findings.some(isTransient) || performance.now() > deadlineMs) return findings;
+    await delay(RETRY_INTERVAL_MS);
+  }
 }

@@ -1,20 +1,50 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
+import { describeUwsFallback, formatPlatform, loadUwsBinding } from '../../../platform/http/load-binding.ts';
+import { probeBroker } from '../../../platform/mqtt/probe-broker.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
-import { loadEffectiveRetention } from '../retention/find-retention.ts';
 import { resolveStoreUrls, type StoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment, terminal } from '../../terminal.ts';
-import { checkBinding } from './binding-check.ts';
-import { checkBroker } from './broker-check.ts';
+import { loadEffectiveRetention } from '../retention/find-retention.ts';
 import { checkDatabase } from './database-checks.ts';
 import { checkExposure } from './exposure-check.ts';
 import { isProblem, ok, problem, type Finding } from './finding.ts';
-import { checkHealth } from './health-check.ts';
-import { checkProjection } from './projection-check.ts';
+import { checkHealth, retryCheck } from './health-check.ts';
 import { checkRedis } from './redis-checks.ts';
 import { checkSettings } from './settings-check.ts';
-import { retryCheck } from './retry-check.ts';
+
+const TIMEOUT_MS = 4000;
+
+async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly Finding[]> {
+  if (mqttUrl === undefined) return [ok('broker', 'no MQTT broker is set (MQTT_URL): devices send over HTTP')];
+  const { host } = new URL(mqttUrl);
+  const result = await probeBroker(mqttUrl, TIMEOUT_MS);
+  switch (result.is) {
+    case 'connected':
+      return [ok('broker', `the broker at ${host} accepts the login`)];
+    case 'refused':
+      // For the local platform only the broker's address is known, not ingest's credentials, so a rejected login is
+      // expected.
+      if (running !== undefined && running.mqtt_url === mqttUrl)
+        return [ok('broker', `the broker at ${host} is reachable`)];
+      return [
+        problem(
+          'broker',
+          `the broker at ${host} rejected the credentials in MQTT_URL: ${result.why}`,
+          'correct user and password in MQTT_URL, or regenerate the logins with "telltale broker-logins"',
+        ),
+      ];
+    case 'away':
+      return [
+        problem(
+          'broker',
+          `the broker at ${host} is unreachable: ${result.why}`,
+          'start it, or correct MQTT_URL; HTTP ingest is not affected',
+        ),
+      ];
+  }
+}
 
 const EXIT_FAILURE = 1;
 /** How long to wait for the projection to catch up. Workers poll the registry every 250 ms. */
@@ -96,4 +126,30 @@ async function checkIngest({ running }: StoreUrls): Promise<readonly Finding[]> 
 function formatFinding(finding: Finding): string {
   const fix = finding.level === 'ok' ? '' : ` -> ${finding.fix}`;
   return `${finding.level.padEnd(8)} ${finding.found}${fix}`;
+}
+
+/** Reports which HTTP and WebSocket server implementation ingest and the broadcaster use. */
+function checkBinding(): readonly Finding[] {
+  const fault = describeUwsFallback(loadUwsBinding());
+  if (fault !== undefined) return [ok('binding', fault)];
+  const limit = 'it returns HTTP 505 if a request line is split across TCP packets';
+  return [ok('binding', `uWebSockets.js is the native binding (${formatPlatform()}); ${limit}`)];
+}
+
+/**
+ * Checks that the registry version in Redis matches the database.
+ * @param projected version in Redis; null if there is none
+ */
+function checkProjection(projected: string | null, version: string): Finding {
+  if (projected === version)
+    return ok('projection', `the device and rule registry in Redis is up to date (version ${version})`);
+  const known = projected === null ? 'no registry' : `the registry at version ${projected}`;
+  const isAhead = projected !== null && BigInt(projected) > BigInt(version);
+  return problem(
+    'projection',
+    `Redis has ${known}, but the database has version ${version}`,
+    isAhead
+      ? 'the database was restored to an older state, or is a different one: a worker that reaches both rebuilds the registry in Redis'
+      : 'start a worker if none is running, or check its log for database errors',
+  );
 }

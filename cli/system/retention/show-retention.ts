@@ -1,4 +1,4 @@
-import { listGrowingTables, type StoredTable } from '../../../control/system/retention/list-tables.ts';
+import { listGrowingTables, type StoredTable } from '../../../control/system/retention/storage-growth.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';

@@ -4,7 +4,7 @@ import type { alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { findTitlePlace } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
-import { listNamedPlaces } from '../places/named-places.ts';
+import { listNamedPlaces } from '../places/list-places.ts';
 import { IS_ACKNOWLEDGED, alertVisibleSql, alertInZoneSql } from './stored-alert.ts';
 import { IS_WARNED_ONLY } from './warned-alert.ts';
 

@@ -3,7 +3,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { Actor } from '../../actor.ts';
 import { describeNear, describeShaking } from '../places/alert-places.ts';
-import { listNamedPlaces } from '../places/named-places.ts';
+import { listNamedPlaces } from '../places/list-places.ts';
 import { describeQuorum, describeWave } from './quorum-summary.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import type { StoredAlert } from './stored-alert.ts';

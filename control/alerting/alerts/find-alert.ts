@@ -8,7 +8,7 @@ import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { loadComments } from './comments.ts';
-import { listNamedPlaces } from '../places/named-places.ts';
+import { listNamedPlaces } from '../places/list-places.ts';
 import { describeAlert } from './describe-alert.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';

@@ -10,7 +10,7 @@ import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { describeNamedPlace, listNamedPlaces, placeNotFound } from './named-places.ts';
+import { describeNamedPlace, listNamedPlaces, placeNotFound } from './list-places.ts';
 
 /** Leaves room for a numeric suffix within the 64 characters of an id. */
 const MAX_SLUG_LENGTH = 58;

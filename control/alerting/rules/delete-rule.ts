@@ -9,7 +9,7 @@ import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
 import type { Stores } from '../../stores.ts';
 import { findRuleForUpdate } from './stored-rule.ts';
-import { setRuleEnabled } from './set-rule-enabled.ts';
+import { setRuleEnabled } from './save-rule.ts';
 import { subjectOfRule } from './write-rules.ts';
 
 export interface DeletedRule {

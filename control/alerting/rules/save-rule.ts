@@ -1,13 +1,18 @@
+import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { accept } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { warnAboutRules } from '../../system/health/save-warnings.ts';
+import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { warnAboutRules } from '../../system/health/save-warnings.ts';
 import { applyRules } from './apply-rules.ts';
 import { checkRuleScope, DEVICES_POINTER } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
+import { findRuleForUpdate } from './stored-rule.ts';
+import { ruleAuditEvent } from './write-rules.ts';
 
 type RuleStores = DatabaseStore & { readonly redis: Redis };
 
@@ -35,7 +40,7 @@ export async function saveRule(
   return { ok: false, error: located === undefined ? rejection : { ...rejection, errors: located } };
 }
 
-export interface RuleCheck {
+interface RuleCheck {
   readonly errors: readonly { readonly pointer: string; readonly detail: string }[];
   readonly warnings: readonly string[];
 }
@@ -57,3 +62,39 @@ const toFieldError = ({ kind }: Rule, detail: string) => ({
   pointer: kind === 'quorum' ? '/triggers' : '/unit',
   detail,
 });
+
+interface RuleEnabledChange {
+  readonly enabled: boolean;
+  /** Version for optimistic locking; undefined skips the check. */
+  readonly expectedVersion?: number | undefined;
+}
+
+/** Enables or disables a rule as a new version, without validating its definition. */
+export async function setRuleEnabled(
+  stores: DatabaseStore,
+  actor: Actor,
+  id: string,
+  { enabled, expectedVersion }: RuleEnabledChange,
+): Promise<Outcome<RegistryWrite<object>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+    const rule = await findRuleForUpdate(client, actor, id, expectedVersion);
+    if (!rule.ok) return rule;
+    if (rule.value.enabled === enabled) return accept({ result: {}, audit: [] });
+    const next = { ...rule.value, version: rule.value.version + 1, enabled };
+    await writeNext(client, next, registryVersion);
+    const audit: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];
+    return accept({ result: {}, audit });
+  });
+}
+
+async function writeNext(
+  client: PoolClient,
+  { id, version, enabled }: { readonly id: string; readonly version: number; readonly enabled: boolean },
+  registryVersion: string,
+): Promise<void> {
+  await client.query(
+    `INSERT INTO rules (id, version, kind, definition, extensions, enabled, registry_version)
+     SELECT id, $2, kind, definition, extensions, $4, $3 FROM rules WHERE id = $1 AND version = $2 - 1`,
+    [id, version, registryVersion, enabled],
+  );
+}

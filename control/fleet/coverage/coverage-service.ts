@@ -8,7 +8,7 @@ import type { Place } from '../../../core/places/place.ts';
 import { warningBands } from '../../../core/places/warning-times.ts';
 import type { Actor } from '../../actor.ts';
 import type { DeviceStores } from '../devices/presence.ts';
-import { listNamedPlaces } from '../../alerting/places/named-places.ts';
+import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { gridAroundStations, loadCoverageGrid, type CellGrid } from './load-cells.ts';

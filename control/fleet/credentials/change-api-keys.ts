@@ -7,8 +7,7 @@ import { findDeviceForUpdate } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { generateApiKey } from './api-key-registration.ts';
-import { writeApiKeys } from './write-api-keys.ts';
+import { generateApiKey, writeApiKeys } from './write-api-keys.ts';
 
 export interface IssuedApiKey {
   readonly device: string;

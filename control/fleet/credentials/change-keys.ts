@@ -11,8 +11,7 @@ import { touchDevices } from '../devices/write-devices.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkActiveKeyLimit } from './active-keys.ts';
-import { parseKeyText, type DeviceKeyRegistration } from './key-registration.ts';
-import { findKeyStatuses, insertKeys } from './write-keys.ts';
+import { parseKeyText, type DeviceKeyRegistration, findKeyStatuses, insertKeys } from './write-keys.ts';
 
 export interface DeviceKeyRef {
   readonly device: string;

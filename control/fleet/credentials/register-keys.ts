@@ -1,11 +1,15 @@
 import type { PoolClient } from 'pg';
 import { accept } from '../../../core/result.ts';
-import type { ApiKeyRegistration } from './api-key-registration.ts';
-import { writeApiKeys } from './write-api-keys.ts';
+import { type ApiKeyRegistration, writeApiKeys } from './write-api-keys.ts';
 import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
-import type { DeviceKeyRegistration } from './key-registration.ts';
-import { findKeyStatuses, insertKeys, type KeyWithDevice, type KeyRegistrationStatus } from './write-keys.ts';
+import {
+  type DeviceKeyRegistration,
+  findKeyStatuses,
+  insertKeys,
+  type KeyWithDevice,
+  type KeyRegistrationStatus,
+} from './write-keys.ts';
 
 interface DeviceWithKeys {
   readonly id: string;

@@ -1,14 +1,17 @@
+import { createHash, randomBytes } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
+import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { generateApiKey } from '../credentials/api-key-registration.ts';
 import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
-import { parseKeyText, type DeviceKeyRegistration } from '../credentials/key-registration.ts';
 import type { Outcome } from '../../outcome.ts';
+import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { generateApiKey } from '../credentials/write-api-keys.ts';
+import { parseKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
 import { writeDeviceRegistrations, type DeviceRegistration, type ExpectedExistence } from './register-devices.ts';
 
-export interface AddedDevice {
+interface AddedDevice {
   readonly device: string;
   /** Plaintext API key; never stored. */
   readonly api_key: string;
@@ -66,4 +69,43 @@ function parseKeys({ device, keys }: NewDevice): Outcome<readonly DeviceKeyRegis
 function describe(device: NewDevice): Omit<DeviceRegistration, 'keys' | 'apiKeys'> {
   const { device: id, keys: _keys, lat, lon, alt_m: altM, ...description } = device;
   return { id, ...description, position: lat === undefined || lon === undefined ? null : { lat, lon, altM } };
+}
+
+interface PendingDevice {
+  readonly device: string;
+  /** Plaintext enrolment token; never stored. */
+  readonly token: string;
+  readonly expires_at: string;
+}
+
+const TOKEN_TTL_S = 7 * 86_400;
+
+/** Registers a device without keys and returns an enrolment token that only this device can use. */
+export async function addPendingDevice(
+  stores: DatabaseStore,
+  actor: Actor,
+  { device: id, keys: _none, lat, lon, alt_m: altM, ...description }: NewDevice,
+): Promise<Outcome<RegistryWrite<PendingDevice>>> {
+  const token = createEnrolmentToken(randomBytes);
+  const position = lat === undefined || lon === undefined ? null : { lat, lon, altM };
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+    const registration = { id, ...description, position, keys: [], apiKeys: [] };
+    const registered = await writeDeviceRegistrations(client, actor, [registration], registryVersion, 'new');
+    if (!registered.ok) return registered;
+    const { rows } = await client.query<{ expires_at: Date }>(
+      `INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)
+       SELECT $1, id, class, site, owner, position, now() + $3 * interval '1 second', $4 FROM devices WHERE id = $2
+       RETURNING expires_at`,
+      [createHash('sha256').update(token).digest(), id, TOKEN_TTL_S, registryVersion],
+    );
+    const expiresAt = rows[0]?.expires_at.toISOString() ?? '';
+    const after = { device: id, expires_at: expiresAt };
+    return accept({
+      result: { device: id, token, expires_at: expiresAt },
+      audit: [
+        ...registered.value.audit,
+        { action: 'enrolment-token.add', subject: subjectOfDevice(id), before: null, after } as const,
+      ],
+    });
+  });
 }

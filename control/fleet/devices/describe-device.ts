@@ -5,10 +5,9 @@ import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
 import type { DeviceStores } from './presence.ts';
-import { describeSensorHealth } from './describe-health.ts';
+import { describeSensorHealth, readSensorState } from './sensor-health.ts';
 import { findDeviceRecord } from './device-directory.ts';
 import { toDeviceListItems, DEVICE_LIST_COLUMNS, type DeviceListRow } from './device-summary.ts';
-import { readSensorState } from './sensor-health.ts';
 
 export interface DeviceDetailStores extends DeviceStores {
   readonly rules: ActiveRuleCache;

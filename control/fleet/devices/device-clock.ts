@@ -1,7 +1,10 @@
+import type { Pool } from 'pg';
 import type { Clock } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
+import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
 import type { DeviceDetailStores } from './describe-device.ts';
 import { deviceNotFound } from './stored-device.ts';
 
@@ -42,4 +45,49 @@ export async function describeDeviceClock(
     updated_at: at,
     tolerance_ms: tolerances.length === 0 ? null : Math.min(...tolerances),
   });
+}
+
+export interface ClockSkewSummary {
+  /** Number of devices seen in the last day whose clock offset exceeds the warning threshold. */
+  readonly count: number;
+  /** The devices with the largest clock offsets. */
+  readonly furthest: readonly { readonly device: string; readonly offsetMs: number }[];
+}
+
+export async function loadClockSkewSummary(database: Pool, furthest: number): Promise<ClockSkewSummary> {
+  const { rows } = await database.query<{ device: string; offsetMs: number; count: number }>(
+    `SELECT c.device_id AS device, c.offset_ms AS "offsetMs", (count(*) OVER ())::int AS count
+     FROM device_clocks c JOIN devices d ON d.id = c.device_id AND NOT d.disabled
+     WHERE abs(c.offset_ms) > $1 AND c.updated_at > now() - interval '1 day'
+     ORDER BY abs(c.offset_ms) DESC, c.device_id LIMIT $2`,
+    [CLOCK_SKEW_WARNING_MS, furthest],
+  );
+  return { count: rows[0]?.count ?? 0, furthest: rows.map(({ device, offsetMs }) => ({ device, offsetMs })) };
+}
+
+/** How far a device clock is behind the server, in milliseconds; negative if ahead. */
+interface DeviceClockOffset {
+  readonly offset_ms: number;
+  readonly lowest_ms: number;
+  readonly highest_ms: number;
+  readonly envelopes: number;
+  readonly updated_at: string;
+  readonly device: string;
+}
+
+/** Lists device clock offsets, largest first. */
+export async function listClockOffsets(
+  { database }: DatabaseStore,
+  actor: Actor,
+  limit: number,
+): Promise<readonly DeviceClockOffset[]> {
+  // Clocks of devices that are no longer registered are visible only to users without zone limits.
+  const { rows } = await database.query<DeviceClockOffset>(
+    `SELECT offset_ms, lowest_ms, highest_ms, envelopes::float8 AS envelopes,
+            to_char(updated_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS updated_at, device_id AS device
+     FROM device_clocks LEFT JOIN devices d ON d.id = device_id
+     WHERE ${deviceVisibleSql('$2')} ORDER BY abs(offset_ms) DESC, device_id LIMIT $1`,
+    [limit, actor.zones],
+  );
+  return rows;
 }

@@ -5,8 +5,7 @@ import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { FleetPresence } from './presence.ts';
-import { describeSensorProblems } from './describe-health.ts';
-import { readSensorProblemsOf } from './sensor-health.ts';
+import { describeSensorProblems, readSensorProblemsOf } from './sensor-health.ts';
 
 export interface DeviceSummaryRow {
   readonly id: string;

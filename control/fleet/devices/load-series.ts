@@ -2,22 +2,54 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Readings } from '../../../contracts/api/devices.ts';
 import { accept } from '../../../core/result.ts';
+import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
 import { type Outcome, rejectField } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
-import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
-import {
-  chooseResolution,
-  MAX_RAW_RANGE_MS,
-  MAX_SERIES_POINTS,
-  MAX_SCANNED_READINGS,
-  parseResolution,
-  stepMsOf,
-  type SeriesResolution,
-} from './choose-resolution.ts';
 import { deviceNotFound } from './stored-device.ts';
+
+/** Aggregation of a series: raw readings, buckets of a given number of milliseconds, or the minute or hour rollups. */
+type SeriesResolution = 'raw' | 'minute' | 'hour' | `step-${number}`;
+
+/** Maximum points per page, across all metrics. */
+const MAX_SERIES_POINTS = 5000;
+/** Maximum readings scanned per metric. More would block the embedded database for too long. */
+const MAX_SCANNED_READINGS = 30_000;
+
+const MINUTE_MS = 60_000;
+/** Longest time range for which raw readings are considered. Longer ranges use rollups without counting. */
+const MAX_RAW_RANGE_MS = 3 * 3_600_000;
+const MAX_MINUTE_RANGE_MS = 3 * 86_400_000;
+const STEPS_MS = [100, 200, 500, 1000, 2000, 5000, 10_000, 30_000];
+
+interface SeriesSize {
+  readonly lengthMs: number;
+  readonly metrics: number;
+  /** Number of readings of each metric in the time range; empty if not counted. */
+  readonly counts: readonly number[];
+}
+
+/** Returns the finest resolution that fits on one page, or the usual rollup for a long time range. */
+function chooseResolution({ lengthMs, metrics, counts }: SeriesSize): SeriesResolution {
+  if (lengthMs > MAX_MINUTE_RANGE_MS) return 'hour';
+  if (lengthMs > MAX_RAW_RANGE_MS) return 'minute';
+  if (counts.reduce((sum, count) => sum + count, 0) <= MAX_SERIES_POINTS) return 'raw';
+  const stepMs = STEPS_MS.find((each) => (lengthMs / each + 1) * metrics <= MAX_SERIES_POINTS) ?? MINUTE_MS;
+  return stepMs === MINUTE_MS || Math.max(...counts) > MAX_SCANNED_READINGS ? 'minute' : `step-${stepMs}`;
+}
+
+/** Bucket width in milliseconds; undefined for raw readings and rollups. */
+const stepMsOf = (resolution: SeriesResolution): number | undefined =>
+  resolution.startsWith('step-') ? Number(resolution.slice('step-'.length)) : undefined;
+
+/** Invalid input falls back to `minute`. */
+function parseResolution(text: string): SeriesResolution {
+  if (text === 'raw' || text === 'hour') return text;
+  const [, stepMs] = /^step-([1-9]\d{0,5})$/.exec(text) ?? [];
+  return stepMs === undefined ? 'minute' : `step-${Number(stepMs)}`;
+}
 
 export interface SeriesQuery {
   readonly from: string;

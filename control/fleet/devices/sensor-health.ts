@@ -1,7 +1,10 @@
+import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sensor-health.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseSensorProblems, parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import type { SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
+import { explainProblem, explainSkip } from '../../../core/sensor-health/explain-problem.ts';
+import { gapsOf, noiseOf } from '../../../core/sensor-health/motion-health.ts';
+import { type SensorState, clockBehindMs } from '../../../core/sensor-health/sensor-monitor.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -61,4 +64,32 @@ export async function readSensorState(redis: Redis, device: string): Promise<Sen
 
 async function readShardCount(redis: Redis): Promise<number> {
   return Number((await redis.get(redisKeys.shardCount)) ?? 0);
+}
+
+const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
+
+export function describeSensorProblems(problems: readonly SensorProblem[]): SensorProblemView[] {
+  return problems.map((problem) => ({ ...problem, ...explainProblem(problem) }));
+}
+
+export function describeSensorHealth(state: SensorState): SensorHealth {
+  const { atUs, motion, skipped } = state;
+  return {
+    measured_at: toIsoTime(atUs),
+    accelerometer:
+      motion === undefined
+        ? null
+        : {
+            noise_m_s2: noiseOf(motion),
+            sample_rate_hz: motion.rateHz,
+            gaps: gapsOf(motion).count,
+            at_rest_m_s2: motion.gravity ?? null,
+            tilt_degrees: motion.tilt?.degrees ?? null,
+          },
+    clock_behind_ms: clockBehindMs(state) ?? null,
+    skipped: skipped.map(({ rule, reason, metric, count, lastUs }) => ({
+      ...{ rule, reason, metric, count, last_at: toIsoTime(lastUs) },
+      ...explainSkip({ rule, reason, metric }),
+    })),
+  };
 }

@@ -15,8 +15,7 @@ import { appendAudit } from '../../security/audit/append-audit.ts';
 import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { insertDevices, touchDevices } from '../devices/write-devices.ts';
 import { checkActiveKeyLimit } from '../credentials/active-keys.ts';
-import type { DeviceKeyRegistration } from '../credentials/key-registration.ts';
-import { findKeyStatuses, insertKeys } from '../credentials/write-keys.ts';
+import { type DeviceKeyRegistration, findKeyStatuses, insertKeys } from '../credentials/write-keys.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 /** Audit identity of a device that ingest has authenticated. It acts only on itself. */

@@ -3,7 +3,7 @@ import { accept } from '../../../core/result.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { withdrawExcessInvitations } from '../invitations/change-invitations.ts';
+import { withdrawExcessInvitations } from '../invitations/invitations.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { removeIdentities } from '../sso/stored-identity.ts';

@@ -1,13 +1,23 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
+import type { NewAccount } from '../../../contracts/operations/account.ts';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import type { AuditedChange } from '../../change-with-audit.ts';
+import type { Actor } from '../../actor.ts';
+import { type AuditedChange, changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { checkZonesExist, checkZonesGrantable } from './account-permissions.ts';
 import { hashLinkCode } from './create-sign-in-link.ts';
-import { lockAccount, subjectOfAccount, type AccountRecord } from './stored-account.ts';
+import {
+  lockAccount,
+  subjectOfAccount,
+  type AccountRecord,
+  findAccountBy,
+  sealEmail,
+  type AccountStores,
+} from './stored-account.ts';
 
 export interface AccountRegistration {
   readonly handle: string;
@@ -85,4 +95,37 @@ async function redeemInvitation(client: PoolClient, code: string): Promise<Grant
     hashLinkCode(code),
   ]);
   return rows[0];
+}
+
+/** Creates an account without a password. Its first sign-in uses a link; see create-sign-in-link.ts. */
+export async function addAccount(
+  { database, keyRing }: AccountStores,
+  actor: Actor,
+  { handle, name = handle, email, role, zones }: NewAccount,
+): Promise<Outcome<AccountRecord>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    const outOfScope = checkZonesGrantable(actor, zones);
+    if (outOfScope !== undefined) return { ok: false, error: outOfScope };
+    const known = await checkZonesExist(client, zones);
+    if (!known.ok) return known;
+    const id = randomUUID();
+    const { sealed, hash } = sealEmail(keyRing, id, email);
+    const { rowCount } = await client.query(
+      `INSERT INTO accounts (id, handle, name, email_sealed, email_hash, role, zones) VALUES ($1, $2, $3, $4, $5, $6, $7)
+       ON CONFLICT DO NOTHING`,
+      [id, handle, name, sealed, hash, role, zones],
+    );
+    if (rowCount === 0)
+      return rejectWith(
+        'account-exists',
+        `an account with the username ${handle} or this email address already exists`,
+      );
+    const result = await findAccountBy(client, keyRing, 'id', id);
+    if (result === undefined) throw new Error('the inserted account is missing');
+    const after = { name, email, role, zones };
+    return accept({
+      result,
+      audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after }],
+    });
+  });
 }

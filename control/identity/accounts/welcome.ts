@@ -1,7 +1,7 @@
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
-import { addAccount } from './add-account.ts';
+import { addAccount } from './register-account.ts';
 import { createSignInLink, type SignInLink } from './create-sign-in-link.ts';
 import type { AccountStores } from './stored-account.ts';
 

@@ -1,12 +1,19 @@
 import { createECDH, randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { newChannelSchema, type ChannelChange, type NewChannel } from '../../../contracts/operations/channels.ts';
+import {
+  newChannelSchema,
+  type ChannelChange,
+  type NewChannel,
+  FIELD_POLICIES,
+} from '../../../contracts/operations/channels.ts';
 import { accept } from '../../../core/result.ts';
 import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
-import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
+import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
+import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
+import { isSealedField, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
 import {
   loadChannels,
   noSuchChannel,
@@ -15,9 +22,6 @@ import {
   type ChannelStores,
   type StoredChannel,
 } from './stored-channel.ts';
-import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
-import { isSealedField, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
-import { rejectDestinationChange } from './destination-change.ts';
 
 export interface SavedChannel {
   readonly id: string;
@@ -248,3 +252,22 @@ const AUDITED_AS: Readonly<Record<string, string>> = {
   'push.contact': 'contact_email',
   'twilio.from': 'from_phone',
 };
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Rejects a change of destination unless the credentials are entered again. They are write-only, and could otherwise be
+ * sent to another host.
+ */
+function rejectDestinationChange(
+  configuration: ChannelConfiguration,
+  change: ChannelChange,
+): Outcome<never> | undefined {
+  const { credentials, destination } = FIELD_POLICIES[configuration.kind];
+  const [stored, given]: readonly [Fields, Fields] = [configuration, change];
+  const changed = destination.find((field) => given[field] !== undefined && given[field] !== (stored[field] ?? null));
+  const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);
+  if (changed === undefined || missing === undefined) return undefined;
+  const detail = `is required when ${changed} changes: enter it again`;
+  return rejectWith('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
+}

@@ -1,13 +1,90 @@
+import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
-import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { isEarthquake, isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/assess.ts';
+import type { Place } from '../../../core/places/place.ts';
+import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readNamedPlaces, readRules } from '../../../platform/redis/read-projection.ts';
 import { toPoint } from '../../alerting/alerts/wire.ts';
-import type { DeviceStores } from '../../fleet/devices/presence.ts';
-import { getHealthMonitor } from '../../system/health/monitor.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
-import { describeNamedPlace } from '../../alerting/places/named-places.ts';
-import { readLiveEarthquakes } from './live-earthquakes.ts';
-import { PublicHealth } from './public-health.ts';
+import { describeNamedPlace } from '../../alerting/places/list-places.ts';
+import type { DeviceStores } from '../../fleet/devices/presence.ts';
+import { getHealthMonitor, type HealthMonitor } from '../../system/health/monitor.ts';
+import { toProbeStatus } from '../../system/health/present.ts';
+import { toPublicAlert } from './public-alert.ts';
 import { PUBLIC_HISTORY_MS, MAX_PUBLIC_ALERTS, MAX_PUBLIC_PLACES, type PublicHistory } from './public-history.ts';
+
+const REFRESH_AFTER_MS = 3000;
+/** Maximum time that a request waits for the refresh it triggered. */
+const WAIT_MS = 200;
+/** Beyond this age, the cached status is reported as unknown. */
+const MAX_AGE_MS = 30_000;
+
+const DETECTION = { yes: 'available', no: 'unavailable', unknown: 'unknown' } as const;
+
+type PublicState = Pick<PublicPage, 'detection' | 'proved_at' | 'stations_online'>;
+
+/** Detection status for the public page. Stale-while-revalidate, so no warning waits for a health check. */
+class PublicHealth {
+  readonly #monitor: HealthMonitor;
+  #state: PublicState = { detection: 'unknown', proved_at: null, stations_online: null };
+  /** Monotonic time of the last successful refresh. */
+  #readMs = -Infinity;
+  #isRefreshing = false;
+
+  constructor(monitor: HealthMonitor) {
+    this.#monitor = monitor;
+  }
+
+  async read(): Promise<PublicState> {
+    if (!this.#isRefreshing && performance.now() - this.#readMs >= REFRESH_AFTER_MS)
+      await waitAtMost(WAIT_MS, this.#refresh());
+    return performance.now() - this.#readMs > MAX_AGE_MS
+      ? { ...this.#state, detection: 'unknown', stations_online: null }
+      : this.#state;
+  }
+
+  async #refresh(): Promise<void> {
+    this.#isRefreshing = true;
+    const report = await this.#monitor.report().catch(() => undefined);
+    this.#isRefreshing = false;
+    if (report === undefined) return;
+    this.#state = {
+      detection: DETECTION[canDetectEarthquakes(report.rules)],
+      proved_at: toProbeStatus(report).proved_at,
+      stations_online: countOnlineStations(report.snapshot),
+    };
+    this.#readMs = performance.now();
+  }
+}
+
+const SCAN_COUNT = 5000;
+
+/** Actual earthquakes that are active or ended within the last hour, from Redis alone. */
+async function readLiveEarthquakes(redis: Redis, named: readonly Place[]): Promise<readonly PublicAlert[]> {
+  const rules = await readRules(redis);
+  const scans = [...rules.values()].filter(isEarthquakeRule).map(({ id }) => scanRule(redis, id));
+  const earthquakes = (await Promise.all(scans))
+    .flat()
+    .filter((transition) => transition.status === 'Actual' && isEarthquake(transition, rules.get(transition.rule)));
+  return earthquakes.map((transition) => toPublicAlert(transition, rules.get(transition.rule), named));
+}
+
+/** Filters in Redis, so that a storm of other alerts is neither transferred nor parsed. */
+async function scanRule(redis: Redis, ruleId: string): Promise<readonly Transition[]> {
+  const transitions: Transition[] = [];
+  let cursor = '0';
+  do {
+    const [next, flat] = await redis.hscan(redisKeys.alertRecords, cursor, 'MATCH', `${ruleId}|*`, 'COUNT', SCAN_COUNT);
+    const values = flat.filter((_, index) => index % 2 === 1);
+    transitions.push(...values.flatMap((json) => parseAlertRecord(json)?.transition ?? []));
+    cursor = next;
+  } while (cursor !== '0');
+  return transitions;
+}
 
 const AROUND_EPICENTRE_M = 150_000;
 

@@ -1,17 +1,42 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { NewSubscription } from '../../../contracts/operations/subscriptions.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
+import type { Place } from '../../../core/places/place.ts';
 import { accept } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { hashEmail } from '../../identity/accounts/stored-account.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
+import { findNearestTown } from '../../alerting/places/gazetteer.ts';
+import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import type { ChannelStores } from '../channels/stored-channel.ts';
+import { hashEmail } from '../../identity/accounts/stored-account.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { IS_SHARED_EMAIL_CHANNEL } from '../channels/channel-scope.ts';
-import { listNamedPlaces } from '../../alerting/places/named-places.ts';
-import { nameSubscriptionArea } from './name-place.ts';
+import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
+
+const IN_TOWN_KM = 6;
+
+/**
+ * Names a subscription's area after the nearest named place or town. Anyone can subscribe any address, so emails must
+ * not contain user-supplied text.
+ */
+function nameSubscriptionArea(
+  position: Position,
+  named: readonly Place[],
+  language: NewSubscription['language'],
+): string {
+  const awayM = (place: Place): number => distanceM(position, place.position);
+  const town = findNearestTown(position);
+  const [nearest] = [
+    ...named.filter((place) => town !== undefined || awayM(place) < IN_TOWN_KM * 1000),
+    ...(town ? [town] : []),
+  ].sort((a, b) => awayM(a) - awayM(b));
+  if (nearest === undefined) return `${position.lat.toFixed(2)}, ${position.lon.toFixed(2)}`;
+  const km = Math.round(awayM(nearest) / 1000);
+  if (km < IN_TOWN_KM) return nearest.name;
+  return { en: `a place ${km} km from ${nearest.name}`, es: `un lugar a ${km} km de ${nearest.name}` }[language];
+}
 
 const CONFIRM_WITHIN = '2 days';
 /** Maximum number of pending confirmation emails per address. */

@@ -1,10 +1,13 @@
 import type { Pool } from 'pg';
+import { auditIntegritySchema, type AuditIntegrity } from '../../../contracts/api/security.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { accept } from '../../../core/result.ts';
-import { checkRole, type Actor } from '../../actor.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { checkRole, type Actor, SYSTEM_ACTOR } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { chainHash } from './audit-entry.ts';
 import { loadAuditCheckpoint } from './audit-checkpoint.ts';
+import { chainHash } from './audit-entry.ts';
 
 /** The first entry that breaks the hash chain, and why. */
 export interface AuditBreak {
@@ -12,7 +15,7 @@ export interface AuditBreak {
   readonly reason: string;
 }
 
-export interface AuditCheck {
+interface AuditCheck {
   /** Number of entries verified, starting at `first`. Older entries were dropped by retention. */
   readonly entries: number;
   readonly first: number;
@@ -111,4 +114,23 @@ function checkEntry({ entry, hash, ...columns }: AuditRow, previous: string): st
   const hashed = JSON.parse(entry) as Readonly<Record<string, unknown>>;
   const other = Object.entries(columns).find(([name, value]) => hashed[name] !== value);
   return other === undefined ? undefined : `the column ${other[0]} was altered`;
+}
+
+const CHECK_INTERVAL_MS = 3_600_000;
+
+/** Verifies the audit chain at most once an hour and caches the result in Redis. */
+export async function refreshAuditIntegrity(stores: Stores, nowMs: number): Promise<void> {
+  const last = await loadAuditIntegrity(stores.redis);
+  if (last !== null && nowMs - Date.parse(last.proved_at) < CHECK_INTERVAL_MS) return;
+  const checked = await verifyAudit(stores, SYSTEM_ACTOR);
+  if (!checked.ok) return;
+  const { entries, broken } = checked.value;
+  const result: AuditIntegrity = { entries, proved_at: new Date(nowMs).toISOString(), broken };
+  await stores.redis.set(redisKeys.auditVerification, JSON.stringify(result));
+}
+
+/** Returns the cached result, or null before the first check. */
+export async function loadAuditIntegrity(redis: Redis): Promise<AuditIntegrity | null> {
+  const json = await redis.get(redisKeys.auditVerification);
+  return json === null ? null : auditIntegritySchema.parse(JSON.parse(json));
 }

@@ -1,5 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { newBlockSchema } from '../../../contracts/operations/blocks.ts';
+import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import type { BlockChange } from '../../../contracts/redis/source-block.ts';
 import { accept } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
@@ -11,23 +13,32 @@ import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listBlockedNetworks } from './list-blocks.ts';
 import { networkContains, isWideNetwork, parseNetwork, type Network } from './network.ts';
-import { operatorBlockEvent } from './operator-events.ts';
 
-export interface BlockedNetwork {
+/** Builds the security event for an operator's block or unblock, so that it appears next to the automatic ones. */
+export function operatorBlockEvent(
+  kind: 'operator-blocked' | 'operator-unblocked',
+  address: string,
+  device: string | null = null,
+  detail: Readonly<Record<string, number>> = {},
+): SecurityEvent {
+  return { id: randomUUID(), at_ms: Date.now(), kind, device, address, code: null, actor: 'operator', detail };
+}
+
+interface BlockedNetwork {
   readonly network: string;
   readonly reason: string | null;
   /** Null for an indefinite block. */
   readonly expires_at: string | null;
 }
 
-export interface UnblockedNetwork {
+interface UnblockedNetwork {
   readonly network: string;
   /** Number of automatic blocks within the network that were lifted. */
   readonly ended: number;
 }
 
 /** A validated request to block a network. */
-export interface ParsedBlock {
+interface ParsedBlock {
   readonly network: Network;
   readonly reason: string | null;
   /** Duration in seconds; null blocks indefinitely. */

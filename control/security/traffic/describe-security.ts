@@ -4,7 +4,7 @@ import { accept } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadClientBlocks, formatAddressSql } from './list-blocks.ts';
+import { loadClientBlocks, formatAddressSql } from './block-client.ts';
 
 const HOURS = 24;
 const HOUR_MS = 3_600_000;

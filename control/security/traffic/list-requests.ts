@@ -1,19 +1,21 @@
 import { z } from 'zod';
-import type { LoggedRequest, RequestLogFilter } from '../../../contracts/api/security.ts';
 import type { PageOf } from '../../../contracts/api/common.ts';
+import type { LoggedRequest, RequestLogFilter } from '../../../contracts/api/security.ts';
 import { accept } from '../../../core/result.ts';
+import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import { parseBlockedNetwork } from '../blocks/block-network.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { formatAddressSql } from './list-blocks.ts';
+import { parseBlockedNetwork } from '../blocks/block-network.ts';
+import { formatAddressSql } from './block-client.ts';
 
 type Row = Omit<LoggedRequest, 'at'> & { readonly at_ms: number; readonly id: number };
 
 /** Pagination cursor: the time (Unix milliseconds) and id of a page's last row. */
 const cursorSchema = z.tuple([z.number(), z.int()]);
-export type RequestLogCursor = z.output<typeof cursorSchema>;
+type RequestLogCursor = z.output<typeof cursorSchema>;
 
 /** Lists logged API requests, newest first. */
 export async function listRequests(
@@ -32,7 +34,7 @@ export async function listRequests(
 }
 
 /** Validates the filter's address and converts it to canonical CIDR form. */
-export function parseRequestFilter(filter: RequestLogFilter): Outcome<RequestLogFilter> {
+function parseRequestFilter(filter: RequestLogFilter): Outcome<RequestLogFilter> {
   if (filter.address === undefined) return accept(filter);
   const network = parseBlockedNetwork(filter.address);
   if (network.ok) return accept({ ...filter, address: network.value.text });
@@ -41,7 +43,7 @@ export function parseRequestFilter(filter: RequestLogFilter): Outcome<RequestLog
 }
 
 /** Adds only the conditions that are set, so that PostgreSQL can use the matching index. */
-export async function loadRequests(
+async function loadRequests(
   { database }: DatabaseStore,
   { address, who, route, country, only, from, to }: RequestLogFilter,
   cursor: RequestLogCursor | undefined,
@@ -72,6 +74,51 @@ export async function loadRequests(
   return rows;
 }
 
-export function toLoggedRequest({ at_ms: atMs, id: _id, ...request }: Row): LoggedRequest {
+function toLoggedRequest({ at_ms: atMs, id: _id, ...request }: Row): LoggedRequest {
   return { at: new Date(atMs).toISOString(), ...request };
+}
+
+const BATCH_SIZE = 2000;
+const MAX_ROWS = 100_000;
+const COLUMNS = [
+  'at',
+  'address',
+  'country',
+  'city',
+  'who',
+  'method',
+  'route',
+  'probe',
+  'status',
+  'times',
+  'tried',
+] as const satisfies readonly (keyof LoggedRequest)[];
+
+/** Streams the request log as CSV in batches, and audits the export. */
+export async function exportRequests(
+  stores: DatabaseStore,
+  actor: Actor,
+  filter: RequestLogFilter,
+): Promise<Outcome<AsyncGenerator<string>>> {
+  const parsed = parseRequestFilter(filter);
+  if (!parsed.ok) return parsed;
+  const audited = await changeWithAudit(stores.database, actor, 'admin', () => {
+    const after = Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== undefined));
+    const event = { action: 'request.export', subject: 'request:*', before: null, after } as const;
+    return Promise.resolve(accept({ result: null, audit: [event] }));
+  });
+  return audited.ok ? accept(writeCsv(stores, parsed.value)) : audited;
+}
+
+async function* writeCsv(stores: DatabaseStore, filter: RequestLogFilter): AsyncGenerator<string> {
+  yield `${formatCsvLine(COLUMNS)}\r\n`;
+  let cursor: RequestLogCursor | undefined;
+  for (let written = 0; written < MAX_ROWS; written += BATCH_SIZE) {
+    const rows = await loadRequests(stores, filter, cursor, BATCH_SIZE);
+    const lines = rows.map(toLoggedRequest).map((request) => formatCsvLine(COLUMNS.map((column) => request[column])));
+    yield lines.map((line) => `${line}\r\n`).join('');
+    const last = rows.at(-1);
+    if (last === undefined || rows.length < BATCH_SIZE) return;
+    cursor = [last.at_ms, last.id];
+  }
 }

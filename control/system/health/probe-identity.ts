@@ -8,8 +8,8 @@ import type { AccountStores } from '../../identity/accounts/stored-account.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
 import { changeRegistry } from '../../change-registry.ts';
-import { generateApiKey } from '../../fleet/credentials/api-key-registration.ts';
-import { parseKeyBytes } from '../../fleet/credentials/key-registration.ts';
+import { generateApiKey } from '../../fleet/credentials/write-api-keys.ts';
+import { parseKeyBytes } from '../../fleet/credentials/write-keys.ts';
 
 /** Credentials of the probe device, with which the platform tests its own pipeline. */
 export interface ProbeIdentity {

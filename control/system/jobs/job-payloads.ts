@@ -1,4 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { z } from 'zod';
+import { jobKindSchema } from '../../../contracts/api/jobs.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -6,7 +8,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 const TTL_S = 86_400;
 
 const PAYLOAD_KINDS = ['input', 'result', 'plan'] as const;
-export type JobPayloadKind = (typeof PAYLOAD_KINDS)[number];
+type JobPayloadKind = (typeof PAYLOAD_KINDS)[number];
 
 /**
  * Stores the input, plan and result of each job, encrypted and for one day. They are kept out of the queue, whose data
@@ -56,3 +58,14 @@ export class JobPayloadStore {
 }
 
 const sealContext = (kind: JobPayloadKind, job: string) => ({ table: 'jobs', column: kind, row: job });
+
+/** The data that the queue stores for a job: its kind, subject and owner. */
+export const jobDataSchema = z.object({
+  kind: jobKindSchema,
+  about: z.string(),
+  /** `operator:<handle>` or `token:<id>`. The owner's permissions are looked up when the job runs. */
+  by: z.templateLiteral([z.enum(['operator', 'token']), ':', z.string()]),
+  /** True once a user has requested that the job stop. */
+  stopped: z.boolean().default(false),
+});
+export type JobData = z.infer<typeof jobDataSchema>;

@@ -10,8 +10,7 @@ import { accept } from '../../../core/result.ts';
 import type { Job as QueuedJob, JobsOptions, Queue } from '../../../platform/jobs/job-queues.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { jobDataSchema, type JobData } from './job-data.ts';
-import type { JobPayloadStore } from './job-payloads.ts';
+import { jobDataSchema, type JobData, type JobPayloadStore } from './job-payloads.ts';
 
 /** Limit of unfinished jobs per user or API token. */
 const MAX_JOBS_PER_ACTOR = 5;

@@ -1,23 +1,119 @@
+import type { Pool } from 'pg';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { CoverageReport } from '../../../contracts/api/coverage.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { QUARTER_HOUR_S } from '../../../contracts/redis/ingest-counts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
 import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/time/local-steps.ts';
-import type { Actor } from '../../actor.ts';
+import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
+import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { type Outcome, rejectField } from '../../outcome.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
-import { countAlerts, type AlertBucket } from './alert-statistics.ts';
-import { loadCurrentStatistics } from './current-statistics.ts';
-import { loadIntake, type IntakeBucket } from './intake-statistics.ts';
+import { countAlerts, type AlertBucket, COUNTED_ALERTS, scopeParams, countAlertsByZone } from './alert-statistics.ts';
 import { findAnnotations } from './annotations.ts';
-import { countRejections, type RejectionBucket } from './rejection-statistics.ts';
+import { loadIntake, type IntakeBucket } from './intake-statistics.ts';
+import { countRejections, type RejectionBucket, countRejectionsByDevice } from './rejection-statistics.ts';
 import { resolveStatisticsScope, type StatisticsScope } from './statistics-scope.ts';
-import { loadNotificationDelays, NO_NOTIFICATION_DELAYS } from './notification-delays.ts';
-import { availabilityOf, loadZoneStatistics } from './zone-statistics.ts';
+
+type ZoneStatistics = Statistics['zones'][number];
+
+const MAX_ZONES = 500;
+
+/**
+ * Returns the totals of each zone in the scope, plus a row for devices outside all zones if the scope is unfiltered.
+ */
+async function loadZoneStatistics(
+  database: Pool,
+  membership: ZoneMembershipCache,
+  scope: StatisticsScope,
+  intake: readonly IntakeBucket[],
+): Promise<readonly ZoneStatistics[]> {
+  if (scope.device !== undefined) return [];
+  const { rows: zones } = await database.query<NamedRef>(
+    `SELECT id, name FROM zones WHERE $1::text[] IS NULL OR id = ANY($1) ORDER BY name, id LIMIT ${MAX_ZONES}`,
+    [scope.zones],
+  );
+  const alerts = await countAlertsByZone(database, scope);
+  const refused = await countRejectionsByDevice(database, scope);
+  const devices = new Map<string | null, { count: number; refused: number }>();
+  for (const [device, deviceZones] of await membership.read()) {
+    for (const zone of deviceZones.length === 0 ? [null] : deviceZones) {
+      const known = devices.get(zone) ?? { count: 0, refused: 0 };
+      devices.set(zone, { count: known.count + 1, refused: known.refused + (refused.get(device) ?? 0) });
+    }
+  }
+  const shown: readonly (NamedRef | null)[] = scope.zones === null && devices.has(null) ? [...zones, null] : zones;
+  return shown.map((zone) => {
+    const id = zone?.id ?? null;
+    const { count = 0, refused: rejected = 0 } = devices.get(id) ?? {};
+    const own = intake.filter((step) => (id === null ? step.zones.length === 0 : step.zones.includes(id)));
+    return {
+      zone,
+      devices: count,
+      availability: availabilityOf(own),
+      alerts: alerts.get(id) ?? 0,
+      refused: rejected,
+    };
+  });
+}
+
+/** Returns uptime from 0 to 1, or null if there were no devices. */
+function availabilityOf(intake: readonly Pick<IntakeBucket, 'devices' | 'heard'>[]): number | null {
+  const devices = intake.reduce((sum, step) => sum + step.devices, 0);
+  return devices === 0 ? null : intake.reduce((sum, step) => sum + step.heard, 0) / devices;
+}
+
+/** More points would be indistinguishable on a chart. */
+const MAX_ALERTS = 500;
+
+const NO_NOTIFICATION_DELAYS: Statistics['told'] = { median_s: null, slowest_s: null, alerts: [] };
+
+/** Loads the median notification delay of each recent alert. */
+async function loadNotificationDelays(database: Pool, scope: StatisticsScope): Promise<Statistics['told']> {
+  const { rows } = await database.query<{ at: Date; half_s: number }>(
+    `SELECT a.raised_at AS at, told.half_s
+     FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${COUNTED_ALERTS} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
+     CROSS JOIN LATERAL (
+       SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY greatest(0, date_part('epoch', d.done_at - d.created_at))) AS half_s
+       FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'delivered') told
+     WHERE told.half_s IS NOT NULL ORDER BY a.raised_at`,
+    scopeParams(scope),
+  );
+  const medians = rows.map(({ half_s: halfS }) => halfS).sort((a, b) => a - b);
+  return {
+    median_s: medians[Math.floor((medians.length - 1) / 2)] ?? null,
+    slowest_s: medians.at(-1) ?? null,
+    alerts: rows.map(({ at, half_s: halfS }) => ({ at: at.toISOString(), half_s: halfS })),
+  };
+}
+
+const SECOND_US = 1e6;
+
+/** Returns the current device counts and the recent message and reading rates of the online devices. */
+async function loadCurrentStatistics(
+  { database, contacts }: DeviceStores,
+  { zones, device }: Pick<StatisticsScope, 'zones' | 'device'>,
+): Promise<Statistics['now']> {
+  const fleet = await contacts.read();
+  const { rows } = await database.query<{ devices: number; online: readonly string[] }>(
+    `SELECT count(*)::int AS devices, coalesce(array_agg(d.id) FILTER (WHERE NOT d.disabled AND d.id = ANY($3::text[])), '{}') AS online
+     FROM devices d WHERE d.retired_at IS NULL AND ($2::text IS NULL OR d.id = $2) AND ${deviceVisibleSql('$1')}`,
+    [zones, device ?? null, [...fleet.online, ...fleet.late]],
+  );
+  const { devices, online } = rows[0] ?? { devices: 0, online: [] };
+  let [packsPerS, readingsPerS] = [0, 0];
+  for (const id of online) {
+    const contact = fleet.find(id);
+    if (contact?.periodUs === undefined) continue;
+    const own = SECOND_US / Math.max(1, contact.periodUs);
+    packsPerS += own;
+    readingsPerS += (own * contact.readings) / contact.packs;
+  }
+  return { devices, online: online.length, readings_per_s: readingsPerS, packs_per_s: packsPerS };
+}
 
 export interface StatisticsStores extends DeviceStores {
   readonly coverage: CoverageService;

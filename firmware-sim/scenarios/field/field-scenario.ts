@@ -4,12 +4,60 @@ import { shakingAt, type SensorSite } from '../../ground-motion/shaking.ts';
 import type { Vector } from '../../pack.ts';
 import { uniformBetweenAt, uniformAt } from '../../random.ts';
 import type { Scenario } from '../scenario.ts';
-import { createBrokenSensor } from './broken-sensor.ts';
-import { scaleVector, sumVectors, type Disturbance } from './disturbance.ts';
+import {
+  scaleVector,
+  sumVectors,
+  type Disturbance,
+  ZERO_VECTOR,
+  createBandNoise,
+  burstEnvelope,
+} from './disturbance.ts';
 import { sybilSites } from './sybil-sites.ts';
 import { createTeleseism } from './teleseism.ts';
 import { createThunderstorm } from './thunderstorm.ts';
-import { createTraffic } from './traffic.ts';
+
+const TRUCK_MS2 = 0.05;
+const PASSING_S = 8;
+const TRUCK_SALT = 41;
+
+/** Trucks passing at random times, each of which shakes only one device. */
+function createTraffic(seed: number, startUs: number, durationS: number, trucks: number, sites: number): Disturbance {
+  const passing = Array.from({ length: trucks }, (_, number) => ({
+    site: Math.floor(uniformBetweenAt(0, sites, seed, TRUCK_SALT, number, 1)),
+    atUs: startUs + uniformBetweenAt(0, durationS, seed, TRUCK_SALT, number, 2) * 1e6,
+    rumble: createBandNoise(4, 12, seed, TRUCK_SALT, number),
+  }));
+  return {
+    accelerationAt: (site, timeUs) => {
+      const truck = passing.find(
+        ({ site: index, atUs }) => index === site.index && timeUs >= atUs && timeUs < atUs + 3e7,
+      );
+      if (truck === undefined) return ZERO_VECTOR;
+      const elapsedS = (timeUs - truck.atUs) / 1e6;
+      return scaleVector(truck.rumble(elapsedS), TRUCK_MS2 * burstEnvelope(elapsedS, PASSING_S));
+    },
+  };
+}
+
+const MAX_JUMP_MS2 = 3;
+/** Range of glitch amplitudes, in orders of magnitude below the maximum. */
+const DECADES = 1.7;
+/** Duration of one glitch, in microseconds. */
+const STUCK_US = 700_000;
+const JUMP_PROBABILITY = 0.1;
+
+/** Simulates a loose contact: one sensor's output occasionally jumps by a random amount. */
+function createBrokenSensor(seed: number, index: number): Disturbance {
+  return {
+    accelerationAt: (site, timeUs) => {
+      if (site.index !== index) return ZERO_VECTOR;
+      const slot = Math.floor(timeUs / STUCK_US);
+      if (uniformAt(seed, index, slot, 1) >= JUMP_PROBABILITY) return ZERO_VECTOR;
+      const jumpMs2 = MAX_JUMP_MS2 * 10 ** (-DECADES * uniformAt(seed, index, slot, 2));
+      return uniformAt(seed, index, slot, 3) < 0.5 ? [jumpMs2, jumpMs2, -jumpMs2] : [-jumpMs2, 0, jumpMs2];
+    },
+  };
+}
 
 /** The imperfections of one sensor. */
 export interface SensorModel {

@@ -11,7 +11,7 @@ import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
-import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { startPrivateIngest } from '../load/private-ingest.ts';

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { distanceM } from '../../../core/geo/position.ts';
 import { readRecording } from '../../../firmware-sim/replay/recording.ts';
 import { Registry } from '../../../tests/support/registry.ts';
-import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';

@@ -1,13 +1,34 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { median } from '../median.ts';
+import { measureRules } from '../rules/measure-rules.ts';
 import { costRatioOf, type ScalingCurve } from './curve.ts';
 import { formatCost, formatCount } from './draw-chart.ts';
 import { measureDeviceScaling } from './grow-devices.ts';
 import { measureHistoryScaling } from './grow-history.ts';
-import { measureRuleScaling } from './grow-rules.ts';
 import { measureSubscriberScaling } from './grow-subscribers.ts';
 import { writeGrowthDocs } from './write-growth-docs.ts';
+
+const RULES = [10, 100, 1000] as const;
+/** Rule counts are measured in interleaved rounds, because a shared machine's speed varies. */
+const ROUNDS = 3;
+
+function measureRuleScaling({ stop }: BenchContext): ScalingCurve {
+  const costs = new Map(RULES.map((rules): [number, number[]] => [rules, []]));
+  for (const rules of RULES) measureRules(rules);
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const [rules, found] of costs) {
+      stop.throwIfAborted();
+      found.push(measureRules(rules).perReadingUs);
+    }
+  }
+  return {
+    ...{ name: 'rules', costOf: 'checking a reading', by: 'rules', unit: 'µs' },
+    points: [...costs].map(([count, found]) => ({ count, cost: median(found) })),
+    problems: [],
+  };
+}
 
 const MAX_ROWS = 10_000_000;
 /** Allowed cost ratio at the largest scale, with margin for cache misses and machine noise. */

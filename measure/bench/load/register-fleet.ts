@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';

@@ -1,6 +1,10 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
+import { z } from 'zod';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
@@ -10,16 +14,70 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
-import { WebhookCounter } from './webhook-counter.ts';
+
+const postSchema = z.object({ data: z.object({ alert: z.object({ began_at: z.string() }) }) });
+
+/** A webhook receiver that counts notifications by id and records their arrival times. */
+class WebhookCounter implements AsyncDisposable {
+  readonly #times = new Map<string, { readonly text: string; readonly atMs: number }>();
+  #doubled = 0;
+  #port = 0;
+  readonly #server = createServer((request, response) => {
+    const chunks: Buffer[] = [];
+    request.on('data', (chunk: Buffer) => chunks.push(chunk));
+    request.on('end', () => {
+      response.writeHead(204).end();
+      const id = String(request.headers['webhook-id']);
+      if (this.#times.has(id)) this.#doubled += 1;
+      else
+        this.#times.set(id, {
+          text: Buffer.concat(chunks).toString(),
+          atMs: performance.timeOrigin + performance.now(),
+        });
+    });
+  });
+
+  get url(): string {
+    return `http://127.0.0.1:${this.#port}`;
+  }
+
+  get messages(): number {
+    return this.#times.size;
+  }
+
+  get doubled(): number {
+    return this.#doubled;
+  }
+
+  /** Milliseconds from each alert's start to its notification, sorted ascending. */
+  latencies(): readonly number[] {
+    const latencies = [...this.#times.values()].map(
+      ({ text, atMs }) => atMs - Date.parse(postSchema.parse(JSON.parse(text)).data.alert.began_at),
+    );
+    return latencies.sort((a, b) => a - b);
+  }
+
+  async start(): Promise<this> {
+    this.#server.listen(0, '127.0.0.1');
+    await once(this.#server, 'listening');
+    this.#port = (this.#server.address() as AddressInfo).port;
+    return this;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#server.closeAllConnections();
+    await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+  }
+}
 
 export interface NotifyOptions {
   readonly alerts: number;

@@ -1,8 +1,15 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { gunzipSync } from 'node:zlib';
+import { Client } from 'undici';
+import type { PublicPage } from '../../../contracts/api/public.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { quorumRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
+import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
@@ -10,9 +17,121 @@ import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startPrivateService } from '../../bench/private-service.ts';
 import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
-import { raiseEarthquake } from './earthquake-source.ts';
-import { listPageFiles } from './page-files.ts';
-import { Viewer, type ViewerTally } from './viewer.ts';
+
+const POLL_MS = 2000;
+const TIMEOUT_MS = 10_000;
+/** One address for all viewers, as named by a trusted proxy: loopback is exempt from limits. */
+const HEADERS = { 'x-forwarded-for': '203.0.113.7', 'accept-encoding': 'gzip' };
+
+interface ViewerTally {
+  requests: number;
+  failed: number;
+  readonly pollMs: number[];
+}
+
+/** A browser on its own connection: loads the page's files, then polls as the page does. */
+class Viewer {
+  /** Monotonic time at which each earthquake was first shown as active. */
+  readonly sawAtMs = new Map<string, number>();
+  readonly #client: Client;
+  readonly #tally: ViewerTally;
+  #etag = '';
+
+  constructor(origin: string, tally: ViewerTally) {
+    this.#client = new Client(origin, { headersTimeout: TIMEOUT_MS, bodyTimeout: TIMEOUT_MS });
+    this.#tally = tally;
+  }
+
+  async run(files: readonly string[], signal: AbortSignal): Promise<void> {
+    for (const path of files) await this.#get(path);
+    while (!signal.aborted) {
+      await this.#poll();
+      await delay(POLL_MS);
+    }
+    await this.#client.close();
+  }
+
+  async #poll(): Promise<void> {
+    const startedMs = performance.now();
+    const response = await this.#get('/v1/public', { 'if-none-match': this.#etag });
+    this.#tally.pollMs.push(performance.now() - startedMs);
+    if (response?.status !== 200) return;
+    this.#etag = response.etag;
+    const { alerts } = JSON.parse(gunzipSync(response.body).toString()) as PublicPage;
+    for (const { id, state } of alerts) {
+      if (state === 'active' && !this.sawAtMs.has(id)) this.sawAtMs.set(id, performance.now());
+    }
+  }
+
+  async #get(path: string, headers: Readonly<Record<string, string>> = {}) {
+    const tally = this.#tally;
+    tally.requests += 1;
+    try {
+      const response = await this.#client.request({ method: 'GET', path, headers: { ...HEADERS, ...headers } });
+      const body = await response.body.arrayBuffer();
+      if (response.statusCode >= 400) tally.failed += 1;
+      return { status: response.statusCode, etag: String(response.headers['etag']), body };
+    } catch {
+      tally.failed += 1;
+      return undefined;
+    }
+  }
+}
+
+const ASSETS = 'dist/site/assets';
+const STATIC_IMPORT = /(?:from|import)\s*["']\.\/([\w.-]+)["']/g;
+/** Southern Mexico. */
+const TILES = ['/map/4/3/6.pbf', '/map/4/3/7.pbf', '/map/4/4/6.pbf', '/map/4/4/7.pbf'];
+
+/** The paths that a browser with an empty cache requests for a page. */
+function listPageFiles(page: 'public' | 'embed'): readonly string[] {
+  const entry =
+    page === 'public'
+      ? /^(index|flag|chevron|public|map-view|maplibre-gl-worker)-/
+      : /^(index|flag|embed-page)-|^public-.*css$/;
+  const files = new Set(readdirSync(ASSETS).filter((name) => entry.test(name) && !name.endsWith('.gz')));
+  for (const file of files) {
+    for (const [, imported = ''] of readFileSync(join(ASSETS, file), 'utf8').matchAll(STATIC_IMPORT))
+      files.add(imported);
+  }
+  const extras = page === 'public' ? ['/app.webmanifest', '/favicon.ico', ...TILES] : [];
+  return [`/${page}`, '/load-failure.js', ...[...files].map((file) => `/assets/${file}`), ...extras];
+}
+
+const RULE = quorumRuleSchema.parse({
+  ...{
+    kind: 'quorum',
+    id: 'earthquake',
+    version: 1,
+    headline: 'Earthquake',
+    severity: 'Severe',
+    triggers: ['shaking'],
+  },
+  ...{ k: 4, within_m: 40_000, window_s: 1, wave: { fast_m_s: 6000, slow_m_s: 3500 } },
+});
+/** Near Puebla: the many towns around it make the response large. */
+const EPICENTRE = { lat: 18.9, lon: -98.6 };
+
+/** Writes an earthquake and its rule to Redis as a worker does, and returns the alert id. */
+async function raiseEarthquake(redis: Redis): Promise<string> {
+  await redis.hset(redisKeys.rules, RULE.id, JSON.stringify(RULE));
+  const nowMs = Date.now();
+  const origin = { ...EPICENTRE, depth_m: 10_000, time_us: nowMs * 1000, error_m: 2000 };
+  const raised = await new AlertLog(redis).append(
+    {
+      cause: { entryMs: nowMs, entrySeq: 0, index: 0 },
+      transition: {
+        ...{ rule: RULE.id, rule_kind: RULE.kind, headline: RULE.headline, severity: RULE.severity, status: 'Actual' },
+        ...{ subject: `${nowMs}-0`, kind: 'raised', actor: 'detection', at_us: origin.time_us, position: EPICENTRE },
+        zones: [],
+        evidence: { rule_version: 1, limit: 4, measure: 4, origin, readings: [] },
+      },
+    },
+    { lease: 'operator', token: 0 },
+  );
+  if (raised === undefined) throw new Error('the earthquake was not raised');
+  return raised.alert_id;
+}
 
 interface PublicPageOptions {
   readonly viewers: number;

@@ -17,13 +17,11 @@ import {
   type AlertDetails,
 } from '../../../contracts/api/alerts.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import type { CapSender } from '../../../control/alerting/alerts/alert-cap.ts';
+import { type CapSender, loadAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
-import { countAlertDays } from '../../../control/alerting/alerts/count-alert-days.ts';
+import { countAlertDays, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
-import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
-import { loadAlertCap } from '../../../control/alerting/alerts/load-cap.ts';
 import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Outcome } from '../../../control/outcome.ts';

@@ -15,7 +15,7 @@ import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/c
 import type { RegistryWrite } from '../../../control/change-registry.ts';
 import { correctMetricUnit, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { describeDevice } from '../../../control/fleet/devices/describe-device.ts';
-import { retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
+import { retireDevice } from '../../../control/fleet/devices/change-device.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';

@@ -7,11 +7,9 @@ import {
 import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { RegistryWrite } from '../../../control/change-registry.ts';
-import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
-import { addDevice } from '../../../control/fleet/devices/add-device.ts';
-import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { addPendingDevice, addDevice } from '../../../control/fleet/devices/add-device.ts';
+import { updateDevice, disableDevice, enableDevice } from '../../../control/fleet/devices/change-device.ts';
 import { describeDevice, type DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
-import { disableDevice, enableDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { Operations } from '../http/operation.ts';

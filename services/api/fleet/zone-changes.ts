@@ -8,8 +8,7 @@ import {
 import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
-import { importZoneFile } from '../../../control/fleet/zones/import-zone-file.ts';
-import { importZones } from '../../../control/fleet/zones/import-zones.ts';
+import { importZoneFile, importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { accept } from '../../../core/result.ts';

@@ -1,10 +1,76 @@
 import helmet from '@fastify/helmet';
-import Fastify, { type FastifyError, type FastifyInstance } from 'fastify';
+import Fastify, { type FastifyError, type FastifyInstance, type FastifySchemaCompiler } from 'fastify';
+import type { z } from 'zod';
+import { parseInput, rejectWith, type OperationError } from '../../../control/outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { handleConditionalGet } from './not-modified.ts';
-import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
-import { InvalidInput, serializeByZod, validateByZod } from './validation.ts';
 import { denyUndeclaredRoutes } from './access.ts';
+import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
+import { withContentHash } from './versions.ts';
+
+/** A request that fails schema validation; the error handler sends the response. */
+class InvalidInput extends Error {
+  readonly reason: OperationError;
+  readonly part: string;
+
+  constructor(reason: OperationError, part: string) {
+    super(reason.detail);
+    this.reason = reason;
+    this.part = part;
+  }
+}
+
+/** Returns the JSON pointer of the first string that contains NUL, which PostgreSQL cannot store. */
+function findNulCharacter(input: unknown): string | undefined {
+  if (typeof input === 'string') return input.includes('\0') ? '' : undefined;
+  if (typeof input !== 'object' || input === null) return undefined;
+  for (const [name, value] of Object.entries(input)) {
+    const below = findNulCharacter(name) === undefined ? findNulCharacter(value) : '';
+    if (below !== undefined) return `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}${below}`;
+  }
+  return undefined;
+}
+
+/** Validates a request part with zod and locates errors by JSON pointer. */
+const validateByZod: FastifySchemaCompiler<z.ZodType> =
+  ({ schema, httpPart = 'body' }) =>
+  (input: unknown) => {
+    const pointer = findNulCharacter(input);
+    if (pointer !== undefined) {
+      const detail = 'must not contain a NUL character';
+      const { error } = rejectWith('schema-invalid', `${pointer.slice(1)} ${detail}`, [{ pointer, detail }]);
+      return { error: new InvalidInput(error, httpPart) };
+    }
+    const parsed = parseInput(schema, input ?? (httpPart === 'body' ? undefined : {}));
+    return parsed.ok ? { value: parsed.value } : { error: new InvalidInput(parsed.error, httpPart) };
+  };
+
+/** Responses are validated too, so that undocumented fields are never sent. */
+const serializeByZod =
+  ({ schema }: { schema: unknown }) =>
+  (data: unknown): string =>
+    JSON.stringify((schema as z.ZodType).parse(data));
+
+/** Handles conditional GET (RFC 9110, section 13.1.2) and the default cache policy, so that a route only sets its `ETag`. */
+function handleConditionalGet(server: FastifyInstance): void {
+  server.addHook('onSend', (request, reply, payload, done) => {
+    if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'private, no-cache');
+    const routeTag = reply.getHeader('etag');
+    if (typeof routeTag !== 'string') return done(null, payload);
+    const tag = typeof payload === 'string' ? withContentHash(routeTag, payload) : routeTag;
+    void reply.header('etag', tag);
+    const ifNoneMatch = request.headers['if-none-match'];
+    const isCacheable = request.method === 'GET' && reply.statusCode === 200;
+    if (!isCacheable || ifNoneMatch === undefined || !matchesTag(ifNoneMatch, tag)) return done(null, payload);
+    void reply.status(304).removeHeader('content-length').removeHeader('content-type');
+    done(null, '');
+  });
+}
+
+const matchesTag = (ifNoneMatch: string, tag: string): boolean =>
+  ifNoneMatch.trim() === '*' || ifNoneMatch.split(',').some((each) => opaque(each) === opaque(tag));
+
+/** Strips `W/` for weak ETag comparison. */
+const opaque = (tag: string): string => tag.trim().replace(/^W\//, '');
 
 const MAX_BODY_BYTES = 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 30_000;

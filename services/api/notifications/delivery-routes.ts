@@ -13,8 +13,7 @@ import {
   removePushTarget,
 } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { findDelivery, listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
-import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { findDelivery, listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
 import type { Operations } from '../http/operation.ts';
 
 const TAG = 'Notifications';

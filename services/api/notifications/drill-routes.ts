@@ -9,7 +9,7 @@ import {
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';
+import { confirmDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { findDrill, listDrills } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';

@@ -1,13 +1,48 @@
 import type { FastifyRequest } from 'fastify';
-import type { Stores } from '../../../control/stores.ts';
+import { z } from 'zod';
+import { recoverySchema, channelTestSchema } from '../../../contracts/api/notifications.ts';
+import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
+import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import type { Operations } from '../http/operation.ts';
+import type { Stores } from '../../../control/stores.ts';
 import { IdempotencyStore } from '../http/idempotency.ts';
-import { addAccountEmailRoutes } from './account-email-routes.ts';
+import type { Operations } from '../http/operation.ts';
 import { addChannelRoutes } from './channel-routes.ts';
 import { addDeliveryRoutes } from './delivery-routes.ts';
 import { addDrillRoutes } from './drill-routes.ts';
 import { addRouteRoutes } from './route-routes.ts';
+
+const TAG = 'Accounts';
+
+function addAccountEmailRoutes(operations: Operations, stores: AccountStores): void {
+  operations.add({
+    method: 'POST',
+    path: '/v1/accounts/:handle/invitation',
+    summary: 'Email a one-time sign-in link to a user',
+    tag: TAG,
+    needs: 'admin',
+    scope: 'zone',
+    params: z.object({ handle: z.string().max(64) }),
+    reply: channelTestSchema,
+    status: 202,
+    handle: async ({ actor }, { params: { handle } }) => await sendInvitationEmail(stores, actor, handle),
+  });
+
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/recoveries',
+    summary: 'Request a password reset email; the response is the same for every address',
+    tag: 'Sessions',
+    body: recoverySchema,
+    reply: z.null(),
+    status: 204,
+    handle: ({ body }) => {
+      // Not awaited: the response time would reveal whether the account exists.
+      void sendPasswordResetEmail(stores, body.email).catch(() => undefined);
+      return Promise.resolve({ ok: true, value: null });
+    },
+  });
+}
 
 /** Registers the endpoints for channels, notification routes, deliveries, drills and account emails. */
 export function addNotificationRoutes(

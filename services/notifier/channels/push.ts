@@ -5,7 +5,6 @@ import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { writePushBody, type PushBody } from './push-body.ts';
-import { PushOutages } from './push-outages.ts';
 import {
   HUMAN_CHANNEL_TRAITS,
   type ChannelOf,
@@ -13,6 +12,25 @@ import {
   type ChannelTypeDefinition,
   type ChannelTypeSender,
 } from './type-definition.ts';
+
+/** Fewer failures may just be one person's stale subscriptions rather than an outage. */
+const MIN_FAILED_SUBSCRIPTIONS = 3;
+
+/** Detects an outage of a push channel, which spans several push services: all those in use must be failing. */
+class PushOutages {
+  /** For each origin, the subscriptions that have failed since its last success. */
+  readonly #failed = new Map<string, Set<string>>();
+
+  record(origin: string, subscription: string, isDelivered: boolean): void {
+    const failed = isDelivered ? new Set<string>() : (this.#failed.get(origin) ?? new Set()).add(subscription);
+    this.#failed.set(origin, failed);
+  }
+
+  get isTotal(): boolean {
+    const counts = [...this.#failed.values()].map(({ size }) => size);
+    return !counts.includes(0) && counts.reduce((sum, count) => sum + count, 0) >= MIN_FAILED_SUBSCRIPTIONS;
+  }
+}
 
 /** How long a push service keeps a message for a device that is offline. */
 const TTL_S = 3600;

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { loadClockSkewSummary } from '../../../control/fleet/devices/clock-skew.ts';
+import { loadClockSkewSummary } from '../../../control/fleet/devices/device-clock.ts';
 
 /** Counts the devices whose clocks are off by enough to need an operator's attention. */
 export class ClocksWatch {

@@ -9,7 +9,7 @@ import type {
   ZoneRecord,
 } from '../../../contracts/redis/registry.ts';
 import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensions.ts';
-import { SELECT_NAMED_PLACES } from '../../../control/alerting/places/named-places.ts';
+import { SELECT_NAMED_PLACES } from '../../../control/alerting/places/list-places.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {

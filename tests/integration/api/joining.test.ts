@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { addAccount } from '../../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../../control/identity/accounts/register-account.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { addPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
-import type { JobData } from '../../../control/system/jobs/job-data.ts';
+import { type JobData, JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS, JobService } from '../../../control/system/jobs/job-service.ts';
-import { JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { beginSecondFactor } from '../../../control/identity/second-factor/change-second-factor.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { checkChannels } from '../../../cli/system/doctor/channels-check.ts';
+import { checkChannels } from '../../../cli/system/doctor/health-check.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { sendInvitationEmail } from '../../../control/identity/accounts/account-email.ts';

@@ -3,9 +3,13 @@ import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
 import { deviceChangeSchema, newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
 import { addDevice, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
-import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import {
+  updateDevice,
+  disableDevice,
+  enableDevice,
+  retireDevice,
+} from '../../../control/fleet/devices/change-device.ts';
 import { findDeviceRecord, listDevices } from '../../../control/fleet/devices/device-directory.ts';
-import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';

@@ -12,7 +12,7 @@ import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
-import { addAccount } from '../../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
@@ -23,7 +23,7 @@ import {
   addInvitation,
   withdrawInvitation,
   type AddedInvitation,
-} from '../../../control/identity/invitations/change-invitations.ts';
+} from '../../../control/identity/invitations/invitations.ts';
 import {
   beginSecondFactor,
   disableSecondFactor,
@@ -34,11 +34,11 @@ import { resealSecrets } from '../../../control/security/secrets/reseal.ts';
 import { changeOwnEmail, confirmOwnEmail } from '../../../control/identity/accounts/change-own-email.ts';
 import { findOwnAccount } from '../../../control/identity/accounts/stored-account.ts';
 import { makeEmailCode } from '../../../control/identity/sessions/session-secrets.ts';
-import { linkOwnIdentity, unlinkOwnIdentity } from '../../../control/identity/sso/link-identity.ts';
+import { linkOwnIdentity, unlinkOwnIdentity } from '../../../control/identity/sso/stored-identity.ts';
 import { signInByIdentity } from '../../../control/identity/sso/sign-in-by-identity.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
-import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
+import { addPendingDevice, addDevice, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import {
@@ -49,9 +49,8 @@ import {
 } from '../../../control/notifications/channels/change-channels.ts';
 import { addPushTarget, removePushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
-import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
-import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';
-import { createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
+import { resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
+import { confirmDrillReceipt, createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { openProbeIdentity } from '../../../control/system/health/probe-identity.ts';
@@ -67,18 +66,21 @@ import {
 } from '../../../control/security/blocks/block-network.ts';
 import { auditDeviceExport } from '../../../control/fleet/device-files/export-devices.ts';
 import { writeImportBatch } from '../../../control/fleet/device-files/write-imported.ts';
-import { addDevice, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
-import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import {
+  updateDevice,
+  disableDevice,
+  enableDevice,
+  retireDevice,
+} from '../../../control/fleet/devices/change-device.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
-import { disableDevice, enableDevice, retireDevice } from '../../../control/fleet/devices/set-device-status.ts';
 import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { blockClient, liftAutomaticBlocks, unblockClient } from '../../../control/security/traffic/block-client.ts';
-import { endAccountSessions } from '../../../control/security/traffic/end-sessions-of.ts';
-import { exportRequests } from '../../../control/security/traffic/export-requests.ts';
+import { endAccountSessions } from '../../../control/security/traffic/open-sessions.ts';
+import { exportRequests } from '../../../control/security/traffic/list-requests.ts';
 import { recordSignInCountries } from '../../../control/security/traffic/record-countries.ts';
 import { blockAbusiveClients } from '../../../control/security/traffic/block-abusive-clients.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
@@ -89,8 +91,8 @@ import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { setRuleEnabled } from '../../../control/alerting/rules/set-rule-enabled.ts';
-import { endSessions } from '../../../control/identity/sessions/end-session.ts';
+import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
+import { endSessions } from '../../../control/identity/sessions/manage-sessions.ts';
 import { signInByCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import {

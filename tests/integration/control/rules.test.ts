@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
-import { listRules } from '../../../control/alerting/rules/list-rules.ts';
+import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';

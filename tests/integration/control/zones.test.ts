@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listAudit } from '../../../control/security/audit/list-audit.ts';
 import { importZones } from '../../../control/fleet/zones/import-zones.ts';
-import { listZones } from '../../../control/fleet/zones/list-zones.ts';
+import { listZones } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection, type ParsedZone } from '../../../core/geo/zone-collection.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../support/control.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';

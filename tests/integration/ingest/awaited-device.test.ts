@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
-import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
+import { addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
 import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import { confirmDrillReceipt } from '../../../control/notifications/drills/confirm-receipt.ts';
+import { confirmDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
 import { findDrill } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';

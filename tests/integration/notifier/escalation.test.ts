@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { acknowledgeAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
-import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';

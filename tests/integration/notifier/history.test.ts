@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';

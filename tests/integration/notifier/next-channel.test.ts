@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findChannel } from '../../../control/notifications/channels/list-channels.ts';
-import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
-import { resendDelivery } from '../../../control/notifications/deliveries/repeat-delivery.ts';
+import { listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';

@@ -5,7 +5,7 @@ import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { listDeliveries } from '../../../control/notifications/deliveries/list-deliveries.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { addPlace } from '../../../control/alerting/places/change-places.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';

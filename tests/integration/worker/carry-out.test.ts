@@ -15,7 +15,7 @@ import { newApiKey, newDeviceKey } from '../../support/registrations.ts';
 import { createCarryOut } from '../../support/registry-worker.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { TOKEN } from '../../support/held.ts';
-import { addPendingDevice } from '../../../control/fleet/devices/add-pending-device.ts';
+import { addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';

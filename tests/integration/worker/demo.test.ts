@@ -9,7 +9,7 @@ import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/rem
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
-import { listRules } from '../../../control/alerting/rules/list-rules.ts';
+import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { newAccountSchema } from '../../../contracts/operations/account.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
-import { addAccount } from '../../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../../control/identity/accounts/register-account.ts';
 import type { DeviceRegistration } from '../../../control/fleet/devices/register-devices.ts';
 import { addRoute, changeRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { feature } from 'topojson-client';
 import type { GeometryCollection, Topology } from 'topojson-specification';
-import { parseManifest } from '../../../cli/fleet/manifests/parse-manifest.ts';
+import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import { readNewRules } from '../../../cli/rules-file.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { prepareScenarioFleet } from '../../../firmware-sim/prepare-fleet.ts';

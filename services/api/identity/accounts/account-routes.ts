@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { accountSchema, accountsSchema, signInLinkSchema, type Account } from '../../../../contracts/api/sessions.ts';
 import { pageQuerySchema } from '../../../../contracts/api/common.ts';
 import { accountChangeSchema, newAccountSchema } from '../../../../contracts/operations/account.ts';
-import { addAccount } from '../../../../control/identity/accounts/add-account.ts';
+import { addAccount } from '../../../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../../control/identity/accounts/create-sign-in-link.ts';
 import { findAccount, listAccounts } from '../../../../control/identity/accounts/find-accounts.ts';

@@ -1,8 +1,11 @@
 import { z } from 'zod';
 import { pageQuerySchema } from '../../../../contracts/api/common.ts';
 import { addedInvitationSchema, addInvitationSchema, invitationsSchema } from '../../../../contracts/api/sessions.ts';
-import { addInvitation, withdrawInvitation } from '../../../../control/identity/invitations/change-invitations.ts';
-import { listInvitations } from '../../../../control/identity/invitations/find-invitations.ts';
+import {
+  addInvitation,
+  withdrawInvitation,
+  listInvitations,
+} from '../../../../control/identity/invitations/invitations.ts';
 import type { DatabaseStore } from '../../../../control/stores.ts';
 import type { Operations } from '../../http/operation.ts';
 import type { IdempotencyStore } from '../../http/idempotency.ts';

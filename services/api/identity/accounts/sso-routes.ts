@@ -6,7 +6,7 @@ import type { PasswordStores } from '../../../../control/identity/accounts/passw
 import { findOwnAccount } from '../../../../control/identity/accounts/stored-account.ts';
 import { rejectWith } from '../../../../control/outcome.ts';
 import { reauthenticate } from '../../../../control/identity/sessions/reauthentication.ts';
-import { unlinkOwnIdentity } from '../../../../control/identity/sso/link-identity.ts';
+import { unlinkOwnIdentity } from '../../../../control/identity/sso/stored-identity.ts';
 import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
 import type { Operations } from '../../http/operation.ts';

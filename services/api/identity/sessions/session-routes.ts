@@ -17,8 +17,7 @@ import type { PasswordStores } from '../../../../control/identity/accounts/passw
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import { signUp } from '../../../../control/identity/accounts/join.ts';
 import { previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
-import { endSessions } from '../../../../control/identity/sessions/end-session.ts';
-import { listSessions } from '../../../../control/identity/sessions/list-sessions.ts';
+import { endSessions, listSessions } from '../../../../control/identity/sessions/manage-sessions.ts';
 import type { OpenedSession, SignInSource } from '../../../../control/identity/sessions/open-session.ts';
 import { refreshSession } from '../../../../control/identity/sessions/refresh-session.ts';
 import {

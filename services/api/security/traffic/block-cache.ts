@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
 import type { Pool } from 'pg';
 import type { ClientBlock } from '../../../../contracts/api/security.ts';
-import { loadClientBlocks } from '../../../../control/security/traffic/list-blocks.ts';
+import { loadClientBlocks } from '../../../../control/security/traffic/block-client.ts';
 
 /** In-memory copy of the API blocks, so that checking a request needs no database query. */
 export class ClientBlockCache {

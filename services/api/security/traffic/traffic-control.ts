@@ -1,25 +1,63 @@
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest, FastifyReply } from 'fastify';
 import type { Registry } from 'prom-client';
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
-import { refreshAuditIntegrity } from '../../../../control/security/audit/audit-integrity.ts';
-import type { Stores } from '../../../../control/stores.ts';
+import { refreshAuditIntegrity } from '../../../../control/security/audit/verify-audit.ts';
+import { blockAbusiveClients } from '../../../../control/security/traffic/block-abusive-clients.ts';
 import { liftAutomaticBlocks } from '../../../../control/security/traffic/block-client.ts';
 import { recordSignInCountries } from '../../../../control/security/traffic/record-countries.ts';
-import { blockAbusiveClients } from '../../../../control/security/traffic/block-abusive-clients.ts';
+import type { Stores } from '../../../../control/stores.ts';
+import { matchScanPattern } from '../../../../core/access/scan-patterns.ts';
 import { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import { LoopMetrics } from '../../../../platform/lifecycle/loop-metrics.ts';
-import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
 import type { ResourceStack } from '../../../../platform/lifecycle/resource-stack.ts';
+import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { LimitScript } from '../../../../platform/redis/limit-script.ts';
 import type { ApiConfig } from '../../config.ts';
+import { isHealthCheck } from '../../http/health-checks.ts';
 import { createTrafficMetrics, registerTrafficGauges } from '../../metrics.ts';
-import { TrafficGuard } from './traffic-guard.ts';
-import { logRequests } from './log-requests.ts';
-import { RequestLog } from './request-log.ts';
-import { requestNotes } from './request-notes.ts';
+import { isPublicPageView } from '../../notifications/public/page-view.ts';
 import { ClientBlockCache } from './block-cache.ts';
 import { ApiRateLimiter } from './rate-limiter.ts';
+import { RequestLog } from './request-log.ts';
+import { requestNotes } from './request-notes.ts';
+import { TrafficGuard } from './traffic-guard.ts';
+
+interface LogOptions {
+  readonly log: Pick<RequestLog, 'note'>;
+  readonly places: Pick<GeoIpLookup, 'find'>;
+  readonly sourceOf: (request: FastifyRequest) => string | null;
+}
+
+/** Matches the console's static assets. */
+const STATIC_ASSET = /\.[a-z0-9]+$/i;
+/** Statuses caused by the client's identity or request, as opposed to the state of a resource. */
+const REJECTION_STATUSES: ReadonlySet<number> = new Set([400, 401, 403, 405, 413, 415, 429, 431]);
+
+/** Logs every request except page assets, health checks and views of the public page. */
+function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOptions): void {
+  server.addHook('onResponse', (request, reply, done) => {
+    const route = request.is404 ? null : (request.routeOptions.url ?? null);
+    const isAsset = route !== null && reply.statusCode < 400 && STATIC_ASSET.test(route);
+    const probe = matchScanPattern(request.url, route !== null) ?? null;
+    const isView = isPublicPageView(request) && probe === null && !isRejected(reply, route);
+    if (!isAsset && !isView && !isHealthCheck(request)) {
+      const address = sourceOf(request);
+      const { who = null, tried = null } = requestNotes(request);
+      log.note({
+        ...{ atMs: Date.now(), address, method: request.method, route, who, tried, status: reply.statusCode },
+        probe,
+        refused: isRejected(reply, route),
+        ...places.find(address),
+      });
+    }
+    done();
+  });
+}
+
+function isRejected({ statusCode }: FastifyReply, route: string | null): boolean {
+  return REJECTION_STATUSES.has(statusCode) || (statusCode === 404 && route === null);
+}
 
 export interface TrafficControlOptions {
   readonly config: ApiConfig;

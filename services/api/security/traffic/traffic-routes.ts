@@ -13,16 +13,13 @@ import {
   clientBlocksSchema,
   clientBlockSchema,
 } from '../../../../contracts/api/security.ts';
-import { loadAuditIntegrity } from '../../../../control/security/audit/audit-integrity.ts';
+import { loadAuditIntegrity } from '../../../../control/security/audit/verify-audit.ts';
 import type { Stores } from '../../../../control/stores.ts';
-import { blockClient, unblockClient } from '../../../../control/security/traffic/block-client.ts';
+import { blockClient, unblockClient, listClientBlocks } from '../../../../control/security/traffic/block-client.ts';
 import { describeSecurity } from '../../../../control/security/traffic/describe-security.ts';
-import { endAccountSessions } from '../../../../control/security/traffic/end-sessions-of.ts';
-import { exportRequests } from '../../../../control/security/traffic/export-requests.ts';
-import { listClientBlocks } from '../../../../control/security/traffic/list-blocks.ts';
+import { endAccountSessions, listOpenSessions } from '../../../../control/security/traffic/open-sessions.ts';
+import { exportRequests, listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { listSecurityEvents } from '../../../../control/security/traffic/list-events.ts';
-import { listOpenSessions } from '../../../../control/security/traffic/list-open-sessions.ts';
-import { listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { accept } from '../../../../core/result.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';

@@ -10,7 +10,7 @@ import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
 import { changeChannel, removeChannel } from '../../../../control/notifications/channels/change-channels.ts';
 import { findChannel } from '../../../../control/notifications/channels/list-channels.ts';
 import { sendTestNotification } from '../../../../control/notifications/channels/send-test.ts';
-import { findDelivery } from '../../../../control/notifications/deliveries/list-deliveries.ts';
+import { findDelivery } from '../../../../control/notifications/deliveries/deliveries.ts';
 import { startDrill } from '../../../../control/notifications/drills/start-drill.ts';
 import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { toPlatformProblems } from '../../../../control/system/health/present.ts';

@@ -9,11 +9,9 @@ const BY_THEMSELVES = [
   'cli/fleet/broker-logins/signal-broker.ts', // a process id
   'cli/fleet/broker-logins/write-logins.ts', // what it has written itself
   'cli/system/doctor/files-check.ts', // whether a file can be read at all
-  'cli/system/installation/prepare-installation.ts', // a password that was made for the volume
-  'cli/system/installation/redis-mode.ts', // what it has written itself
-  'cli/system/installation/secret-files.ts', // the same
+  'cli/system/installation/prepare-installation.ts', // the volume's generated password, and what it has written itself
+  'cli/system/installation/secret-files.ts', // what it has written itself
   'control/alerting/places/gazetteer.ts', // comes with the build
-  'firmware-sim/fleet/fleet-lock.ts',
   'firmware-sim/fleet/fleet.ts',
   'firmware-sim/fleet/place-replay-fleet.ts', // with the same decoder
   'firmware-sim/replay/recording.ts', // with the same decoder, in pieces

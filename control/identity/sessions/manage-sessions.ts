@@ -1,9 +1,45 @@
+import type { z } from 'zod';
+import type { sessionsSchema } from '../../../contracts/api/sessions.ts';
 import { accept } from '../../../core/result.ts';
-import { subjectOfAccount } from '../accounts/stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { subjectOfAccount } from '../accounts/stored-account.ts';
+
+type Sessions = z.output<typeof sessionsSchema>;
+
+const MAX_SESSIONS = 200;
+
+type SessionRow = Omit<Sessions['items'][number], 'created_at' | 'used_at' | 'is_current'> & {
+  readonly created_at: Date;
+  readonly used_at: Date;
+};
+
+/**
+ * Lists the actor's active sessions.
+ * @param current the session that made the request
+ */
+export async function listSessions(
+  { database }: DatabaseStore,
+  actor: Actor,
+  current: string | undefined,
+): Promise<Outcome<Sessions>> {
+  const { rows } = await database.query<SessionRow>(
+    `SELECT s.id, s.client, s.address, s.created_at, s.refreshed_at AS used_at
+     FROM sessions s JOIN accounts a ON a.id = s.account_id
+     WHERE a.handle = $1 AND s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MAX_SESSIONS}`,
+    [actor.name.replace(/^operator:/, '')],
+  );
+  return accept({
+    items: rows.map((row) => ({
+      ...row,
+      created_at: row.created_at.toISOString(),
+      used_at: row.used_at.toISOString(),
+      is_current: row.id === current,
+    })),
+  });
+}
 
 /**
  * Signs out and returns the number of sessions ended. Idempotent.

@@ -1,15 +1,25 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { DemoRemoval } from '../../../contracts/api/demo.ts';
-import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
-import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
+import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
+import { installDemo } from '../../../control/system/demo/install-demo.ts';
+import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
+import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { parseManifest } from '../../fleet/manifests/register-fleet.ts';
 import { localOperator } from '../../operator.ts';
 import { confirm } from '../../options/confirm.ts';
-import { printNotice, printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { printConfirmation, type OutputOptions, printNotice, printResult } from '../../output/print.ts';
+import { readNewRules } from '../../rules-file.ts';
 import { requireRedisUrl } from '../../stores/find-stores.ts';
-import { withRedis, withStores } from '../../stores/with-stores.ts';
+import { applyChange, withRedis, withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+
+export async function runInstallDemo(manifestPath: string, rulesPath: string, options: OutputOptions): Promise<void> {
+  const manifest = { devices: parseManifest(readTextFile(manifestPath)), rules: readNewRules(rulesPath) };
+  await applyChange((stores) => installDemo(stores, localOperator(), manifest));
+  printConfirmation(options, { devices: manifest.devices.map(({ id }) => id) }, 'The demo is installed.');
+}
 
 export interface RemoveDemoOptions extends OutputOptions {
   readonly dryRun: boolean;

@@ -1,12 +1,13 @@
 import { AUDIT_ACTIONS, type AuditedFields } from '../../../control/security/audit/audit-entry.ts';
 import { listAudit, type AuditLogEntry } from '../../../control/security/audit/list-audit.ts';
-import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { verifyAudit } from '../../../control/security/audit/verify-audit.ts';
+import { UsageFailure, CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { formatTable } from '../../output/table.ts';
-import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
-import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
+import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { formatTable } from '../../output/table.ts';
+import { withStores, withConfiguredStores } from '../../stores/with-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 const MAX_LIMIT = 10_000;
 
@@ -52,4 +53,19 @@ function describe({ before, after }: AuditLogEntry): string {
 function textOf(fields: AuditedFields): string {
   const present = Object.entries(fields).filter(([, value]) => value !== null);
   return present.map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join(', ');
+}
+
+export async function verifyAuditLog(options: OutputOptions): Promise<void> {
+  const check = unwrapOutcome(
+    await withConfiguredStores(({ database, redis }) =>
+      verifyAudit({ database, ...(redis !== undefined && { redis }) }, localOperator()),
+    ),
+  );
+  const { entries, first, broken } = check;
+  const verified = `${entries} ${entries === 1 ? 'entry' : 'entries'}${entries === 0 ? '' : `, starting at entry ${first}`}`;
+  printResult(options, check, broken === null ? [`the audit log's hash chain is intact: verified ${verified}`] : []);
+  if (broken !== null)
+    throw new CommandFailure(
+      `the audit log's hash chain breaks at entry ${broken.seq}, after ${verified}: ${broken.reason}`,
+    );
 }

@@ -3,16 +3,19 @@ import { z } from 'zod';
 import type { deliveriesQuerySchema, Delivery } from '../../../contracts/api/notifications.ts';
 import { accept } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
+import { spansOtherZones } from '../../alerting/alerts/spans-other-zones.ts';
+import { alertVisibleSql, findStoredAlert } from '../../alerting/alerts/stored-alert.ts';
 import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { sharesZoneSql, coversZones } from '../../zone-scope.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
-import { routeVisibleSql } from '../routes/route-scope.ts';
-import { sharesZoneSql } from '../../zone-scope.ts';
+import { routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
+import { loadRoutes } from '../routes/stored-route.ts';
 
-export type DeliveryQuery = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit'>> & {
+type DeliveryQuery = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit'>> & {
   readonly limit: number;
 };
 
@@ -48,7 +51,7 @@ export async function findDelivery({ database }: DatabaseStore, actor: Actor, id
   return row === undefined ? noSuchDelivery(id) : accept(describeDelivery(row));
 }
 
-export const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `no message has the id ${id}`);
+const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `no message has the id ${id}`);
 
 /**
  * SQL condition: the delivery is visible to the actor ($1 zones, $2 name). An alert may span zones, so route, channel
@@ -108,4 +111,41 @@ function describeDelivery({ created_us: _createdUs, ...row }: DeliveryRow): Deli
     due_at: row.state === 'waiting' ? row.due_at.toISOString() : null,
     done_at: row.done_at?.toISOString() ?? null,
   };
+}
+
+/** Resends a delivered, failed or skipped notification. The id is unchanged, so receivers can deduplicate it. */
+export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
+  const found = await findDelivery(stores, actor, id);
+  if (!found.ok) return found;
+  if (await reachesOtherZones(stores, actor, found.value)) {
+    return rejectWith('forbidden', 'this message also reaches other zones: ask an operator who has all of them');
+  }
+  return await changeWithAudit(stores.database, actor, 'operator', async (client) => {
+    const { rowCount } = await client.query(
+      `UPDATE deliveries SET state = 'waiting', reason = NULL, wanted_at = now(), due_at = now(), queued_at = NULL, done_at = NULL, repeated_at = now()
+       WHERE id = $1 AND state <> 'waiting'`,
+      [id],
+    );
+    if (rowCount === 0) return rejectWith('delivery-waits', 'the message is already queued');
+    return accept({
+      result: null,
+      audit: [
+        {
+          action: 'delivery.repeat',
+          subject: `delivery:${id}`,
+          before: { state: found.value.state },
+          after: { state: 'waiting' },
+        },
+      ],
+    });
+  });
+}
+
+/** True if a shared route sent a multi-zone alert to a channel's fixed destination, such as a regional siren. */
+async function reachesOtherZones({ database }: DatabaseStore, actor: Actor, delivery: Delivery): Promise<boolean> {
+  if (actor.zones === null || delivery.alert === null || delivery.recipient !== null) return false;
+  const [route] = await loadRoutes(database, { id: delivery.route ?? '' });
+  if (route !== undefined && coversZones(actor.zones, zonesOfRoute(route))) return false;
+  const alert = await findStoredAlert(database, actor, delivery.alert.id);
+  return alert === undefined || (await spansOtherZones(database, actor, alert));
 }
