@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 import { transitionSchema, type Transition } from './alert-transition.ts';
 
 /** An alert's latest transition and history in Redis, retained for a while after the alert ends. */
@@ -14,11 +15,7 @@ const MAX_EARLIER_VERSIONS = 20;
 
 /** Returns undefined if this release cannot parse the record. */
 export function parseAlertRecord(json: string): AlertRecord | undefined {
-  try {
-    return alertRecordSchema.parse(JSON.parse(json));
-  } catch {
-    return undefined;
-  }
+  return parseJsonWith(alertRecordSchema, json);
 }
 
 /** @param before the previous record for the same rule and subject, which may belong to an earlier alert */

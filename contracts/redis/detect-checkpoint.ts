@@ -4,6 +4,7 @@ import type { RuleState } from '../../core/detection/engine/evaluate.ts';
 import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
 import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 import { monitorSchema } from './motion.ts';
 
 /** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, and the status of its alert. */
@@ -179,7 +180,7 @@ export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): D
       if (clock !== undefined) clocks.set(field.slice(CLOCK_PREFIX.length), clock);
     }
     if (field.startsWith(MOTION_PREFIX)) {
-      const monitor = parseMonitor(json);
+      const monitor = parseJsonWith(monitorSchema, json);
       if (monitor !== undefined) monitors.set(field.slice(MOTION_PREFIX.length), monitor);
     }
     if (!field.startsWith(STATE_PREFIX)) continue;
@@ -199,15 +200,6 @@ function parseClock(json: string): SenderClock | undefined {
   try {
     const [key, nonce, createdUs] = clockSchema.parse(JSON.parse(json));
     return { key, nonce, createdUs };
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns undefined for a corrupt value. A new monitor settles within seconds. */
-function parseMonitor(json: string): MonitorState | undefined {
-  try {
-    return monitorSchema.parse(JSON.parse(json));
   } catch {
     return undefined;
   }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { LastSeen } from '../../core/telemetry/last-seen.ts';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 
 /**
  * Ingestion statistics. Detection and ingest count them in Redis, and one worker copies them to the database. All
@@ -23,7 +24,7 @@ export function formatContact({ atUs, newestUs, periodUs, packs, readings }: Las
 export function parseContacts(hash: Readonly<Record<string, string>>): Map<string, LastSeen> {
   const contacts = new Map<string, LastSeen>();
   for (const [device, json] of Object.entries(hash)) {
-    const columns = parseColumns(contactSchema, json);
+    const columns = parseJsonWith(contactSchema, json);
     if (columns === undefined) continue;
     const [atUs, newestUs, periodUs, packs, readings] = columns;
     contacts.set(device, { atUs, newestUs, periodUs: periodUs ?? undefined, packs, readings });
@@ -55,7 +56,7 @@ export function formatIngestCounts({ packs, readings }: Pick<IngestCounts, 'pack
 export function parseIngestCounts(hash: Readonly<Record<string, string>>): Map<string, IngestCounts> {
   const intake = new Map<string, IngestCounts>();
   for (const [field, json] of Object.entries(hash)) {
-    const columns = parseColumns(intakeSchema, json);
+    const columns = parseJsonWith(intakeSchema, json);
     if (columns === undefined) continue;
     const [packs, readings] = columns;
     const [from = '', zones = ''] = field.split('|');
@@ -83,12 +84,4 @@ export function parseRejectionCounts(hash: Readonly<Record<string, string>>): Ma
       return [field, { fromS: Number(from), code, device, count: Number(count) }];
     }),
   );
-}
-
-function parseColumns<T>(schema: z.ZodType<T>, json: string): T | undefined {
-  try {
-    return schema.parse(JSON.parse(json));
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 import { deviceIdSchema, deviceKeyIdSchema } from '../protocol/enrolment.ts';
 import type { ProblemCode } from '../protocol/problem.ts';
 
@@ -102,17 +103,6 @@ export function parseRequestState(json: string): RequestState | undefined {
 
 export function parseRequestOutcome(value: unknown): RequestOutcome {
   return requestOutcomeSchema.parse(value);
-}
-
-function parseJsonWith<T>(schema: z.ZodType<T>, json: string): T | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(json);
-  } catch {
-    return undefined;
-  }
-  const parsed = schema.safeParse(value);
-  return parsed.success ? parsed.data : undefined;
 }
 
 export function requestStateOf(request: RegistryRequest, outcome: RequestOutcome | null): RequestState {

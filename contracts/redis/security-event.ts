@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { ANOMALIES } from '../../core/access/client-anomalies.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 import { PROBLEM_CODES } from '../protocol/problem.ts';
 
 /**
@@ -73,10 +74,5 @@ export const encodeSecurityEvent = (event: SecurityEvent): string => JSON.string
 
 /** Returns undefined for invalid JSON or an invalid event. */
 export function parseSecurityEvent(json: string): SecurityEvent | undefined {
-  try {
-    const parsed = securityEventSchema.safeParse(JSON.parse(json));
-    return parsed.success ? parsed.data : undefined;
-  } catch {
-    return undefined;
-  }
+  return parseJsonWith(securityEventSchema, json);
 }

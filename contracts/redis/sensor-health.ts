@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { SensorState } from '../../core/sensor-health/sensor-monitor.ts';
 import { MEASURED_PROBLEMS, type SensorProblem } from '../../core/sensor-health/sensor-problems.ts';
 import { SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 
 /**
  * Two hashes per shard, by device, written with the detection checkpoint: `sensors` has the state of every device, and
@@ -80,11 +81,8 @@ export function parseSensorProblems(hash: Readonly<Record<string, string>>): Map
 function parseFields<T>(schema: z.ZodType<T>, hash: Readonly<Record<string, string>>): Map<string, T> {
   const parsed = new Map<string, T>();
   for (const [device, json] of Object.entries(hash)) {
-    try {
-      parsed.set(device, schema.parse(JSON.parse(json)));
-    } catch {
-      continue;
-    }
+    const value = parseJsonWith(schema, json);
+    if (value !== undefined) parsed.set(device, value);
   }
   return parsed;
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 
 /**
  * Temporary blocks, shared between ingest processes: a hash of active and recently expired blocks, and a stream of
@@ -43,15 +44,6 @@ export function parseBlockedSource(text: string): BlockedSource | undefined {
 export const encodeBlockRecord = (record: BlockRecord): string => JSON.stringify(record);
 export const encodeBlockChange = (change: BlockChange): string => JSON.stringify(change);
 /** Returns undefined for an invalid record. */
-export const parseBlockRecord = (json: string): BlockRecord | undefined => parseWith(recordSchema, json);
+export const parseBlockRecord = (json: string): BlockRecord | undefined => parseJsonWith(recordSchema, json);
 /** Returns undefined for an invalid change. */
-export const parseBlockChange = (json: string): BlockChange | undefined => parseWith(changeSchema, json);
-
-function parseWith<T>(schema: z.ZodType<T>, json: string): T | undefined {
-  try {
-    const parsed = schema.safeParse(JSON.parse(json));
-    return parsed.success ? parsed.data : undefined;
-  } catch {
-    return undefined;
-  }
-}
+export const parseBlockChange = (json: string): BlockChange | undefined => parseJsonWith(changeSchema, json);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import type { TriggerMessage } from '../../core/detection/quorum/trigger.ts';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 import { stationMotionSchema } from './motion.ts';
 
 /** Field of a trigger stream entry: a single-device detection for quorum rules. The entry id is the trigger's id. */
@@ -52,15 +53,9 @@ export function formatTrigger({ news: { kind, trigger, motion }, receivedUs }: L
 
 /** Returns undefined if this version cannot read the entry. */
 export function parseTrigger(id: string, text: string): LoggedTrigger | undefined {
-  let input: unknown;
-  try {
-    input = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  const parsed = triggerSchema.safeParse(input);
-  if (!parsed.success) return undefined;
-  const { kind, motion, onset_us: onsetUs, received_us: receivedUs, is_change: isChange, ...trigger } = parsed.data;
+  const parsed = parseJsonWith(triggerSchema, text);
+  if (parsed === undefined) return undefined;
+  const { kind, motion, onset_us: onsetUs, received_us: receivedUs, is_change: isChange, ...trigger } = parsed;
   return {
     news: {
       kind,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { ProblemCode } from '../../contracts/protocol/problem.ts';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 import type { DeliveryResult } from './transport.ts';
 
 export interface TelemetryReply {
@@ -20,27 +21,16 @@ const BLOCKED: ProblemCode = 'blocked';
 
 /** Parses a response from `POST /v1/telemetry`. */
 export function parseReply({ status, retryAfter, body }: TelemetryReply): DeliveryResult {
-  const content = parseJson(body);
   if (status === 202) {
-    const accepted = acceptedSchema.safeParse(content);
-    return accepted.success
-      ? { kind: 'accepted', readings: accepted.data.accepted }
-      : { kind: 'refused', code: 'unexpected-reply' };
+    const accepted = parseJsonWith(acceptedSchema, body);
+    return accepted ? { kind: 'accepted', readings: accepted.accepted } : { kind: 'refused', code: 'unexpected-reply' };
   }
-  const problem = problemSchema.safeParse(content);
-  const code = problem.success ? problem.data.code : `http-${status}`;
+  const problem = parseJsonWith(problemSchema, body);
+  const code = problem?.code ?? `http-${status}`;
   if (RETRYABLE_STATUSES.has(status) || code === BLOCKED)
     return { kind: 'busy', code, retryAfterMs: parseRetryAfterMs(retryAfter) };
-  const serverTimeS = problem.data?.server_time;
+  const serverTimeS = problem?.server_time;
   return { kind: 'refused', code, serverTimeMs: serverTimeS === undefined ? undefined : serverTimeS * 1000 };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseJsonWith } from '../../core/text/parse-json-with.ts';
 
 /** Pino's numeric level for `warn`. */
 const WARNING = 40;
@@ -9,18 +10,10 @@ const logRecordSchema = z.object({
   err: z.object({ message: z.string() }).optional(),
 });
 
-function parseLogRecord(line: string): z.infer<typeof logRecordSchema> | undefined {
-  try {
-    return logRecordSchema.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Forwards a service's warnings, errors and non-JSON output to stderr. */
 export function showImportantLines(name: string): (line: string) => void {
   return (line) => {
-    const record = parseLogRecord(line);
+    const record = parseJsonWith(logRecordSchema, line);
     if (record === undefined) console.error(`[${name}] ${line}`);
     else if (record.level >= WARNING) {
       console.error(`[${name}] ${[record.msg, record.err?.message].filter(Boolean).join(': ')}`);

@@ -10,6 +10,7 @@ import {
   explainCoulombOrFarad,
   nameImpliesUnit,
 } from '../../../core/telemetry/senml/errors/unit-errors.ts';
+import { parseJsonWith } from '../../../core/text/parse-json-with.ts';
 import { readPrivateKey } from '../../../platform/crypto/read-key.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import { readFileBytes } from '../../../platform/files/read-text-file.ts';
@@ -132,9 +133,5 @@ const problemSchema = z.object({ code: z.string() });
 
 /** Returns the `code` of an RFC 9457 problem document, or undefined if the text is not one. */
 function parseProblemCode(text: string): string | undefined {
-  try {
-    return problemSchema.safeParse(JSON.parse(text)).data?.code;
-  } catch {
-    return undefined;
-  }
+  return parseJsonWith(problemSchema, text)?.code;
 }

@@ -14,7 +14,6 @@ import {
   alertCauseSchema,
   waveformsSchema,
   type Alert,
-  type AlertDetails,
 } from '../../../contracts/api/alerts.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { type CapSender, loadAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
@@ -27,7 +26,7 @@ import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { Caller, Operations } from '../http/operation.ts';
-import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Alerts';
 const params = z.object({ id: z.string().max(64) });
@@ -67,7 +66,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     scope: 'zone',
     params,
     reply: alertDetailsSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => withVersionTag(reply, await findAlert(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) => withVersionEtag(reply, await findAlert(stores, actor, id)),
   });
 
   operations.add({
@@ -100,7 +99,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     { actor }: Caller,
     { reply, done }: { readonly reply: FastifyReply; readonly done: Outcome<Transition> },
   ): Promise<Outcome<Alert>> =>
-    done.ok ? withVersionTag(reply, await findAlert(stores, actor, done.value.alert_id)) : done;
+    done.ok ? withVersionEtag(reply, await findAlert(stores, actor, done.value.alert_id)) : done;
 
   operations.add({
     method: 'PUT',
@@ -161,7 +160,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     reply: alertSchema,
     handle: async ({ actor }, { params: { id }, body: { text }, reply }) => {
       const saved = await setAlertCause(stores, actor, id, text);
-      return saved.ok ? withVersionTag(reply, await findAlert(stores, actor, id)) : saved;
+      return saved.ok ? withVersionEtag(reply, await findAlert(stores, actor, id)) : saved;
     },
   });
 
@@ -180,9 +179,4 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
       return await respond(caller, { reply, done });
     },
   });
-}
-
-function withVersionTag(reply: FastifyReply, found: Outcome<AlertDetails>): Outcome<AlertDetails> {
-  if (found.ok) setVersionEtag(reply, found.value.version);
-  return found;
 }

@@ -4,7 +4,7 @@ import { findVisibleRule, listVisibleRules, listRuleVersions } from '../../../co
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import type { Operations } from '../http/operation.ts';
-import { setVersionEtag } from '../http/versions.ts';
+import { withVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Rules';
@@ -35,9 +35,7 @@ export function addRuleRoutes(operations: Operations, stores: DatabaseStore): vo
     params: slugIdParams,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
-      const rule = await findVisibleRule(stores, actor, id);
-      if (rule.ok) setVersionEtag(reply, rule.value.version);
-      return rule;
+      return withVersionEtag(reply, await findVisibleRule(stores, actor, id));
     },
   });
 

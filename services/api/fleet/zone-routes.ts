@@ -4,7 +4,7 @@ import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-an
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { findVisibleZone, listVisibleZones } from '../../../control/fleet/zones/visible-zones.ts';
 import type { Operations } from '../http/operation.ts';
-import { setVersionEtag } from '../http/versions.ts';
+import { withVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Zones';
 export const slugIdParams = z.object({
@@ -37,9 +37,7 @@ export function addZoneRoutes(operations: Operations, stores: DatabaseStore): vo
     params: slugIdParams,
     reply: zoneWithAreaSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
-      const zone = await findVisibleZone(stores, actor, id);
-      if (zone.ok) setVersionEtag(reply, zone.value.version);
-      return zone;
+      return withVersionEtag(reply, await findVisibleZone(stores, actor, id));
     },
   });
 }

@@ -1,9 +1,18 @@
 import { createHash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { type Outcome } from '../../../control/outcome.ts';
 
 /** Sets the `ETag` that a client sends back as `If-Match` (RFC 9110), so that concurrent edits do not overwrite each other. */
 export function setVersionEtag(reply: FastifyReply, version: number): void {
   void reply.header('etag', `"${version}"`);
+}
+
+export function withVersionEtag<T extends { readonly version: number }>(
+  reply: FastifyReply,
+  found: Outcome<T>,
+): Outcome<T> {
+  if (found.ok) setVersionEtag(reply, found.value.version);
+  return found;
 }
 
 /**

@@ -7,7 +7,6 @@ import {
   newChannelReplySchema,
   rotateSecretSchema,
   channelTestSchema,
-  type Channel,
 } from '../../../contracts/api/notifications.ts';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { channelChangeSchema } from '../../../contracts/operations/channels.ts';
@@ -25,7 +24,7 @@ import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Operations } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
-import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
@@ -70,7 +69,8 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     scope: 'zone',
     params: slugIdParams,
     reply: channelSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => withVersionTag(reply, await findChannel(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) =>
+      withVersionEtag(reply, await findChannel(stores, actor, id)),
   });
 
   operations.add({
@@ -85,7 +85,7 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
     reply: channelSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       const changed = await changeChannel(stores, actor, id, body, readIfMatchVersion(request));
-      return changed.ok ? withVersionTag(reply, await findChannel(stores, actor, id)) : changed;
+      return changed.ok ? withVersionEtag(reply, await findChannel(stores, actor, id)) : changed;
     },
   });
 
@@ -130,11 +130,6 @@ export function addChannelRoutes(operations: Operations, stores: ChannelStores, 
   });
 }
 
-function withVersionTag(reply: FastifyReply, found: Outcome<Channel>): Outcome<Channel> {
-  if (found.ok) setVersionEtag(reply, found.value.version);
-  return found;
-}
-
 async function withSecret(
   stores: ChannelStores,
   actor: Actor,
@@ -142,7 +137,7 @@ async function withSecret(
   saved: Outcome<SavedChannel>,
 ): Promise<Outcome<z.output<typeof newChannelReplySchema>>> {
   if (!saved.ok) return saved;
-  const channel = withVersionTag(reply, await findChannel(stores, actor, saved.value.id));
+  const channel = withVersionEtag(reply, await findChannel(stores, actor, saved.value.id));
   void reply.header('cache-control', 'no-store');
   return channel.ok ? { ok: true, value: { channel: channel.value, secret: saved.value.secret } } : channel;
 }

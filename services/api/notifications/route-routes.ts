@@ -6,14 +6,12 @@ import {
   routePreviewSchema,
   routesSchema,
   savedRouteSchema,
-  type ListedRoute,
 } from '../../../contracts/api/notifications.ts';
 import { healthQuerySchema } from '../../../contracts/api/health.ts';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { newRouteSchema, routeSchema } from '../../../contracts/operations/routes.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { warnAboutRoute } from '../../../control/system/health/save-warnings.ts';
-import type { Outcome } from '../../../control/outcome.ts';
 import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
 import {
   findRoute,
@@ -26,7 +24,7 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { accept } from '../../../core/result.ts';
 import type { Operations } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
-import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
+import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
@@ -34,7 +32,7 @@ const TAG = 'Notifications';
 /** Registers the endpoints that manage notification routes. */
 export function addRouteRoutes(operations: Operations, stores: DatabaseStore, idempotency: IdempotencyStore): void {
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
-    const found = withVersionTag(reply, await findRoute(stores, actor, saved.id));
+    const found = withVersionEtag(reply, await findRoute(stores, actor, saved.id));
     return found.ok ? accept({ ...found.value, ...warningsField(await warnAboutRoute(stores, actor, saved)) }) : found;
   };
 
@@ -99,7 +97,7 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, id
     scope: 'zone',
     params: slugIdParams,
     reply: listedRouteSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => withVersionTag(reply, await findRoute(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) => withVersionEtag(reply, await findRoute(stores, actor, id)),
   });
 
   operations.add({
@@ -133,8 +131,3 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, id
 }
 
 const warningsField = (warnings: string[]) => (warnings.length === 0 ? {} : { warnings });
-
-function withVersionTag(reply: FastifyReply, found: Outcome<ListedRoute>): Outcome<ListedRoute> {
-  if (found.ok) setVersionEtag(reply, found.value.version);
-  return found;
-}

@@ -5,6 +5,7 @@ import {
 } from '../../../contracts/alerts/alert-transition.ts';
 import { compareCursors, FIRST_CURSOR, parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
+import { parseJsonWith } from '../../../core/text/parse-json-with.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
@@ -234,7 +235,7 @@ export class AlertStream {
 
   #receive(message: string): void {
     const { metrics, log } = this.#options;
-    const published = parsePublished(message);
+    const published = parseJsonWith(publishedTransitionSchema, message);
     const at = parseCursor(published?.cursor ?? '');
     if (published === undefined || at === undefined) {
       metrics.foreignMessages.inc();
@@ -297,14 +298,4 @@ function readEntry(
   if (json === undefined || transition === undefined) return undefined;
   const previous = active.before(alertFactsOf(transition));
   return new AlertEntry(window.epoch, at, new AlertViews(transition, json, registry, previous), previous);
-}
-
-function parsePublished(
-  message: string,
-): (Transition & { readonly cursor: string; readonly previous?: string | undefined }) | undefined {
-  try {
-    return publishedTransitionSchema.safeParse(JSON.parse(message)).data;
-  } catch {
-    return undefined;
-  }
 }

@@ -3,6 +3,7 @@ import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/ht
 import { PROBE_METRIC, PROBE_UNIT } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
+import { parseJsonWith } from '../../../core/text/parse-json-with.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -42,16 +43,11 @@ export async function sendProbeReading({ identity, redis, ingestUrl }: ProbeTarg
     const reply = await fetch(url, { method: TELEMETRY_METHOD, headers: all, body, signal });
     const text = await reply.text();
     if (reply.status === ACCEPTED) return { nonce: String(nonce) };
-    return { failure: `${url.host} returned ${codeOf(text) ?? reply.status}`, isRejected: true };
+    return {
+      failure: `${url.host} returned ${parseJsonWith(problemSchema, text)?.code ?? reply.status}`,
+      isRejected: true,
+    };
   } catch {
     return { failure: `${url.host} is not responding`, isRejected: false };
-  }
-}
-
-function codeOf(text: string): string | undefined {
-  try {
-    return problemSchema.safeParse(JSON.parse(text)).data?.code;
-  } catch {
-    return undefined;
   }
 }
