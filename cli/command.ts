@@ -10,7 +10,6 @@ export interface CommandSpec {
   readonly isDefault?: boolean;
 }
 
-/** Registers a command with the shared `--json` option and its help examples. */
 export function addCommand(parent: Command, { usage, description, examples, isDefault = false }: CommandSpec): Command {
   return parent
     .command(usage, { isDefault })
@@ -19,10 +18,8 @@ export function addCommand(parent: Command, { usage, description, examples, isDe
     .addHelpText('after', `\nExamples:\n${examples.map((example) => `  telltale ${example}\n`).join('')}`);
 }
 
-/** Registers a group of subcommands, such as `devices`. */
 export function addGroup(parent: Command, name: string, description: string): Command {
   return parent.command(name).description(description);
 }
 
-/** Option parser that collects the values of a repeatable option. */
 export const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];

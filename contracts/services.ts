@@ -1,9 +1,7 @@
 type ServiceDependency = 'redis' | 'database' | 'broker';
 
 interface ServiceEntry {
-  /** Public port, if the service has one. */
   readonly port?: number;
-  /** Port for metrics and health checks. */
   readonly adminPort: number;
   /** Container user id. Each service has its own, so that it can read only its own secrets. */
   readonly user: number;
@@ -31,7 +29,6 @@ export interface Service extends ServiceEntry {
   readonly name: ServiceName;
   /** Path of the entry point in the build output. */
   readonly program: string;
-  /** Prefix of the service's environment variables. */
   readonly settingsPrefix: string;
 }
 

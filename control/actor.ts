@@ -3,7 +3,6 @@ import { rejectWith, type OperationError } from './outcome.ts';
 
 export type { Role };
 
-/** The identity that performs an operation, and its permissions. */
 export interface Actor {
   /** An account by username, an API token or device by id, or the platform itself. */
   readonly name: `operator:${string}` | `token:${string}` | `device:${string}` | 'system';
@@ -20,10 +19,8 @@ export function createLocalOperator(handle: string, host: string): Actor {
   return { name: `operator:${handle}`, via: 'cli', from: host, role: 'admin', zones: null };
 }
 
-/** The actor of the platform's automatic operations. */
 export const SYSTEM_ACTOR: Actor = { name: 'system', via: 'worker', from: null, role: 'admin', zones: null };
 
-/** Whether the actor has at least the given role. */
 export const hasRole = ({ role }: Pick<Actor, 'role'>, needed: Role): boolean =>
   ROLES.indexOf(role) >= ROLES.indexOf(needed);
 

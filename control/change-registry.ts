@@ -6,7 +6,6 @@ import { changeWithAudit, type AuditedChange } from './change-with-audit.ts';
 import type { Outcome } from './outcome.ts';
 import type { DatabaseStore } from './stores.ts';
 
-/** Result of a committed registry change. */
 export interface RegistryWrite<T> {
   readonly result: T;
   /** The change is live once the Redis projection reaches this version; see projection.ts. */
@@ -14,7 +13,6 @@ export interface RegistryWrite<T> {
 }
 
 export interface RegistryChangeOptions {
-  /** Minimum role required. */
   readonly needs: Role;
   /** True if the change revokes access from devices, so that earlier authorisation decisions must be checked again. */
   readonly revokesAccess?: boolean;

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { accept } from '../core/result.ts';
 import { type Outcome, rejectField } from './outcome.ts';
 
-/** Encodes a sort key as an opaque pagination cursor. */
 export function encodePageCursor(sortKey: readonly (string | number)[]): string {
   return Buffer.from(JSON.stringify(sortKey)).toString('base64url');
 }
@@ -39,5 +38,4 @@ export interface PageQuery {
   readonly after?: string | undefined;
 }
 
-/** Cursor of lists that are ordered by id. */
 export const idCursorSchema = z.tuple([z.string()]);

@@ -2,7 +2,6 @@ import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
 import { accept, reject, type Result } from '../core/result.ts';
 
-/** A validation error in one input field. */
 export interface FieldError {
   /** JSON pointer (RFC 6901), such as `/tags/0`. */
   readonly pointer: string;

@@ -33,7 +33,6 @@ interface ScenarioFleetOptions {
 
 interface ReplayFleetOptions {
   readonly folder: string;
-  /** Path of the recording. */
   readonly path: string;
   readonly attack: AttackChoice;
 }

@@ -33,7 +33,6 @@ export interface FleetRunOptions {
   readonly attackTally: AttackTally;
   readonly route: TransportOptions;
   readonly encoding: Encoding;
-  /** Whether devices send the compact waveform form. */
   readonly compact?: boolean | undefined;
   readonly drainS: number;
   readonly output: NodeJS.WriteStream;

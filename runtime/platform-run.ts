@@ -21,7 +21,6 @@ export interface PlatformRunOptions {
   readonly counted: boolean;
 }
 
-/** One run of `npm start`: the stack, the demo fleet and an alert subscriber. */
 export class PlatformRun {
   readonly #stack: PlatformStack;
   readonly #options: PlatformRunOptions;

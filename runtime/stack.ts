@@ -36,7 +36,6 @@ const DATABASE_RETRY_MS = 1000;
 /** These services run at lower CPU priority, so that page views and reports cannot delay alerts. */
 const LOW_PRIORITY_SERVICES: readonly ServiceName[] = ['api', 'jobs'];
 
-/** Supervises the entire platform, with each service in its own process as in production. */
 export class PlatformStack {
   readonly settings: StackSettings;
   readonly #print: (line: string) => void;

@@ -67,7 +67,6 @@ const STEPS: readonly Step[] = [
   { name: 'schema', passes: schemaIsCurrent },
 ];
 
-/** Runs a step, prints its output and returns whether it passed. */
 async function run({ name, passes }: Step): Promise<boolean> {
   const startedAt = performance.now();
   const output: string[] = [];

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 
-/** The completions available after one command. */
 export interface CommandNode {
   /** Space-separated subcommand path after `telltale`; empty for the root command. */
   readonly path: string;
@@ -23,7 +22,6 @@ export interface OptionCompletion extends Completion {
 /** Matches the placeholders of arguments and option values that take a file path. */
 const FILE = /[<[](?:file|folder|manifest)(?:\.\.\.)?[>\]]/;
 
-/** Flattens a command and all its descendants into completion nodes. */
 export function walkCommands(command: Command, path = ''): readonly CommandNode[] {
   const help: OptionCompletion = { name: '--help', description: 'show help', value: 'none' };
   const node: CommandNode = {

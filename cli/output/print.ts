@@ -14,7 +14,6 @@ export function printResult({ json }: OutputOptions, result: object, lines: read
   printLines(json === true ? [formatJson(result)] : lines);
 }
 
-/** Prints lines on stdout, with control characters escaped. */
 export function printLines(lines: readonly string[]): void {
   terminal().stdout.write(lines.map((line) => `${printable(line)}\n`).join(''));
 }
@@ -25,7 +24,6 @@ export function printConfirmation({ json }: OutputOptions, result: object, line:
   else printNotice(line);
 }
 
-/** Prints a status message on stderr. */
 export function printNotice(line: string): void {
   terminal().stderr.write(`${printable(line)}\n`);
 }

@@ -51,7 +51,6 @@ export function readDatabaseUrl(): string | undefined {
   return readSettings().DATABASE_URL;
 }
 
-/** Loads the run file of the platform running in this folder, if there is one. */
 export async function loadLocalPlatform(): Promise<RunFile | undefined> {
   return await loadRunFile(resolve(readSettings().TELLTALE_DEV_DIR));
 }

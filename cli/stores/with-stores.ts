@@ -15,7 +15,6 @@ const PROJECTION_TIMEOUT_MS = 15_000;
 /** The change is committed to the database but has not been projected to Redis, so the services do not see it yet. */
 export class ProjectionFailure extends CommandFailure {}
 
-/** The database connection and Redis URL that a command works on. */
 export interface CommandStores {
   readonly database: Pool;
   /** Undefined if Redis is not configured. */
@@ -49,7 +48,6 @@ export async function withStores<T>(use: (stores: CommandStores) => Promise<T>):
   }
 }
 
-/** Runs `use` with the database, and with Redis if it is configured. */
 export async function withConfiguredStores<T>(
   use: (
     stores: { readonly database: Pool; readonly redis: Redis | undefined },

@@ -4,7 +4,6 @@ import { transitionSchema, type Transition } from './alert-transition.ts';
 
 /** An alert's latest transition and history in Redis, retained for a while after the alert ends. */
 const alertRecordSchema = z.object({
-  /** The latest transition. */
   transition: transitionSchema,
   /** Earlier transitions, oldest first. A long history is cut to the first and the most recent ones. */
   earlier: z.array(z.object({ version: z.int(), decided_us: z.int() })),

@@ -28,7 +28,6 @@ export const transitionSchema = z.object({
   acknowledged_by: z.string().optional(),
   /** When the acknowledgement expires, in Unix microseconds. If absent, it lasts until the alert ends. */
   acknowledged_until_us: z.int().optional(),
-  /** The operator's comment. */
   note: z.string().optional(),
   position: z.object({ lat: z.number(), lon: z.number() }).nullable(),
   zones: z.array(z.string()),

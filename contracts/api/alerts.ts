@@ -187,7 +187,6 @@ export const alertTransitionSchema = z.object({
   at: timestampSchema,
   decided_at: timestampSchema,
   actor: actorSchema,
-  /** The operator's note. */
   note: z.string().nullable(),
   /** True if this `updated` transition is an operator's acknowledgement. */
   acknowledges: z.boolean(),

@@ -12,7 +12,6 @@ export const pointSchema = z.object({
 });
 export type Point = z.infer<typeof pointSchema>;
 
-/** Reference to a resource by id and display name. */
 export const namedRefSchema = z.object({ id: z.string(), name: z.string() });
 export type NamedRef = z.infer<typeof namedRefSchema>;
 
@@ -33,7 +32,6 @@ export interface PageOf<T> {
 export const repeatedParam = <T extends z.ZodType>(item: T, maxItems: number) =>
   z.union([z.array(item).max(maxItems), item.transform((one) => [one])]);
 
-/** A single line of user-entered text. */
 export const singleLineSchema = (maxLength: number) =>
   z
     .string()

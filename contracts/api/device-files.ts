@@ -40,7 +40,6 @@ export type ImportRowError = z.infer<typeof importErrorSchema>;
 
 export const importResultSchema = z.object({
   kind: z.literal('device-import'),
-  /** Number of devices in the file. */
   devices: z.int(),
   /** Total number of errors; `mistakes` may be truncated. If there is any error, nothing is imported. */
   mistake_count: z.int(),

@@ -16,7 +16,6 @@ export const drillSchema = z.object({
   /** Id of the real alert that interrupted the drill. */
   ended_by: z.string().nullable(),
   people: z.int(),
-  /** Names of the drill's channels, in fallback order. */
   channels: z.array(z.string()),
   answered: z.int(),
   /** Median response time of the people who responded. */

@@ -25,7 +25,6 @@ export const jobSchema = z.object({
   created_at: timestampSchema,
   started_at: timestampSchema.nullable(),
   ended_at: timestampSchema.nullable(),
-  /** Error message of a failed job. */
   problem: z.string().nullable(),
 });
 export type Job = z.infer<typeof jobSchema>;

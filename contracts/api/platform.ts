@@ -39,10 +39,8 @@ export const platformProblemSchema = z.discriminatedUnion('kind', [
     ...problemFields,
     /** Null for devices outside all zones. */
     zone: namedRefSchema.nullable(),
-    /** A sample of the offline devices. */
     devices: z.array(namedRefSchema),
     silent: z.int(),
-    /** Number of enabled devices in the zone. */
     total: z.int(),
     /** Additional detection delay for an earthquake in the zone; null if unknown. */
     delay_s: z.number().nullable(),
@@ -69,7 +67,6 @@ export const platformProblemSchema = z.discriminatedUnion('kind', [
     kind: z.literal('channel-fails'),
     ...problemFields,
     channel: namedRefSchema,
-    /** Human-readable failure reason. */
     failure: z.string(),
   }),
   z.object({

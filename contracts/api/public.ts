@@ -47,7 +47,6 @@ export const publicPageSchema = z.object({
 });
 export type PublicPage = z.infer<typeof publicPageSchema>;
 
-/** The token from a confirmation or unsubscribe link. */
 export const subscriptionTokenSchema = z.strictObject({ token: z.string().max(200) });
 export const confirmedSubscriptionSchema = z.object({
   place: singleLineSchema(100),

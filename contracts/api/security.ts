@@ -127,7 +127,6 @@ export const anomalySchema = z.object({
   address: z.string().nullable(),
   /** The account or API token concerned. */
   who: z.string().nullable(),
-  /** Name of the API token. */
   name: z.string().nullable(),
   /** Number of rejected requests, wrong passwords or unknown paths. */
   count: z.int().nullable(),
@@ -156,7 +155,6 @@ export const clientTrafficSchema = z.object({
 });
 export type ClientTraffic = z.infer<typeof clientTrafficSchema>;
 
-/** Result of the hourly integrity check of the audit log. */
 export const auditIntegritySchema = z.object({
   entries: z.int(),
   proved_at: timestampSchema,
@@ -173,7 +171,6 @@ export const securitySummarySchema = z.object({
   hours: z.array(z.object({ from: timestampSchema, answered: z.int(), refused: z.int() })),
   /** Client addresses, sorted by rejected requests and then by total requests. */
   visitors: z.array(clientTrafficSchema),
-  /** Whether a GeoIP database is configured. */
   knows_countries: z.boolean(),
   /** Null before the first integrity check. */
   audit: auditIntegritySchema.nullable(),

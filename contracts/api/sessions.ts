@@ -37,7 +37,6 @@ export const refreshSchema = z.union([
 ]);
 export type Refresh = z.input<typeof refreshSchema>;
 
-/** Response of a sign-in or refresh. */
 export const sessionSchema = z.object({
   /** `Authorization: Bearer <token>` */
   access_token: z.string(),
@@ -69,9 +68,7 @@ export const accountSchema = z.object({
   /** Null grants all zones; an empty list grants none. */
   zones: z.array(namedRefSchema).nullable(),
   disabled: z.boolean(),
-  /** Whether two-factor authentication is enabled. */
   has_second_factor: z.boolean(),
-  /** Whether a single sign-on identity is linked. */
   has_sso: z.boolean(),
   created_at: timestampSchema,
   last_seen_at: timestampSchema.nullable(),
@@ -116,7 +113,6 @@ export const sessionsSchema = z.object({
       address: z.string().nullable(),
       created_at: timestampSchema,
       used_at: timestampSchema,
-      /** True for the session that made this request. */
       is_current: z.boolean(),
     }),
   ),
@@ -168,7 +164,6 @@ export type Join = z.input<typeof joinSchema>;
 
 /** Response of `GET /v1/sessions/ways`: the available sign-in methods. Unauthenticated. */
 export const signInOptionsSchema = z.object({
-  /** Whether open sign-up is enabled. */
   sign_up: z.boolean(),
   /** Whether there is an email channel for `POST /v1/recoveries`. */
   password_reset: z.boolean(),

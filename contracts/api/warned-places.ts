@@ -1,7 +1,6 @@
 import type { ChosenPlace } from '../../core/places/choose-places.ts';
 import type { WarnedPlace } from './alerts.ts';
 
-/** Maximum length of an alert's `places`. */
 export const MAX_WARNED_PLACES = 8;
 
 export function toWarnedPlace({ id, name, position, kind, intensity, arrivalUs }: ChosenPlace): WarnedPlace {

@@ -13,7 +13,6 @@ export const zoneSchema = z.object({
 export type Zone = z.infer<typeof zoneSchema>;
 /** `GET /v1/zones` */
 export const zonesSchema = pageOf(zoneSchema);
-/** Rings of a GeoJSON polygon. */
 const ringsSchema = z.array(z.array(z.array(z.number())));
 export const zoneWithAreaSchema = zoneSchema.extend({
   version: z.int(),
@@ -112,7 +111,6 @@ export const ruleTemplateSchema = z.object({
   about: z.string(),
   /** The id of the template to offer instead. */
   superseded_by: z.string().optional(),
-  /** Rules to apply together, in this order. */
   rules: z.array(ruleDefinitionSchema),
 });
 export type RuleTemplate = z.infer<typeof ruleTemplateSchema>;

@@ -28,7 +28,6 @@ export const newDeviceSchema = z
   .strictObject({
     device: deviceSchema,
     ...description,
-    /** The device's signing keys. */
     keys: z.array(newKeySchema).default([]),
   })
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);

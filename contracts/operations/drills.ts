@@ -8,7 +8,6 @@ function isInCalendar(local: string): boolean {
   return !Number.isNaN(ms) && new Date(ms).toISOString().startsWith(local);
 }
 
-/** Input for planning a drill, shared by the API and the CLI. */
 export const newDrillSchema = z.strictObject({
   name: z
     .string()

@@ -11,7 +11,6 @@ import {
 const MAX_TTL_S = 30 * 86_400;
 const ttlError = 'must be more than 0s and at most 30d';
 
-/** An enrolment token's options and the attributes of the device that it enrols. */
 export const newEnrolmentTokenSchema = z
   .strictObject({
     /** Restricts the token to this device id. */

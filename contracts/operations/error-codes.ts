@@ -26,12 +26,10 @@ export const OPERATION_ERROR_STATUS = {
   'too-many-keys': 409,
   /** Blocking such a wide network needs explicit confirmation. */
   'network-too-wide': 409,
-  /** The alert was already resolved or cancelled. */
   'alert-over': 409,
   'metric-unknown': 404,
   'unit-unchanged': 409,
   'too-many-metrics': 409,
-  /** Credentials are missing or invalid. */
   unauthorized: 401,
   /** The password was correct; complete the sign-in with `challenge` and a two-factor code. */
   'second-factor-needed': 401,
@@ -46,7 +44,6 @@ export const OPERATION_ERROR_STATUS = {
   'reauthentication-needed': 403,
   /** The identity at the provider is linked to another account. */
   'identity-in-use': 409,
-  /** Single sign-on is not configured. */
   'no-provider': 409,
   'provider-unavailable': 502,
   /** Unlinking would leave the account without a password or an identity. */
@@ -59,7 +56,6 @@ export const OPERATION_ERROR_STATUS = {
   blocked: 403,
   /** The operation is already in progress and can no longer be stopped. */
   'too-late': 409,
-  /** The username or email address is taken. */
   'account-exists': 409,
   'account-disabled': 409,
   /** The change would leave no global admin. */

@@ -37,13 +37,10 @@ export const statusSchema = z.enum(capStatusSchema.options, {
   error: ({ input }) => `${formatValue(input)} is not one of ${capStatusSchema.options.join(', ')}`,
 });
 
-export const tagSchema = z
-  .string()
-  .regex(TAG, {
-    error: ({ input }) => `${formatValue(input)} is not a valid tag: letters, digits and _ . -, at most 64`,
-  });
+export const tagSchema = z.string().regex(TAG, {
+  error: ({ input }) => `${formatValue(input)} is not a valid tag: letters, digits and _ . -, at most 64`,
+});
 
-/** Deduplicates and sorts the tags. */
 export const tagsSchema = z.array(tagSchema).transform((tags) => [...new Set(tags)].sort());
 
 const degreesUpTo = (limit: number) => {

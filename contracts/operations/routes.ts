@@ -20,7 +20,6 @@ export type Audience = z.output<typeof audienceSchema>;
 
 export const routeChannelsSchema = z.array(slugSchema).min(1, 'must name at least one channel').max(10);
 
-/** A notification route: which alerts are sent to whom, through which channels. */
 export const routeSchema = z.strictObject({
   name: z
     .string()

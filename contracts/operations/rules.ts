@@ -3,7 +3,6 @@ import { explainDeviceName } from '../../core/detection/rules/rule-validation.ts
 
 const durationError = 'must be a duration of more than 0 seconds';
 
-/** Temporarily suppresses a rule's alerts. */
 export const muteRequestSchema = z.strictObject({
   /** Duration in seconds. */
   for_s: z

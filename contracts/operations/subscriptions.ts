@@ -4,7 +4,6 @@ import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { singleLineSchema, pointSchema } from '../api/common.ts';
 import { emailSchema } from './account.ts';
 
-/** A public email subscription to earthquakes around a location. */
 export const newSubscriptionSchema = z.strictObject({
   email: emailSchema,
   place: singleLineSchema(100).optional().describe('Ignored: the server names the place from its position'),

@@ -13,7 +13,6 @@ export interface EnvelopeClaim {
   readonly createdS: number;
   readonly expiresS?: number | undefined;
   readonly nonce: Nonce;
-  /** The bytes that the device signed. */
   readonly signed: Uint8Array;
   /** ECDSA signature as r and s, big-endian, 64 bytes. */
   readonly signature: Uint8Array;
@@ -50,7 +49,6 @@ export function statedOriginOf(keyId: unknown, created: unknown): StatedOrigin {
   };
 }
 
-/** The metadata that a device signs together with the content. */
 export interface EnvelopeHeader {
   readonly createdS: number;
   /** `<device id>/<key id>`. */

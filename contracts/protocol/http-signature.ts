@@ -29,7 +29,6 @@ const PARAMETERS: ReadonlySet<string> = new Set(['created', 'expires', 'keyid', 
 const SIGNATURE_BASE64 = /^[A-Za-z0-9+/]{86}==$/;
 const SHA256_BASE64 = /^[A-Za-z0-9+/]{43}=$/;
 
-/** The unverified claim in a request's signature headers. */
 export interface SignatureClaim {
   readonly keyName: SigningKeyName;
   /** Unix seconds. */

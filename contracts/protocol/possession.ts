@@ -26,7 +26,6 @@ export function enrolmentChallenge(challenge: EnrolmentChallenge): string {
 
 export interface KeyChallenge {
   readonly deviceId: DeviceId;
-  /** Id of the new key. */
   readonly keyId: DeviceKeyId;
   /** Uncompressed SEC 1 point, base64url. */
   readonly publicKey: string;

@@ -27,7 +27,6 @@ const PROBLEMS = {
   'quota-exceeded': { status: 429, title: 'Quota exceeded' },
   /** The digest, covered components, key or signature failed verification. */
   'signature-invalid': { status: 401, title: 'Signature invalid' },
-  /** The content cannot be parsed as its media type. */
   'malformed-body': { status: 400, title: 'Malformed body' },
   /** The content parses but is not a valid pack; `errors` gives the locations. */
   'schema-invalid': { status: 422, title: 'Schema invalid' },

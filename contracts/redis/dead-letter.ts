@@ -33,7 +33,6 @@ export interface DeadLetter {
   readonly ownTimes?: string | undefined;
 }
 
-/** Formats a dead letter as the fields of a stream entry. */
 export function deadLetterFields({ reason, entry, error, pack, ownTimes }: DeadLetter): string[] {
   const fields = ['reason', reason, 'entry', entry, 'error', error, ADMITTED_PACK_FIELD, pack];
   return ownTimes === undefined ? fields : [...fields, OWN_TIMES_FIELD, ownTimes];

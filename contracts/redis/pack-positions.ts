@@ -2,7 +2,6 @@ import type { Position } from '../../core/geo/position.ts';
 import { isValidCoordinate, positionPartOf, type PositionPart } from '../../core/telemetry/position-record.ts';
 import type { AdmittedPack } from './admitted-pack.ts';
 
-/** A position reported by a device. */
 export interface ReportedPosition extends Position {
   /** Unix time in microseconds, by the device's clock. */
   readonly timeUs: number;

@@ -98,7 +98,6 @@ export const redisKeys = {
   /** Status of one enrolment or key rotation request; expires after a day. */
   requestState: (id: string) => `tt:{registry}:request:${id}`,
 
-  /** Stream of alert transitions. */
   alerts: 'tt:{alerts}',
   /** Epoch of the alert stream. It changes when the stream loses entries that a reader has seen. */
   alertEpoch: 'tt:{alerts}:epoch',
@@ -208,12 +207,9 @@ export const redisChannels = {
 export const consumerGroups = {
   /** Stores each shard's readings in PostgreSQL. */
   persist: 'persist',
-  /** Stores alert transitions in PostgreSQL. */
   storeAlerts: 'store',
   /** Marks how much of the alert stream has its delivery history in PostgreSQL. Later entries are not trimmed. */
   notify: 'notify',
-  /** Executes enrolment and key rotation requests. */
   executeRequests: 'carry-out',
-  /** Stores security events in PostgreSQL. */
   storeSecurityEvents: 'store',
 } as const;

@@ -85,7 +85,6 @@ const requestStateSchema = z.object({
   /** Null while the request is pending. */
   outcome: requestOutcomeSchema.nullable(),
 });
-/** Status of a registry request, cached in Redis for `REQUEST_STATE_TTL_S`. */
 export type RequestState = z.output<typeof requestStateSchema>;
 
 export const encodeRegistryRequest = (request: RegistryRequest): string => JSON.stringify(request);

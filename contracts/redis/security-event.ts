@@ -20,17 +20,13 @@ export const securityEventKindSchema = z.enum([
   'source-unblocked',
   /** An API key was unknown, wrong, expired or revoked. */
   'api-key-unknown',
-  /** An envelope's signature was invalid. */
   'bad-signature',
-  /** A request could not be parsed as an envelope. */
   'malformed-envelope',
   /** An accepted envelope was sent again. */
   'replay',
-  /** An envelope was signed with a revoked key. */
   'key-revoked',
   /** A fixed device reported a different position. */
   'position-moved',
-  /** An operator blocked or unblocked a network. */
   'operator-blocked',
   'operator-unblocked',
   /** A long-replaced refresh token was reused, so its session was revoked. */

@@ -28,7 +28,6 @@ const changeSchema = recordSchema.extend({
 });
 export type BlockChange = z.infer<typeof changeSchema>;
 
-/** Formats a block's field name in the `blocks` hash. */
 export function formatBlockedSource({ address, claimant }: BlockedSource): string {
   return claimant === null ? address : `${address}|${claimant}`;
 }

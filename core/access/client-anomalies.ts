@@ -15,7 +15,6 @@ export interface ClientRejections {
   readonly accounts: number;
 }
 
-/** Hourly counts above which a client is flagged. */
 export interface AnomalyLimits {
   readonly refused: number;
   readonly missing: number;

@@ -7,7 +7,6 @@ const MAX_TRACKED_ROTATIONS = 64;
 
 /** Rotation state of a session's refresh tokens. Each token carries its generation number. */
 export interface RefreshState {
-  /** Generation of the current token. */
   readonly generation: number;
   /** When each earlier token was replaced, newest first, in Unix milliseconds. */
   readonly replacedAtMs: readonly number[];

@@ -26,7 +26,6 @@ const lon = z.number().min(-180).max(180);
  */
 const alertFilterSchema = z
   .strictObject({
-    /** Matches alerts in any of these zones. */
     zones: z.array(z.string().min(1).max(MAX_ZONE_ID_LENGTH)).min(1).max(MAX_ZONES).optional(),
     /** Bounding box in degrees: west, south, east, north (RFC 7946). It crosses the antimeridian if west > east. */
     bbox: z
@@ -42,7 +41,6 @@ const alertFilterSchema = z
      * without an estimate.
      */
     min_intensity: minIntensitySchema.optional(),
-    /** Rule kinds to match. */
     kinds: z.array(z.enum(RULE_KINDS)).min(1).max(RULE_KINDS.length).optional(),
     /** Exercise and test alerts are opt-in. */
     status: z.array(capStatusSchema).min(1).max(3).default(['Actual']),
@@ -70,7 +68,6 @@ export function limitToZones(filters: AlertFilters, ownZones: ReadonlySet<string
   return ownZones.size === 0 ? [] : filters.map((filter) => ({ ...filter, ownZones }));
 }
 
-/** The alert fields that filters match on. */
 export interface FilteredAlert extends ZonedAlert {
   readonly severity: Severity;
   readonly status: CapStatus;

@@ -30,7 +30,6 @@ export function quorumStatus(statuses: readonly CapStatus[], minCount: number): 
 export const transitionKindSchema = z.enum(['raised', 'updated', 'cleared', 'cancelled']);
 export type TransitionKind = z.infer<typeof transitionKindSchema>;
 
-/** A reading that triggered the rule. */
 export const evidenceReadingSchema = z.object({
   device: z.string(),
   metric: z.string(),
@@ -61,7 +60,6 @@ export const evidenceSchema = z.object({
   fraction: z.number().optional(),
   /** Hypocentre and origin time, estimated from arrival times. */
   origin: originSchema.optional(),
-  /** Magnitude and expected intensity of an earthquake. */
   shaking: shakingSchema.optional(),
   readings: z.array(evidenceReadingSchema),
 });

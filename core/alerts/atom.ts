@@ -19,9 +19,7 @@ export interface AtomEntry {
   /** Unix microseconds. */
   readonly publishedUs: number;
   readonly updatedUs: number;
-  /** Category terms, such as the severity. */
   readonly categories: readonly string[];
-  /** Absolute URL of the entry's CAP message. */
   readonly capUrl: string;
 }
 

@@ -12,7 +12,6 @@ import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
 import { shakingParameters, type Circle } from './cap-shaking.ts';
 import { appendMeasureUnit, appendReadingUnit } from './evidence-text.ts';
 
-/** The transition fields that a CAP message uses. */
 export interface CapTransition {
   readonly alert_id: string;
   readonly version: number;
@@ -196,14 +195,12 @@ function pointOf({ lat, lon }: Position): string {
   return `${lat.toFixed(DECIMALS)},${lon.toFixed(DECIMALS)}`;
 }
 
-/** An XML element with escaped text content. */
 export function xmlElement(name: string, text: string): string {
   return `<${name}>${escapeText(text)}</${name}>`;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
-/** Escapes text for a double-quoted XML attribute. */
 export function escapeAttribute(text: string): string {
   return escapeText(text).replaceAll('"', '&quot;');
 }

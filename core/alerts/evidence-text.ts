@@ -6,13 +6,11 @@ const UNIT_SUFFIXES: ReadonlyMap<string, string> = new Map([
   ['rate', ' per s'],
 ]);
 
-/** Appends the unit to a formatted threshold or measure. */
 export function appendMeasureUnit(value: string, ruleKind: string, { unit }: Pick<Evidence, 'unit'>): string {
   const suffix = UNIT_SUFFIXES.get(ruleKind);
   return unit === undefined || suffix === undefined ? value : `${value} ${unit}${suffix}`;
 }
 
-/** Appends the unit to a formatted reading value. */
 export function appendReadingUnit(value: string, { unit }: Pick<Evidence, 'unit'>): string {
   return unit === undefined ? value : `${value} ${unit}`;
 }

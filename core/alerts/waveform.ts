@@ -29,7 +29,6 @@ export interface WaveformTraces {
   readonly traces: readonly { readonly metric: string; readonly values: readonly (number | null)[] }[];
 }
 
-/** Significant digits of plotted values. */
 const SIGNIFICANT_DIGITS = 4;
 const MAX_POINTS = 1500;
 

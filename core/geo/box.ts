@@ -22,7 +22,6 @@ export function splitAtAntimeridian(west: number, south: number, east: number, n
   ];
 }
 
-/** Bounding boxes of a circle. */
 export function boxesAround(centre: Position, radiusM: number): readonly BoundingBox[] {
   const degrees = (radiusM / METRES_PER_DEGREE) * ROUNDING;
   const [south, north] = [centre.lat - degrees, centre.lat + degrees];

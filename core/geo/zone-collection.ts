@@ -5,7 +5,6 @@ import type { ZoneArea } from './zone-area.ts';
 import { parseZoneGeometry } from './zone-geometry.ts';
 import { readLabelProperty, makeZoneId } from './zone-name.ts';
 
-/** A zone parsed from a GeoJSON file. */
 export interface ParsedZone {
   readonly id: string;
   readonly name: string;

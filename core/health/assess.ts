@@ -24,12 +24,10 @@ export interface RuleContext {
   readonly delivery: DeliveryCheck | undefined;
   readonly hasChannels: boolean;
   readonly isStreamOnly: boolean;
-  /** Findings about the platform. */
   readonly platform: readonly Finding[];
   readonly nowMs: number;
 }
 
-/** Checks whether the rule can fire and whether anyone would be notified. */
 export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
   const { model, states, delivery, platform, isStreamOnly, nowMs } = context;
   const stopped = new Set(platform.map(capabilityStoppedBy));

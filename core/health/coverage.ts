@@ -5,7 +5,6 @@ import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { positionPartOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
 
-/** The devices whose readings reach a rule. */
 export interface RuleDevices {
   readonly usable: readonly FleetDevice[];
   /** Devices that send the rule's metrics only in units that cannot be converted to the rule's unit. */

@@ -136,7 +136,6 @@ export class DeliveryCheck {
   }
 }
 
-/** Routes whose schedule is closed at this time. */
 export const findClosedRoutes = ({ routes }: Routing, nowMs: number): readonly RoutingRoute[] =>
   routes.filter(({ route }) => route.schedule !== undefined && !isScheduleOpen(route.schedule, nowMs));
 

@@ -81,7 +81,6 @@ export interface DetectionFacts {
   'quorum-impaired': NoFacts;
   'zone-offline': {
     readonly zone: NamedEntity | null;
-    /** Whether the installation has any zone. */
     readonly hasZones: boolean;
     readonly devices: readonly NamedEntity[];
     readonly offline: number;

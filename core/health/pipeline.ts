@@ -6,11 +6,9 @@ const STORING_PROBLEM_S = 30;
 const DETECTION_PROBLEM_S = 5;
 const NOTIFIER_PROBLEM_S = 10;
 
-/** The latest result of the notifier's end-to-end probe. */
 export interface ProbeResult {
   /** When the probe last passed end to end, in Unix milliseconds. */
   readonly passedMs: number | undefined;
-  /** The failed links, in pipeline order. */
   readonly broken: readonly { readonly link: PipelineLink; readonly failure: string }[];
   /** False if the notifier has no ingest URL to send its probe reading to. */
   readonly isEndToEnd: boolean;

@@ -104,7 +104,6 @@ export class RuleModel {
     return (rule.kind === 'quorum' ? this.networkOf(rule) : this.#inputOf(rule)).places;
   }
 
-  /** Whether any registered device sends a metric that the rule reads. */
   hasDevices(rule: DeviceRule): boolean {
     const { usable, wrongUnit } = this.#coverage.devicesOf(rule.id);
     return usable.length + wrongUnit.length > 0;

@@ -1,4 +1,3 @@
-/** A validated device id. */
 export type DeviceId = string & { readonly __brand: 'DeviceId' };
 /** Id of one of a device's P-256 keys. */
 export type DeviceKeyId = string & { readonly __brand: 'DeviceKeyId' };

@@ -1,6 +1,5 @@
 /** Leaky bucket for failures. The score decays linearly, so occasional failures never reach the limit. */
 export interface FailurePolicy {
-  /** Score at which a source is blocked. */
   readonly limit: number;
   /** Time for a score at the limit to decay to zero. */
   readonly forgetMs: number;

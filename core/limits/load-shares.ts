@@ -13,7 +13,6 @@ interface SenderLoad {
 /** Long enough to smooth a sender that sends every few seconds, short enough to forget one that has stopped. */
 const RATE_WINDOW_MS = 4000;
 const SENDER_TTL_MS = 10 * RATE_WINDOW_MS;
-/** Window over which throughput is measured. */
 const MEASURE_MS = 1000;
 const WARM_UP_MS = 2 * MEASURE_MS;
 const MAX_LAG_MS = 10_000;

@@ -1,4 +1,3 @@
-/** Fraction of the capacity to evict at once. */
 const EVICTION_FRACTION = 1 / 64;
 
 /**

@@ -10,10 +10,8 @@ import type { TrackedAlert } from './tracked-alert.ts';
 export const SEND_PRIORITY = { urgent: 0, severe: 1, normal: 2, low: 3, public: 4, publicLow: 5 } as const;
 export type SendPriority = (typeof SEND_PRIORITY)[keyof typeof SEND_PRIORITY];
 
-/** A delivery that is ready to be sent. */
 export interface ReadySend {
   readonly delivery: Delivery;
-  /** The alert version to send. */
   readonly version: number;
   /** `kind` and `reason` are the delivery's, except when resending for an alert that has since ended. */
   readonly kind: Delivery['kind'];

@@ -15,7 +15,6 @@ export type RequiredNotification = Pick<
   readonly dueMs?: number;
 };
 
-/** The alert and route that deliveries belong to. */
 export interface DeliveryScope {
   readonly alert: TrackedAlert;
   readonly route: string | null;

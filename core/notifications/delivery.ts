@@ -34,7 +34,6 @@ export interface Delivery {
   readonly reason: SendReason;
   /** For an earthquake: the intensity class announced for the recipient's location. */
   readonly intensity?: number | undefined;
-  /** Channels to try after this one. */
   readonly fallbacks: readonly string[];
   /** If this is a fallback: id of the delivery on the preferred channel. */
   readonly insteadOf: string | null;
@@ -70,7 +69,6 @@ export interface AddressResults {
   readonly refused: Readonly<Record<string, string>>;
 }
 
-/** The outcome of one attempt. */
 export type SendResult = { readonly ok: true } | ({ readonly ok: false } & SendFailure);
 
 export interface SendFailure {

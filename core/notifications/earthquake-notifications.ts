@@ -14,7 +14,6 @@ const MAGNITUDE_STEP = 0.3;
 /** All intensities below III map to this class, so that changes among them trigger no notification. */
 const UNWARNED = WARNING_INTENSITY - 1;
 
-/** The shaking expected for one recipient. */
 export interface ShakingExposure {
   /** Modified Mercalli intensity class. */
   readonly intensity: number;

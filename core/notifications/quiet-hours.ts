@@ -4,7 +4,6 @@ import type { TrackedAlert } from './tracked-alert.ts';
 
 const MINUTE_MS = 60_000;
 
-/** The earliest time, from `atMs` on, at which mutes and the route's schedule may allow a notification. */
 export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, alert: TrackedAlert, atMs: number): number {
   const device = alert.ruleKind === 'quorum' ? undefined : alert.subject;
   const ends = mutesAt(mutes.get(alert.rule) ?? [], device, atMs).map(({ until }) => Date.parse(until));

@@ -98,7 +98,6 @@ export interface ReconcileResult {
   readonly sends: readonly ReadySend[];
   /** When to reconcile again if nothing else happens; Infinity for never. */
   readonly wakeMs: number;
-  /** The storm windows that changed. */
   readonly storms: StormWindows;
 }
 

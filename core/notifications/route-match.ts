@@ -2,7 +2,6 @@ import { severitySchema, type CapStatus, type Severity } from '../alerts/alert.t
 import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
 import { isScheduleOpen, type Schedule } from '../detection/rules/active-hours.ts';
 
-/** The filters of a route. */
 export interface RouteFilters {
   readonly min_severity?: Severity | undefined;
   readonly min_intensity?: number | undefined;

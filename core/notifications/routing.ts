@@ -35,7 +35,6 @@ export interface RoutingRoute {
   readonly disabled: boolean;
 }
 
-/** An enabled account. */
 export interface RoutingAccount {
   readonly id: string;
   readonly handle: string;

@@ -3,7 +3,6 @@ import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
 import { isSeverityAtLeast } from './route-match.ts';
 
-/** The fields of a transition that notifications depend on. */
 export interface AlertChange {
   readonly alert_id: string;
   readonly rule: string;
@@ -48,7 +47,6 @@ export interface AlertSnapshot {
 /** `unwatched`: its rule or device was removed or changed. `lost`: the alert log lost it, so its true end is unknown. */
 export type EndCause = 'resolved' | 'false-alarm' | 'unwatched' | 'lost';
 
-/** The notifier's state of one alert, built only from its transitions. */
 export interface TrackedAlert {
   readonly id: string;
   readonly rule: string;
@@ -114,7 +112,6 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
   };
 }
 
-/** Backfills the earlier transitions of an alert whose start the notifier missed. */
 export function backfillEarlierChanges(known: TrackedAlert, changes: readonly AlertChange[]): TrackedAlert {
   const earlier = changes.filter(({ decided_us: decidedUs }) => decidedUs / 1000 < known.raisedMs);
   if (earlier.length === 0) return known;

@@ -6,7 +6,6 @@ export interface Place {
   readonly position: Position;
 }
 
-/** A place that an operator has named. */
 export interface NamedPlace extends Place {
   /** Ids of the zones that contain the place. */
   readonly zones: readonly string[];

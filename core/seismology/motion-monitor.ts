@@ -18,7 +18,6 @@ import {
 } from './motion-tracker.ts';
 import type { MotionReport } from './motion.ts';
 
-/** The samples of one axis in one message. */
 export interface AxisSamples {
   readonly metric: string;
   /** Ascending, Unix microseconds. At least one. */

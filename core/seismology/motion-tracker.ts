@@ -19,7 +19,6 @@ import {
 } from './motion.ts';
 import { continuousIntensity, sustainedIntensity } from './strong-motion.ts';
 
-/** Picker settings, derived from the trigger rule. */
 export interface PickerSettings {
   /** In m/s². */
   readonly noiseFloor: number;

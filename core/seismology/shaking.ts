@@ -36,7 +36,6 @@ export const shakingSchema = z.object({
 });
 export type Shaking = z.infer<typeof shakingSchema>;
 
-/** The part of an alert's evidence that describes an earthquake. */
 export interface ShakingEvidence {
   readonly origin?: (Position & { readonly depth_m: number; readonly time_us: number }) | undefined;
   readonly shaking?: Shaking | undefined;

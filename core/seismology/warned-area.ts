@@ -45,7 +45,6 @@ export function estimateShaking({ source, measured, sWaveMS }: ShakingInput, bef
   return { ...estimate, warned, s_wave_m_s: sWaveMS, ...(anchor && { anchor }) };
 }
 
-/** The highest intensity that the footprints expect anywhere. */
 export function peakIntensity(footprints: readonly Footprint[]): number {
   return Math.max(0, ...footprints.map(({ rings }) => rings[0]?.intensity ?? 0));
 }

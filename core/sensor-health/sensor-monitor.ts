@@ -7,7 +7,6 @@ import { addReport, learnedIntervalUs, type Cadence } from './report-interval.ts
 import { findProblems, type SensorProblem, type SensorRole } from './sensor-problems.ts';
 import { SkipCounter, type SkippedReadings } from './skipped-readings.ts';
 
-/** One message of a device. */
 export interface ObservedPack extends EnvelopeTimes {
   /** In time order per metric. */
   readonly readings: readonly { readonly metric: string; readonly timeUs: number; readonly value: number }[];
@@ -17,7 +16,6 @@ export interface ObservedPack extends EnvelopeTimes {
 
 /** The health state of one device. It is stored with the detection checkpoint. */
 export interface SensorState {
-  /** Server time of the last message. */
   readonly atUs: number;
   readonly axes?: readonly (AxisState | null)[] | undefined;
   readonly motion?: MotionHealth | undefined;

@@ -1,7 +1,6 @@
 import { SensorMonitor, type SensorState } from './sensor-monitor.ts';
 import type { SensorRole } from './sensor-problems.ts';
 
-/** The monitors of all devices of a shard or a backtest. */
 export class SensorMonitors {
   readonly #monitors = new Map<string, SensorMonitor>();
   readonly #changed = new Set<string>();
@@ -20,13 +19,11 @@ export class SensorMonitors {
     return this.#monitors.get(device);
   }
 
-  /** Updates the problems of a device and marks its state for the next checkpoint. */
   assess(device: string, role: SensorRole): void {
     this.of(device).assess(role);
     this.#changed.add(device);
   }
 
-  /** Returns the states assessed since the last call, by device. */
   takeChanged(): ReadonlyMap<string, SensorState> {
     const changed = new Map([...this.#changed].map((device) => [device, this.of(device).state]));
     this.#changed.clear();

@@ -31,7 +31,6 @@ export interface MeasuredProblem {
   readonly periodic?: boolean | undefined;
 }
 
-/** A rule keeps skipping readings of the device. */
 export interface SkipProblem {
   readonly kind: 'skipped';
   readonly rule: string;

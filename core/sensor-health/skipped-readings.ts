@@ -13,16 +13,13 @@ export type SkipReason = (typeof SKIP_REASONS)[number];
 export interface SkippedReadings {
   readonly rule: string;
   readonly reason: SkipReason;
-  /** Metric of the last skipped reading. */
   readonly metric: string;
   readonly count: number;
-  /** Server time of the last skipped reading. */
   readonly lastUs: number;
   /** Consecutive messages with that metric in which the rule skipped something; 0 once it no longer does. */
   readonly streak: number;
 }
 
-/** Receives the readings that rules skip in one message. */
 export interface SkipRecorder {
   skip(rule: string, reason: SkipReason, metric: string, count?: number): void;
 }

@@ -12,7 +12,6 @@ export const ATTACK_KINDS = [
   'flood',
   /** Declares a Content-Length above the request size limit. */
   'oversize',
-  /** Malformed requests, one for each error code. */
   'garbage',
 ] as const;
 export type AttackKind = (typeof ATTACK_KINDS)[number];

@@ -1,7 +1,6 @@
 import type { AttackKind } from './attack-kind.ts';
 import { ACCEPTED_OUTCOME, includesOutcome, type AttackOutcome } from './required-outcome.ts';
 
-/** Counts the outcomes of attack requests. */
 export class AttackTally {
   sent = 0;
   /** Requests that should have been rejected but were accepted. */

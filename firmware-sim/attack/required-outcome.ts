@@ -1,7 +1,6 @@
 import { problemOf, type ProblemCode } from '../../contracts/protocol/problem.ts';
 import { parseReply, type TelemetryReply } from '../transport/parse-reply.ts';
 
-/** The platform's response to an attack. `code` is the error code, or `accepted`. */
 export interface AttackOutcome {
   readonly status: number;
   readonly code: string;

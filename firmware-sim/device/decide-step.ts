@@ -5,7 +5,6 @@ const INITIAL_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 5000;
 const MAX_RETRY_AFTER_MS = 30_000;
 
-/** Retry state of one pack. */
 export interface RetryState {
   readonly readings: number;
   /** Whether the transport can deliver a single send more than once. */
@@ -18,7 +17,6 @@ export interface RetryState {
   clockWasSet: boolean;
 }
 
-/** The device's next action after a delivery attempt. */
 export type DeliveryStep =
   | { readonly kind: 'acknowledged'; readonly outcome: 'accepted' | 'already-delivered' }
   | { readonly kind: 'dropped'; readonly code: string }

@@ -1,4 +1,3 @@
-/** A device's clock, which can be corrected from the server time. */
 export class DeviceClock {
   readonly #systemNowMs: () => number;
   #offsetMs = 0;

@@ -3,7 +3,6 @@ import type { DeliveryResult } from '../transport/transport.ts';
 
 export type AcknowledgementKind = 'accepted' | 'already-delivered';
 
-/** Receives the delivery events of a fleet's packs. */
 export interface OutboxObserver {
   /** Called before a pack's first send only. */
   sending(pack: Pack): void;

@@ -3,7 +3,6 @@ import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { Pack } from '../pack.ts';
 import type { Envelope, PackSigner } from './envelope.ts';
 
-/** A device's private key and the key name used in its envelopes. */
 class SigningKey {
   /** `<device id>/<key id>`. */
   readonly name: string;

@@ -1,6 +1,5 @@
 import type { Pack } from '../pack.ts';
 
-/** A signed pack, ready to send or resend. */
 export interface Envelope {
   readonly nonce: number;
   /** Unix seconds. */

@@ -15,7 +15,6 @@ export interface DevicePlacement {
 
 const KEY_ID_LENGTH = 16;
 
-/** Creates a device with a new signing key and API key. */
 export function createDevice({ id, site, owner, lat, lon }: DevicePlacement): FleetDevice {
   const key = createSigningKey();
   return {

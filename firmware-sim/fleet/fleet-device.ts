@@ -20,7 +20,6 @@ const deviceKeySchema = z.strictObject({
   private_key: privateKeySchema,
 });
 
-/** A simulated device's identity and credentials, as stored in the fleet file. */
 const fleetDeviceSchema = z.strictObject({
   id: z.string().refine((text) => parseDeviceId(text) !== undefined, 'not a device id'),
   site: z.string(),

@@ -37,7 +37,6 @@ export class QuakeSchedule {
     this.#lon = rangeOf(options.sites.map((site) => site.lon));
   }
 
-  /** Schedules an extra quake. */
   add(originMs: number): void {
     this.#extraMs.push(originMs);
   }

@@ -1,4 +1,3 @@
-/** An earthquake: where and when the rupture starts, and how big it is. */
 export interface Quake {
   /** Unix milliseconds. */
   readonly originMs: number;

@@ -8,7 +8,6 @@ import type { RecordingSurvey } from './survey-recording.ts';
 export interface ReplaySourceOptions {
   readonly path: string;
   readonly survey: RecordingSurvey;
-  /** Recorded device ids, in the order of the fleet. */
   readonly recordedIds: readonly string[];
   /** Unix microseconds. */
   readonly startUs: number;

@@ -78,7 +78,6 @@ export function summariseRun(parts: SummaryInput): RunSummary {
   };
 }
 
-/** True if every reading was acknowledged and no attack succeeded. */
 export function isRunSuccessful(summary: RunSummary): boolean {
   const { accepted, rejected, unacknowledged, dropped } = summary;
   const honestArrived = accepted > 0 && rejected === 0 && unacknowledged === 0 && dropped === 0;

@@ -11,7 +11,6 @@ export interface LatencyPercentiles {
   readonly max: number;
 }
 
-/** Counts the delivery outcomes of a run's packs. */
 export class DeliveryTally implements OutboxObserver {
   packsSent = 0;
   packsAccepted = 0;
@@ -77,7 +76,6 @@ function addTo(counts: Map<string, number>, key: string, amount: number): void {
   counts.set(key, (counts.get(key) ?? 0) + amount);
 }
 
-/** Creates an auto-resizing histogram with three significant digits. */
 export function createHistogram(): Histogram {
   return build({ bitBucketSize: 32, autoResize: true, numberOfSignificantValueDigits: 3 });
 }

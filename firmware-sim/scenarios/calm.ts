@@ -1,7 +1,6 @@
 import { noiseAt } from '../ground-motion/noise.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Scenario with sensor noise only. */
 export function createCalmScenario(seed: number): Scenario {
   return {
     name: 'calm',

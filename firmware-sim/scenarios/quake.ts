@@ -3,7 +3,6 @@ import { QuakeSchedule, type QuakeScheduleOptions } from '../ground-motion/quake
 import { shakingAt } from '../ground-motion/shaking.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Scenario with one or more quakes on top of sensor noise. */
 export function createQuakeScenario(options: QuakeScheduleOptions): Scenario {
   const schedule = new QuakeSchedule(options);
   return {

@@ -2,7 +2,6 @@ import type { Quake } from '../ground-motion/quake.ts';
 import type { SensorSite } from '../ground-motion/shaking.ts';
 import type { Vector } from '../pack.ts';
 
-/** Ground acceleration at each site and time, deterministic for a given seed. */
 export interface Scenario {
   readonly name: string;
   accelerationAt(site: SensorSite, timeUs: number): Vector;

@@ -9,7 +9,6 @@ export type TransportChoice = (typeof TRANSPORTS)[number];
 
 export interface TransportOptions {
   readonly transport: TransportChoice;
-  /** Ingest URL. */
   readonly url: URL;
   readonly mqttUrl: URL;
   readonly replyTimeoutMs?: number | undefined;

@@ -3,7 +3,6 @@ import type { Envelope } from '../envelope/envelope.ts';
 /** Default time a device waits for a response before it retries. Ingest normally responds within milliseconds. */
 export const REPLY_TIMEOUT_MS = 5000;
 
-/** Result of one attempt to send an envelope. */
 export type DeliveryResult =
   | { readonly kind: 'accepted'; readonly readings: number }
   /** Permanent rejection. `serverTimeMs` is set if the response included the server time. */
@@ -15,7 +14,6 @@ export type DeliveryResult =
 /** After `connection-refused` the envelope did not arrive; otherwise it may have. */
 export type NoResponseReason = 'connection-refused' | 'connection-lost' | 'timeout';
 
-/** Sends one device's envelopes. */
 export interface Transport extends Disposable {
   /**
    * Whether one send can be processed more than once, as with MQTT, where the broker and platform retry on their own.

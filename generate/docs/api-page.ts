@@ -36,7 +36,6 @@ A token has a scope (\`read\`, \`operate\` or \`administer\`) and never more per
   zones that it sees.
 `;
 
-/** Explanations for the error codes that are not self-explanatory. */
 const MEANINGS: Partial<Record<OperationErrorCode, string>> = {
   forbidden: 'your role or zones do not allow it',
   'not-found': 'it does not exist, or lies outside your zones',
@@ -82,7 +81,6 @@ function describeCodes(): readonly string[] {
   return ['## Error codes', '', '| code | status | meaning |', '| --- | --- | --- |', ...rows, ''];
 }
 
-/** Generates docs/api.md from the routes and error codes. */
 export async function createApiPage(): Promise<string> {
   const { paths } = await createApiDocument();
   const requests = Object.entries(paths).flatMap(([path, methods]) =>

@@ -61,7 +61,6 @@ function describeCommand(command: Command, path: string): readonly string[] {
   ];
 }
 
-/** Generates docs/commands.md from the command definitions. */
 export function createCommandsPage(): string {
   const sections = createProgram().commands.flatMap((command) => {
     const isGroup = command.commands.length > 0;

@@ -59,7 +59,6 @@ function createTable(): string {
   return [...TABLE_HEAD, ...rows].join('\n');
 }
 
-/** Replaces the generated settings table in the page. */
 export function withConfigurationTable(page: string): string {
   const begin = page.indexOf(BEGIN);
   const end = page.indexOf(END);

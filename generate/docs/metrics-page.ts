@@ -52,7 +52,6 @@ export interface MetricDescription {
 /** Fields that prom-client has on a metric but omits from its types. */
 const metricSchema = z.object({ name: z.string(), help: z.string(), labelNames: z.array(z.string()) });
 
-/** Describes a section's metrics, sorted by name. */
 function describe({ register }: Section): readonly MetricDescription[] {
   const registry = new Registry();
   register(registry);
@@ -80,7 +79,6 @@ function describeSections(): readonly DescribedSection[] {
   });
 }
 
-/** Generates docs/metrics.md from the registered metrics. */
 export function createMetricsPage(): string {
   const sections = describeSections().map(({ title, metrics }) => {
     const rows = metrics.map(({ name, type, labels, help }) => {
@@ -92,7 +90,6 @@ export function createMetricsPage(): string {
   return `${HEAD}\n${sections.join('\n')}`;
 }
 
-/** Describes the metrics of all services. */
 export function describeMetrics(): readonly MetricDescription[] {
   return describeSections().flatMap(({ metrics }) => metrics);
 }

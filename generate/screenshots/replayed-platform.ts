@@ -17,7 +17,6 @@ const STOP_DEADLINE_MS = 20_000;
 const CONSOLE = /^Console {2}(http\S+)$/;
 
 export interface ReplayedPlatform extends AsyncDisposable {
-  /** One-time sign-in link. */
   readonly link: string;
 }
 

@@ -6,11 +6,9 @@ export interface BenchContext {
   /** Scratch folder for this run, on the development stack's disk; removed afterwards. */
   readonly folder: string;
   readonly stop: AbortSignal;
-  /** Prints a progress line. */
   readonly progress: (line: string) => void;
   /** Whether all servers fsync every write, as in production; `npm run bench` sets it unless `--no-durable` is given. */
   readonly durable?: boolean | undefined;
-  /** Folder of recordings, for the benches that replay them. */
   readonly data?: string | undefined;
   /** A rules file to use instead of the shipped one, for the detection benches. */
   readonly rules?: string | undefined;
@@ -25,9 +23,7 @@ export interface BenchContext {
 }
 
 export interface BenchReport {
-  /** Result fields, printed by `--json`. */
   readonly fields: Readonly<Record<string, unknown>>;
-  /** Human-readable result. */
   readonly lines: readonly string[];
   /** Missed targets and errors; the bench passes if this is empty. */
   readonly problems: readonly string[];

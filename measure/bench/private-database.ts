@@ -16,7 +16,6 @@ export function openBenchCluster(
   return openTemporaryPostgres(choosePostgres(), guard, { ...(durable && DURABLE), ...settings });
 }
 
-/** Creates a migrated, empty database and returns its URL. */
 export async function createBenchDatabase(cluster: TemporaryPostgres, name: string): Promise<string> {
   await administer(cluster, `CREATE DATABASE ${name}`);
   await migrate(cluster.url(name), () => undefined);
@@ -37,7 +36,6 @@ async function administer(cluster: TemporaryPostgres, sql: string): Promise<void
   }
 }
 
-/** Opens a single-connection pool that logs nothing. */
 export function connectBenchDatabase(url: string): pg.Pool {
   return openPostgres({ url, name: 'bench', maxConnections: 1 }, createLogger('bench', 'silent'));
 }

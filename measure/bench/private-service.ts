@@ -16,12 +16,9 @@ export interface PrivateService extends AsyncDisposable {
 export interface PrivateServiceOptions {
   readonly name: ServiceName;
   readonly stores: StackConnections;
-  /** Folder for the service's log file. */
   readonly folder: string;
   readonly guard: ProcessGuard;
-  /** Public port for devices or subscribers. */
   readonly port?: number | undefined;
-  /** Extra environment variables. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 

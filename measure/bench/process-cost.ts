@@ -60,7 +60,6 @@ export function readParentPid(pid: number): number {
   return readAccounting(`/proc/${pid}/stat`).parent;
 }
 
-/** Resident set size of a process, in bytes. */
 export function readResidentBytes(pid: number): number {
   const kilobytes = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
   return Number(kilobytes) * 1024;

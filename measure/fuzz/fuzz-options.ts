@@ -17,7 +17,6 @@ const integer = (low: number, high: number) => {
 };
 
 export interface FuzzOptions {
-  /** Cases per parser. */
   readonly cases: number;
   /** Random if undefined. */
   readonly seed?: number | undefined;

@@ -5,12 +5,10 @@ import type { FuzzFinding, FuzzTarget } from './fuzz-target.ts';
 export const CASES_PER_SEED = 1000;
 
 export interface FuzzRun {
-  /** Cases per parser. */
   readonly cases: number;
   /** Seed of the first batch; each later batch increments it. */
   readonly seed: number;
   readonly stop: AbortSignal;
-  /** Called after each parser. */
   readonly onDone?: (name: string, cases: number, findings: number) => void;
 }
 
@@ -20,7 +18,6 @@ export interface FuzzResult {
   readonly findings: readonly FuzzFinding[];
 }
 
-/** Fuzzes each parser until it completes its cases or fails. */
 export async function fuzzParsers(targets: readonly FuzzTarget[], run: FuzzRun): Promise<FuzzResult> {
   const parsers: Record<string, number> = {};
   const findings: FuzzFinding[] = [];

@@ -4,7 +4,6 @@ import type { FuzzFinding } from './fuzz-target.ts';
 /** Memory leak threshold. A run of 1.5 million inputs, some of maximum message size, peaked at 570 MB. */
 export const MAX_RSS_MB = 1024;
 
-/** Output of `npm run fuzz -- --json`. */
 export interface FuzzReport {
   readonly cases: number;
   /** Cases by parser. */

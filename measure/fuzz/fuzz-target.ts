@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 
-/** A parser failure, with its shrunk counterexample. */
 export interface FuzzFinding {
   readonly parser: string;
   /** `seed` and `cases` reproduce the finding. */
@@ -10,7 +9,6 @@ export interface FuzzFinding {
   readonly problem: string;
 }
 
-/** A parser with its input generator and invariants. */
 export interface FuzzTarget {
   readonly name: string;
   fuzz(seed: number, cases: number): FuzzFinding | undefined;

@@ -9,7 +9,6 @@ import { streamEntryTarget, registryRequestTarget } from './targets/registry.ts'
 import { senmlEquivalenceTarget, senmlCborTarget, senmlJsonTarget } from './targets/senml.ts';
 import { structuredFieldsTarget } from './targets/structured-fields.ts';
 
-/** Every parser of untrusted input. */
 export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   headersTarget,
   mediaTypeTarget,

@@ -24,7 +24,6 @@ interface Score {
   readonly score: number;
 }
 
-/** Output of `npm run mutation -- --json`. */
 export interface MutationReport extends Score {
   /** Scores by top-level folder. */
   readonly folders: Readonly<Record<string, Score>>;
@@ -33,7 +32,6 @@ export interface MutationReport extends Score {
   readonly unnoticed: readonly SurvivingMutant[];
 }
 
-/** A tested mutant. */
 interface TestedMutant extends SurvivingMutant {
   readonly isNoticed: boolean;
 }

@@ -17,7 +17,6 @@ interface Settle {
   readonly reject: (error: Error) => void;
 }
 
-/** Expression evaluated in the inspected process to collect its statistics. */
 const STATISTICS_EXPRESSION = `(() => {
   const resources = {};
   for (const kind of process.getActiveResourcesInfo()) resources[kind] = (resources[kind] ?? 0) + 1;
@@ -33,7 +32,6 @@ export interface ProcessStatistics {
   readonly resources: Readonly<Record<string, number>>;
 }
 
-/** Inspector client for a process started with --inspect. */
 export class InspectedProcess implements Disposable {
   readonly #socket: WebSocket;
   readonly #pending = new Map<number, Settle>();

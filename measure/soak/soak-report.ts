@@ -13,7 +13,6 @@ export interface ProcessReport {
   readonly leaks: Readonly<Record<string, number>>;
 }
 
-/** Output of `npm run soak -- --json`. */
 export interface SoakReport {
   readonly minutes: number;
   /** Packs per second: the machine's measured capacity, and the load applied. */

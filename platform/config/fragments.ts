@@ -48,7 +48,6 @@ export const redisSettings = {
     .describe('number of shards; cannot be changed after the first start on an empty Redis'),
 };
 
-/** Settings of services that enqueue or run jobs. */
 export const jobsSettings = {
   TELLTALE_JOBS_REDIS_URL: redisUrl.optional().meta({
     description: 'another Redis for jobs, such as messages and imports',
@@ -66,7 +65,6 @@ export const keyRingSettings = {
     ),
 };
 
-/** Settings for service-to-service authentication. */
 export const serviceTrustSettings = {
   TELLTALE_API_SERVICE_KEYS_DIR: z
     .string()
@@ -91,7 +89,6 @@ function isOrigin(text: string): boolean {
   return href.replace(/\/+$/, '') === origin;
 }
 
-/** Settings of services that generate links to the console. */
 export const publicUrlSettings = {
   TELLTALE_API_PUBLIC_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })

@@ -13,12 +13,10 @@ const runFileSchema = z.object({
   /** For `doctor`: a digest of the settings file at startup, and the absolute value of each `*_PATH` setting. */
   settings: z.object({ file_digest: z.string(), paths: z.record(z.string(), z.string()) }).optional(),
   database_url: z.url(),
-  /** Data folder of the embedded database. */
   database_folder: z.string().optional(),
   redis_url: z.url(),
   /** Signing key folder and claims for subscribing locally, where the alert stream needs a token. */
   alert_tokens: z.object({ folder: z.string(), audience: z.string(), issuer: z.string().optional() }).optional(),
-  /** URL of the MQTT broker, if configured. */
   mqtt_url: z.url().optional(),
 });
 

@@ -18,7 +18,6 @@ export function readTextFile(path: string): string {
   return text.value;
 }
 
-/** Reads a file's bytes, decompressing them if gzipped. */
 export function readFileBytes(path: string): Uint8Array {
   const bytes = readBytes(path);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
@@ -37,7 +36,6 @@ function readBytes(path: string): Uint8Array {
   }
 }
 
-/** Explains a file system error in plain words. */
 export function explainUnreadable(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return REASONS.get(code) ?? `the system refuses it (${code === '' ? String(error) : code})`;

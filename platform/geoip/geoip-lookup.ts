@@ -23,7 +23,6 @@ export class GeoIpLookup {
     this.#log = log;
   }
 
-  /** Whether a database is loaded. */
   get isLoaded(): boolean {
     return this.#database !== undefined;
   }

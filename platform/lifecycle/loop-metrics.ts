@@ -1,7 +1,6 @@
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { MetricSet } from '../metrics/metric-set.ts';
 
-/** Prometheus metrics for `RunLoop` instances. */
 export class LoopMetrics {
   readonly failures: Counter<'loop'>;
   readonly passSeconds: Histogram<'loop'>;

@@ -2,7 +2,6 @@
 export interface ErrorDescription {
   readonly type: string;
   readonly message: string;
-  /** System error code, PostgreSQL SQLSTATE or library code. */
   readonly code?: string;
   readonly stack?: string;
   readonly cause?: ErrorDescription;

@@ -1,6 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
-/** A gauge's current value for each label set. */
 export type GaugeSamples<Label extends string> = Iterable<readonly [labels: Record<Label, string>, value: number]>;
 
 /** Creates metrics in one registry. Names, units and labels follow Prometheus conventions. */

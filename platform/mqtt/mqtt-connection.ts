@@ -11,10 +11,8 @@ export interface MqttConnectionOptions {
   readonly url: string;
   /** Must be stable: the broker queues messages for this session while we are disconnected. */
   readonly clientId: string;
-  /** Topic filter to subscribe to. */
   readonly subscription: string;
   readonly log: Logger;
-  /** MQTT keep-alive interval. */
   readonly keepAliveS?: number;
   /** Resolves to true to acknowledge the message, or to false to leave it with the broker. */
   readonly onMessage: (connection: MqttConnection, message: MqttMessage) => Promise<boolean>;

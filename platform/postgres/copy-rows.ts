@@ -26,7 +26,6 @@ export class CopyRowEncoder {
     this.#at = HEADER.copy(this.#bytes);
   }
 
-  /** Starts a row with this number of fields. */
   begin(fields: number): void {
     const at = this.#reserve(2);
     this.#view.setInt16(at, fields);

@@ -4,7 +4,6 @@ import { MetricSet } from '../metrics/metric-set.ts';
 
 type PoolCounts = Pick<Pool, 'idleCount' | 'totalCount' | 'waitingCount'>;
 
-/** Prometheus metrics for database connection pools. */
 export class PoolMetrics {
   readonly #pools = new Map<string, PoolCounts>();
 

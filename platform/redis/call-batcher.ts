@@ -9,7 +9,6 @@ interface QueuedItem<Item, Reply> {
 
 interface Slot<Item, Reply> {
   waiting: QueuedItem<Item, Reply>[];
-  /** Calls awaiting a reply from Redis. */
   callsInFlight: number;
   scheduled: boolean;
 }
@@ -36,7 +35,6 @@ export class CallBatcher<Item, Reply> {
     this.#options = options;
   }
 
-  /** Number of queued items that have not been sent. */
   get waiting(): number {
     return [...this.#slots.values()].reduce((sum, slot) => sum + slot.waiting.length, 0);
   }

@@ -76,7 +76,6 @@ export async function findUnsafeSettings(redis: Redis): Promise<readonly UnsafeS
   return [...(isOld ? [old] : []), ...(policy === 'noeviction' ? [] : [evicts]), ...(hasAof ? [] : [noAof])];
 }
 
-/** Returns the fields of one `INFO` section. */
 export async function readServerInfo(redis: Redis, section: string): Promise<ReadonlyMap<string, string>> {
   return parseInfo(await redis.info(section));
 }

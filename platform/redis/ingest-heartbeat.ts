@@ -5,7 +5,6 @@ import { defineScript } from './script.ts';
 
 export const HEARTBEAT_INTERVAL_MS = 1000;
 
-/** Returns a function that writes one heartbeat. */
 export function createIngestHeartbeat(redis: Redis): () => Promise<void> {
   const beat = defineScript(redis, 'ttIngestHeartbeat', 'ingest-heartbeat.lua', import.meta.url);
   return async () => {

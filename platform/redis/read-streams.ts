@@ -6,7 +6,6 @@ import { parseStreamReply, type StreamEntry } from './stream-reply.ts';
 export interface StreamReadOptions {
   /** Dedicated connection, because reads from a single server block. */
   readonly reader: Redis;
-  /** Maximum entries per stream. */
   readonly count: number;
   /** Name of the entry field to read. */
   readonly field: string;

@@ -7,7 +7,6 @@ interface WatchedConnection {
   on(event: 'end' | 'close', listener: () => void): unknown;
 }
 
-/** Prometheus metrics for the state of Redis connections. */
 export class RedisMetrics {
   readonly #connections = new Map<string, WatchedConnection>();
   readonly #lost: Counter<'connection'>;

@@ -27,7 +27,6 @@ const MAX_ATTEMPTS = 5;
 
 export type BlockVerdict = BlockTerm | 'admitted';
 
-/** Stores the blocks that all ingest processes share in Redis. */
 export class SourceBlockStore {
   readonly #redis: Redis;
   readonly #block: RedisScript;

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import type { Redis } from './open-redis.ts';
 import { defineScript } from './script.ts';
 
-/** A consumer group's unread and unacknowledged entries. */
 export interface StreamBacklog {
   readonly entries: number;
   /** Age of the oldest such entry; 0 if there is none. */

@@ -1,6 +1,5 @@
 import { streamFieldValue } from '../../contracts/redis/stream-fields.ts';
 
-/** A stream entry, with the value of the requested field. */
 export interface StreamEntry {
   readonly id: string;
   /** Undefined if the entry lacks the field or was deleted. */

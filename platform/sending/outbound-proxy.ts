@@ -6,7 +6,6 @@ import { basicAuthOf } from './basic-auth.ts';
 
 const CONNECT_TIMEOUT_MS = 5000;
 
-/** A proxy failure whose message can be shown to operators. */
 export class ProxyError extends Error {}
 
 /** An HTTP proxy that tunnels with CONNECT, so TLS stays end to end. */

@@ -33,7 +33,6 @@ function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   return created;
 }
 
-/** Streams the acknowledged readings from the simulator's ledger file, including repeats. */
 export async function* readLedger(path: string): AsyncGenerator<AcknowledgedReading> {
   for await (const text of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) {
     yield* parseLedgerLine(text);

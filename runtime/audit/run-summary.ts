@@ -1,6 +1,4 @@
-/** Reading and alert counts of a simulated run. */
 export interface RunCounts {
-  /** Acknowledged readings. */
   readonly accepted: number;
   /** Distinct acknowledged (device, metric, time) keys found in the database. */
   readonly stored: number;
@@ -30,7 +28,6 @@ export interface RunExpectations {
   readonly alerts: boolean;
 }
 
-/** Checks a run's counts and returns the problems found. */
 export function findRunProblems(summary: RunCounts, expected: RunExpectations): readonly string[] {
   const problems: string[] = [];
   if (summary.lost > 0) problems.push(`${summary.lost} acknowledged readings are not in the database`);

@@ -92,7 +92,6 @@ const START_PARAMS = [
   ...['-c', 'default_statistics_target=10'],
 ];
 
-/** Opens the database in `dataDir`, initialising the folder if needed. */
 export async function openPgliteFolder(dataDir: string): Promise<EmbeddedDatabase> {
   if (existsSync(join(dataDir, INITIALISED_MARKER_FILE)))
     return openWithPostgis({ dataDir, startParams: START_PARAMS });

@@ -7,7 +7,6 @@ import { CommandFailure } from './failure.ts';
 import type { ProcessGuard } from './guard.ts';
 import { RotatingLog } from './rotating-log.ts';
 
-/** Retains a process's most recent output lines for error messages. */
 class LineBuffer {
   readonly #capacity: number;
   readonly #lines: string[] = [];
@@ -80,7 +79,6 @@ export class RunningProcess {
     }
   }
 
-  /** Whether `stop` or `kill` has been called. */
   get isStopping(): boolean {
     return this.#stopping;
   }

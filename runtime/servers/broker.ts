@@ -22,10 +22,8 @@ export interface BrokerOptions {
   readonly useSavedLogins?: boolean;
 }
 
-/** The development stack's MQTT broker, with logins generated from the registry. */
 export interface LocalBroker {
   readonly process: RunningProcess;
-  /** URL that devices connect to. */
   readonly url: string;
   readonly ingest: IngestBroker;
   readonly logins: LoginsTarget;

@@ -36,7 +36,6 @@ export interface MosquittoOptions {
 export interface MosquittoLogins {
   /** Folder with the password and ACL files. */
   readonly folder: string;
-  /** Port of the listener for the ingest service. */
   readonly ingestPort: number;
 }
 

@@ -15,7 +15,6 @@ export type FsyncPolicy = (typeof FSYNC_POLICIES)[number];
 export interface RedisOptions {
   readonly port: number;
   readonly password: string;
-  /** Folder for the server's configuration and data. */
   readonly folder: string;
   readonly logPath?: string;
   /** Defaults to `always`, which Telltale requires. */
@@ -24,14 +23,11 @@ export interface RedisOptions {
   readonly cluster?: ClusterNode;
   /** Alternative Redis-compatible binary, such as valkey-server. */
   readonly program?: string;
-  /** Extra environment variables. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 export interface ClusterNode {
-  /** Cluster bus port. */
   readonly busPort: number;
-  /** Port announced to clients and replicas. */
   readonly announcedPort: number;
   /** Time after which an unresponsive node counts as failed. */
   readonly nodeTimeoutMs: number;

@@ -5,7 +5,6 @@ import { programIn } from '../../scripts/bootstrap/sources.mjs';
 /** Root of the compiled tree that this module runs from. */
 const COMPILED = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Resolves a program's path in the compiled tree. */
 export function compiledProgram(path: string): string {
   return programIn(COMPILED, path);
 }

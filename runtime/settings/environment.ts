@@ -12,13 +12,11 @@ export interface StackConnections {
 
 export interface IdentityResources {
   readonly keyRing: string;
-  /** Folder with the token signing key. */
   readonly tokensFolder: string;
   /** False for the embedded database, where all connections share one session. */
   readonly hasOwnDatabase: boolean;
 }
 
-/** The MQTT broker that ingest subscribes to. */
 export interface IngestBroker {
   /** Broker URL, including credentials. */
   readonly url: string;

@@ -1,6 +1,5 @@
 const ANY_ADDRESS: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '[::1]' };
 
-/** Strips the credentials from a URL, for display and for clients that have their own. */
 export function withoutCredentials(url: string): string {
   const parsed = new URL(url);
   parsed.username = '';
@@ -8,7 +7,6 @@ export function withoutCredentials(url: string): string {
   return parsed.href;
 }
 
-/** The URL at which a local client reaches a listen address. */
 export function listenUrl(
   scheme: 'http' | 'ws',
   { host, port }: { readonly host: string; readonly port: number },

@@ -1,4 +1,3 @@
-/** Sum over all label sets of one metric in the Prometheus text format. */
 export function sumMetric(text: string, name: string): number {
   return text
     .split('\n')

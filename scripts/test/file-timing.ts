@@ -14,10 +14,8 @@ const fileTimingSchema = z.strictObject({
   /** Number of starts and time spent waiting for readiness, by kind of process. */
   starts: z.record(z.string(), startsSchema),
 });
-/** Wall and CPU time of one test file. */
 export type FileTiming = z.output<typeof fileTimingSchema>;
 
-/** Path of the JSON Lines file to which test processes append their timings. */
 export function timingsPath(folder: string): string {
   return join(folder, 'accounts.jsonl');
 }

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const readIdleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
-/** Measures the mean number of idle cores over the given period. */
 export async function measureIdleCores(duringMs: number): Promise<number> {
   const [beganMs, idleMs] = [performance.now(), readIdleMs()];
   await delay(duringMs);

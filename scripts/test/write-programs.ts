@@ -60,7 +60,6 @@ function scheduleTestFiles(files: readonly string[]): {
   return { alone: files.filter((file) => ISOLATED.test(file)).map((file) => [file]), groups };
 }
 
-/** Number of concurrent test processes. */
 export interface TestConcurrency {
   /** Processes that run regardless of machine load. */
   readonly steady: number;

@@ -77,7 +77,6 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
   };
 }
 
-/** Registers gauges that are computed at scrape time. */
 export function registerBroadcasterGauges(registry: Registry, gauges: BroadcasterGauges): void {
   const metrics = new MetricSet(registry);
   metrics.gauge('ws_connections', 'WebSocket subscribers connected.', gauges.sockets);

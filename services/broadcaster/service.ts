@@ -32,9 +32,7 @@ import { ReceivedProbes } from './stream/received-probes.ts';
 import { AlertStreamReader } from './stream/stream-reader.ts';
 import { RegistryLookup } from './views/registry-lookup.ts';
 
-/** The connections of one transport: WebSocket or server-sent events. */
 interface Connections {
-  /** Sends a heartbeat to the set's live subscribers. */
   heartbeat(set: FilterSet, text: string): void;
   /** Closes connections that timed out or whose token expired. */
   checkTimeouts(): void;
@@ -51,7 +49,6 @@ interface SubscriberLoopOptions {
 const TIMEOUT_CHECK_INTERVAL_MS = 500;
 const JWKS_RELOAD_INTERVAL_MS = 5000;
 
-/** Starts the timers for heartbeats, connection timeouts and JWKS reloading. */
 function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS }: SubscriberLoopOptions): {
   close: () => void;
 } {

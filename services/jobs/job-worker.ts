@@ -72,13 +72,11 @@ export interface JobsContext {
   readonly payloads: JobPayloadStore;
   readonly pace: DatabaseBudget;
   readonly timeLimitS: number;
-  /** Whether a user has requested that the job stop. */
   readonly isStopped: (id: string) => Promise<boolean>;
   readonly metrics: JobsMetrics;
   readonly log: Logger;
 }
 
-/** Runs queued jobs with their owners' current permissions. */
 export class JobWorker {
   readonly #context: JobsContext;
   readonly #shutdown = new AbortController();

@@ -9,7 +9,6 @@ export interface NotifierMetrics {
   readonly seconds: Histogram;
 }
 
-/** Gauge values that are read at scrape time. */
 export interface NotifierGauges {
   readonly waiting: () => GaugeSamples<'channel'>;
   readonly oldestSeconds: () => GaugeSamples<'channel'>;

@@ -83,7 +83,6 @@ function operatorOf({ by }: Pick<ActionOptions, 'by'>): Actor {
   return localOperator(by);
 }
 
-/** Runs an operation that needs both PostgreSQL and Redis, and unwraps its outcome. */
 export async function withDatabaseAndRedis<T>(use: (stores: Stores) => Promise<Outcome<T>>): Promise<T> {
   const redisUrl = await requireRedisUrl();
   return await withStores(async ({ database }) =>

@@ -17,7 +17,6 @@ import { validatePeriod, type BacktestOptions } from './backtest-options.ts';
 
 const HEADERS = ['time', 'delay', 'transition', 'severity', 'rule', 'subject', 'evidence'] as const;
 
-/** Formats a backtest as a table of transitions followed by a summary line. */
 export function formatBacktest({ transitions, readings, devices, raised }: DryRunResult): readonly string[] {
   const table = transitions.length === 0 ? [] : formatTransitions(transitions);
   const found = `${number(readings, 'reading')} of ${number(devices, 'device')}`;
@@ -55,7 +54,6 @@ function explain(evidence: Evidence, ruleKind: string): string {
 
 const INTERRUPTED = 130;
 
-/** Runs the rules in a file over stored readings. */
 export async function backtest(options: BacktestOptions): Promise<void> {
   validatePeriod(options);
   await backtestStoredReadings(readBacktestRules(options.rule), { fromUs: options.from, toUs: options.to }, options);

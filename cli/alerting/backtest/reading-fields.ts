@@ -119,7 +119,6 @@ export function isReadingField(name: string): name is FieldName {
   return READING_FIELDS.some((known) => known === name);
 }
 
-/** Returns the trimmed string, or '' for any other type. */
 export function trimmedText(value: unknown): string {
   return typeof value === 'string' ? value.trim() : '';
 }

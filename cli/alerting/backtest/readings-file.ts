@@ -10,7 +10,6 @@ import { TableNumberParser } from '../../../core/text/decimal-comma.ts';
 import { parseTable } from '../../../core/text/parse-table.ts';
 import { READING_FIELDS, ReadingFields, trimmedText } from './reading-fields.ts';
 
-/** One unvalidated reading from the file. */
 interface RawReading {
   /** First line of any error about this reading: its location in the file and an example of the format. */
   readonly errorPrefix: string;

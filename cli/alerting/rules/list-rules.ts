@@ -6,7 +6,6 @@ import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
 
-/** Prints the latest version of each rule. */
 export async function listRules(options: OutputOptions): Promise<void> {
   const rules = await withStores((stores) => list(stores, localOperator()));
   const rows = rules.map((rule) => [

@@ -4,7 +4,6 @@ import { MetricSet } from '../../../platform/metrics/metric-set.ts';
 /** Logins are refreshed at least every 10 s, so this allows several failed attempts before readiness fails. */
 const STALE_AFTER_S = 60;
 
-/** Prometheus metrics and readiness state of the broker login sync. */
 export class BrokerLoginMetrics {
   readonly failures: Counter;
   #devices = 0;
@@ -22,7 +21,6 @@ export class BrokerLoginMetrics {
     metrics.gauge('broker_logins_devices', 'Devices that can log in to the broker.', () => this.#devices);
   }
 
-  /** Records that the login files match the registry. */
   refreshed(devices: number): void {
     this.#devices = devices;
     this.#isWritten = true;

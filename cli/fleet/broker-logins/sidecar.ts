@@ -49,7 +49,6 @@ function createReloader({ pid, pidFile }: BrokerLoginsOptions): () => boolean {
   };
 }
 
-/** Serves metrics and health endpoints if `--admin-port` is set. */
 async function openAdmin(
   { adminHost: host, adminPort: port }: BrokerLoginsOptions,
   registry: Registry,

@@ -12,7 +12,6 @@ import { withStores } from '../../stores/with-stores.ts';
 const CLOCK_OFFSET_FIX =
   'synchronise them with NTP or with the server_time in ingest responses; "telltale devices clocks" lists them';
 
-/** Maximum number of devices named in the clock offset warning. */
 const MAX_NAMED_CLOCKS = 3;
 
 /** Returns a warning about devices with large clock offsets, or undefined if there are none. */

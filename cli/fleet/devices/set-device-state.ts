@@ -61,7 +61,6 @@ export interface DeviceStateOptions extends OutputOptions, DeviceSelector {
 
 interface StateChange {
   readonly state: 'disabled' | 'enabled' | 'retired';
-  /** Fields added to the `--json` output. */
   readonly result: object;
   readonly note?: string;
   readonly write: (stores: DatabaseStore, id: string) => Promise<Outcome<RegistryWrite<unknown>>>;

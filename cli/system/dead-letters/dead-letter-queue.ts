@@ -34,7 +34,6 @@ export function parseDeadLetterId(text: string): DeadLetterId {
   return { shard: Number(shard), id };
 }
 
-/** Reads, replays and deletes the dead letters of all shards. */
 export class DeadLetterQueue {
   readonly #redis: Redis;
   readonly #replay: RedisScript;

@@ -20,7 +20,6 @@ const GEOIP = 'TELLTALE_API_GEOIP_PATH';
 const TLS = /^TELLTALE_INGEST_TLS_/;
 const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
-/** Checks that the files named in settings are readable and valid for the service that uses them. */
 export function checkFiles(environment: Environment): readonly Finding[] {
   const { values } = readSettingValues(PATH_SETTINGS, environment);
   const unreadable = new Map<string, Finding>();

@@ -34,7 +34,6 @@ export type Finding = { readonly check: CheckName; readonly found: string } & (
   | {
       /** A warning needs review; a problem breaks a guarantee of the platform and makes doctor exit with 1. */
       readonly level: 'warning' | 'problem';
-      /** Suggested fix. */
       readonly fix: string;
     }
 );

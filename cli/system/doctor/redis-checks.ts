@@ -206,7 +206,6 @@ async function checkWork(redis: Redis, shardCount: number): Promise<readonly Fin
 
 const MAX_LAG_MS = 500;
 
-/** Checks the rule evaluation lag that workers report for their shards. */
 async function checkDetection(redis: Redis, shards: readonly number[]): Promise<readonly Finding[]> {
   const reports = await Promise.all(shards.map((shard) => redis.get(redisKeys.detectLag(shard))));
   const lags = reports.flatMap((report) => (report === null ? [] : [parseDetectionLag(report).ms]));

@@ -39,7 +39,6 @@ export function checkSettings(environment: Environment, stores: StoreUrls): read
   ];
 }
 
-/** Validates the environment as each service would at startup. */
 function validateSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
   const complete = completeEnvironment(environment, stores);
   const findings = new Map<string, Finding>();

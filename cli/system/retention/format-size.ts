@@ -7,7 +7,6 @@ export function formatBytes(bytes: number): string {
   return `${power === 0 ? value : value.toFixed(1)} ${UNITS[power] ?? ''}`;
 }
 
-/** Formats a timestamp as a UTC date, YYYY-MM-DD. */
 export function isoDay(unixMs: number): string {
   return new Date(unixMs).toISOString().slice(0, 10);
 }

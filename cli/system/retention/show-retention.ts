@@ -7,7 +7,6 @@ import { formatBytes, isoDay } from './format-size.ts';
 
 const DAY_MS = 86_400_000;
 
-/** One table in the `--json` output. */
 interface TableOutput {
   readonly table: string;
   /** Retention in days; null means forever. */

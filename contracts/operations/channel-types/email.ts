@@ -33,7 +33,6 @@ export const oauthSchema = z.strictObject({
   scope: textLineSchema(500).optional(),
 });
 
-/** A channel that sends email through any SMTP server. */
 export const emailChannelSchema = z.strictObject({
   kind: z.literal('email'),
   ...commonChannelFields,

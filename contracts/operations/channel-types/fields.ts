@@ -56,7 +56,6 @@ export const caSchema = z
 export const recipientListOf = (recipient: z.ZodString) =>
   z.array(recipient).min(1, 'must have at least one recipient').max(20, 'must have at most 20 recipients');
 
-/** How the fields of one channel type are protected. */
 export interface FieldPolicy {
   /** Write-only, encrypted, and required again when a destination field changes. */
   readonly credentials: readonly string[];

@@ -3,7 +3,6 @@ import { commonChannelFields, type FieldPolicy } from './fields.ts';
 
 const LOCAL_HOST = /^(?:mailto:[^@]+@|https:\/\/)(?:[^/:]*\.)?localhost(?:$|[:/])/i;
 
-/** Web push to the browsers and installed apps that people have subscribed. */
 export const pushChannelSchema = z.strictObject({
   kind: z.literal('push'),
   ...commonChannelFields,

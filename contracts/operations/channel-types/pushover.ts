@@ -6,7 +6,6 @@ const keySchema = z.string().regex(/^[A-Za-z0-9]{30}$/, 'must be 30 letters or d
 export const pushoverChannelSchema = z.strictObject({
   kind: z.literal('pushover'),
   ...commonChannelFields,
-  /** The application's API token. */
   token: keySchema,
   /** Key of a Pushover user or delivery group. */
   user_key: keySchema,

@@ -5,7 +5,6 @@ export const twilioChannelSchema = z.strictObject({
   kind: z.literal('twilio'),
   ...commonChannelFields,
   account_sid: z.string().regex(/^AC[0-9a-fA-F]{32}$/, 'must be AC and 32 hexadecimal digits'),
-  /** The account's auth token. */
   token: accessTokenSchema,
   from: z
     .string()

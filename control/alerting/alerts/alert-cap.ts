@@ -22,7 +22,6 @@ import { alertNotFound, type StoredAlert } from './stored-alert.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
 
-/** A transition with all the fields that its CAP message needs. */
 export interface CapAlertTransition extends CapTransition {
   readonly subject: string;
   readonly position: Position | null;
@@ -70,7 +69,6 @@ function describe(transition: CapAlertTransition, ruleText: string | undefined):
   return shaking === undefined ? ruleText : `${summariseShaking(shaking, transition.kind)} ${ruleText}`;
 }
 
-/** Describes a transition in one sentence. */
 export function summariseTransition(transition: Omit<CapAlertTransition, 'position'>): string {
   const { rule_kind: kind, subject, evidence, note } = transition;
   const cause =
@@ -122,7 +120,6 @@ interface StoredTransition {
 /** A CAP message references its predecessors: the first one and at most this many recent ones. */
 const MAX_REFERENCES = 20;
 
-/** Builds the CAP message for the latest transition of a stored alert. */
 export async function loadAlertCap(
   stores: Stores,
   actor: Actor,

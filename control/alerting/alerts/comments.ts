@@ -29,7 +29,6 @@ export async function loadComments(database: Pool, alertId: string): Promise<Com
   return rows.map(describe);
 }
 
-/** Adds an internal comment, which subscribers do not receive. */
 export async function addComment(
   stores: Stores,
   actor: Actor,

@@ -19,7 +19,6 @@ import { describeDelay, loadStationEvidence } from './station-evidence.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
-/** Loads an alert with its transitions, station evidence and comments. */
 export async function findAlert(stores: Stores, actor: Actor, id: string): Promise<Outcome<AlertDetails>> {
   await waitForStoredAlerts(stores);
   const { database } = stores;

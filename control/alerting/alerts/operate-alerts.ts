@@ -50,7 +50,6 @@ export async function acknowledgeAlert(
   );
 }
 
-/** Withdraws the actor's acknowledgement of an alert. */
 export async function unacknowledgeAlert(
   stores: AlertStores,
   actor: Actor,

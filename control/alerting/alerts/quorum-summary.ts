@@ -3,7 +3,6 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { toTimestamp, toPoint } from './wire.ts';
 
-/** The fields of a stored quorum rule that alerts expose. */
 const quorumSchema = z.looseObject({
   within_m: z.number(),
   wave: z.looseObject({ fast_m_s: z.number(), slow_m_s: z.number() }).optional(),

@@ -110,7 +110,6 @@ export async function describeDelay(
   return devices.length === delay.devices.length ? { devices, s: delay.s } : null;
 }
 
-/** Loads an alert's waveforms from the stations that are visible to the actor. */
 export async function loadWaveforms(stores: Stores, actor: Actor, id: string): Promise<Outcome<Waveforms>> {
   await waitForStoredAlerts(stores);
   const { database } = stores;

@@ -26,7 +26,6 @@ export class ActiveRuleCache {
     this.#database = database;
   }
 
-  /** Returns each quorum rule with the metrics of its trigger rules. */
   async quorums(): Promise<readonly QuorumWithMetrics[]> {
     const index = await this.#read();
     return index.quorums.map((quorum) => {

@@ -14,7 +14,6 @@ import { subjectOfRule } from './write-rules.ts';
 
 export interface DeletedRule {
   readonly rule: string;
-  /** Number of active alerts that were cancelled by the deletion. */
   readonly cancelled: number;
 }
 
@@ -54,7 +53,6 @@ export async function deleteRule(
   });
 }
 
-/** Counts a rule's active alerts in all zones. */
 export async function countActiveAlertsOfRule(redis: Redis, id: string): Promise<number> {
   return (await findActiveAlerts(redis, id)).length;
 }

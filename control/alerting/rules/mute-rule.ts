@@ -17,7 +17,6 @@ export interface MutedRule {
   readonly devices: readonly string[] | null;
   /** Null if the rule is not muted. */
   readonly muted_until: string | null;
-  /** Muted device ids that are not registered. */
   readonly unknown_devices: readonly string[];
 }
 
@@ -44,7 +43,6 @@ export async function muteRule(
   });
 }
 
-/** Removes all mutes of a rule. */
 export async function unmuteRule(
   stores: DatabaseStore,
   actor: Actor,

@@ -7,7 +7,6 @@ import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
 /** An unvalidated rule definition, possibly written by another release. */
 export type RuleDefinition = Readonly<Record<string, unknown>>;
 
-/** The latest version of a rule. */
 export interface StoredRule {
   readonly id: string;
   readonly version: number;

@@ -133,7 +133,6 @@ export interface ListedRule {
   readonly definition: RuleDefinition;
 }
 
-/** Lists the latest version of each rule that is visible to the actor. */
 export async function listRules({ database }: DatabaseStore, actor: Actor): Promise<readonly ListedRule[]> {
   const { rows } = await database.query<ListedRule>(
     `SELECT id AS rule, version, kind, enabled, definition,

@@ -67,7 +67,6 @@ async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<R
 
 export const subjectOfRule = (id: string): string => `rule:${id}`;
 
-/** Builds the audit event for a new rule version. */
 export function ruleAuditEvent(before: StoredRule | undefined, { id, ...rule }: WrittenRule): AuditEvent {
   const after = { version: rule.version, enabled: rule.enabled, ...rule.definition };
   if (before === undefined) return { action: 'rule.add', subject: subjectOfRule(id), before: null, after };

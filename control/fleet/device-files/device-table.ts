@@ -18,7 +18,6 @@ export interface DeviceTable {
   readonly ignored: readonly string[];
 }
 
-/** Alternative column names. */
 const COLUMN_ALIASES: Readonly<Record<string, DeviceColumn>> = {
   ...{ device: 'id', device_id: 'id', tag: 'tags' },
   ...{ latitude: 'lat', longitude: 'lon', long: 'lon', lng: 'lon' },
@@ -33,9 +32,7 @@ const NUMERIC_COLUMNS: readonly DeviceColumn[] = ['lat', 'lon', 'altitude_m'];
 /** Schema field for each column whose name differs from it. */
 const SCHEMA_FIELDS: Readonly<Partial<Record<DeviceColumn, string>>> = { id: 'device', altitude_m: 'alt_m' };
 
-/** Common spellings of a missing value. */
 const MISSING_VALUE = /^(|-|null|nan|na|n\/a|none)$/i;
-/** Matches the label of a spreadsheet's totals row. */
 const TOTAL = /^(grand )?(total|sum|summe|suma|összesen)s?:?$/i;
 
 interface Column {

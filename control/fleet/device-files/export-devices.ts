@@ -21,7 +21,6 @@ interface ExportedDevice {
 
 const BATCH_SIZE = 1000;
 
-/** Records a device export in the audit log. */
 export async function auditDeviceExport(
   { database }: DatabaseStore,
   actor: Actor,

@@ -19,7 +19,6 @@ interface AddedDevice {
   readonly changed: readonly string[] | null;
 }
 
-/** Registers a new device and generates its API key. */
 export async function addDevice(
   stores: DatabaseStore,
   actor: Actor,

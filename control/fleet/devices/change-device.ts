@@ -55,7 +55,6 @@ export async function updateDevice(
   });
 }
 
-/** Loads a device that is visible to the actor and checks its version. */
 export async function findDeviceForUpdate(
   client: PoolClient,
   actor: Actor,

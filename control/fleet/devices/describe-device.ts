@@ -36,7 +36,6 @@ const RATES = `(SELECT jsonb_object_agg(name, readings / minutes / 60) FROM (
       AND r.time >= date_trunc('minute', now()) - interval '10 minutes' AND r.time < date_trunc('minute', now())
     WHERE m.device_id = d.id GROUP BY m.name) rates)`;
 
-/** Loads the full details of one device. */
 export async function describeDevice(
   stores: DeviceDetailStores,
   actor: Actor,

@@ -11,11 +11,9 @@ export interface DeviceListEntry {
   readonly device: string;
   /** Version to send with the next update (optimistic locking). */
   readonly version: number;
-  /** Display name. */
   readonly name: string | null;
   readonly class: string;
   readonly disabled: boolean;
-  /** When the device was retired. */
   readonly retired_at: string | null;
   readonly status: string;
   readonly site: string | null;
@@ -106,7 +104,6 @@ export async function listDevices(
   return { total: rows[0]?.total ?? 0, devices };
 }
 
-/** Loads one device with its keys, API keys and the latest reading of each metric. */
 export async function findDeviceRecord(
   { database }: DatabaseStore,
   actor: Actor,

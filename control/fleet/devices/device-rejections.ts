@@ -17,7 +17,6 @@ export interface DeviceRejectionSummary {
   readonly last: string;
 }
 
-/** Lists a device's recent ingest rejections. */
 export async function listDeviceRejections(
   { database, redis }: Stores,
   actor: Actor,
@@ -37,7 +36,6 @@ export async function listDeviceRejections(
   );
 }
 
-/** Returns a device's recent ingest rejections and its number of accepted messages. */
 export async function countDeviceRejections(
   stores: DeviceStores,
   actor: Actor,

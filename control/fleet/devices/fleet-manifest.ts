@@ -92,7 +92,6 @@ export function parseManifestDevices(input: unknown): Outcome<readonly ManifestD
   return accept(devices);
 }
 
-/** Converts a manifest entry to the input of `registerDevices`. */
 export function createRegistration(device: ManifestDevice): Outcome<DeviceRegistration> {
   const id = parseDeviceId(device.id);
   if (id === undefined) return rejectWith('schema-invalid', `${device.id} is not a device id`);

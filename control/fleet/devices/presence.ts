@@ -9,7 +9,6 @@ import type { Stores } from '../../stores.ts';
 
 const CACHE_TTL_MS = 1000;
 
-/** Stores needed by operations that report device state. */
 export interface DeviceStores extends Stores {
   readonly contacts: PresenceReader;
 }

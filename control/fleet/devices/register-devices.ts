@@ -45,9 +45,7 @@ export interface DeviceRegistration {
 }
 
 export interface RegisteredDevices {
-  /** Number of new devices. */
   readonly added: number;
-  /** Existing devices whose fields changed. */
   readonly changed: readonly ChangedDevice[];
   /** Mobile devices that keep their self-reported position instead of the given one. */
   readonly placed: readonly string[];

@@ -20,7 +20,6 @@ export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<stri
   return new Map(hashes.flatMap((hash) => [...parseSensorProblems(hash)]));
 }
 
-/** Reads the sensor problems of the given devices. */
 export async function readSensorProblemsOf(
   redis: Redis,
   devices: readonly string[],

@@ -3,7 +3,6 @@ import { reject } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
 
-/** The device fields that operators can edit, with their API names. */
 export interface DeviceAttributes {
   readonly class: 'fixed' | 'mobile';
   readonly name: string | null;

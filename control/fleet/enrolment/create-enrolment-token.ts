@@ -15,7 +15,6 @@ export interface IssuedEnrolmentToken {
   readonly expires_at: string;
 }
 
-/** Issues a single-use token with which one device can enrol. */
 export async function issueEnrolmentToken(
   stores: DatabaseStore,
   actor: Actor,

@@ -59,7 +59,6 @@ interface Change {
   readonly event: AuditEvent;
 }
 
-/** Device attributes that an enrolment token assigns. */
 interface TokenRow {
   readonly class: 'fixed' | 'mobile';
   readonly site: string | null;

@@ -207,7 +207,6 @@ interface ZoneFile {
   readonly idProperty: string | undefined;
 }
 
-/** Imports all zones of a GeoJSON file atomically. */
 export async function importZoneFile(
   stores: DatabaseStore,
   actor: Actor,

@@ -48,15 +48,12 @@ interface ZoneListEntry {
   readonly version: number;
   readonly name: string;
   readonly area_km2: number;
-  /** Number of vertices in all rings. */
   readonly positions: number;
-  /** Number of devices located in the zone. */
   readonly devices: number;
   /** West, south, east and north, in degrees. */
   readonly bbox: readonly [number, number, number, number];
 }
 
-/** Lists the actor's zones, ordered by id. */
 export async function listZones({ database }: DatabaseStore, { zones }: Actor): Promise<readonly ZoneListEntry[]> {
   const { rows } = await database.query<ZoneListEntry>(
     `SELECT z.id AS zone, z.version, z.name, round((ST_Area(z.area::geography) / 1e6)::numeric, 3)::float8 AS area_km2,

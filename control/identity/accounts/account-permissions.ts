@@ -4,7 +4,6 @@ import type { AccountRecord } from './stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { coversZones } from '../../zone-scope.ts';
 
-/** The account columns that determine its permissions. */
 export interface AccountPermissions {
   readonly role: AccountRecord['role'];
   readonly zones: readonly string[] | null;

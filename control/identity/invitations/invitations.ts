@@ -89,7 +89,6 @@ export async function addInvitation(
   });
 }
 
-/** Revokes an unused invitation. */
 export async function withdrawInvitation(
   { database }: DatabaseStore,
   actor: Actor,

@@ -71,7 +71,6 @@ export async function enableSecondFactor(
   });
 }
 
-/** Replaces all recovery codes with new ones. */
 export async function renewRecoveryCodes(
   stores: AccountStores,
   actor: Actor,
@@ -85,7 +84,6 @@ export async function renewRecoveryCodes(
   });
 }
 
-/** Disables two-factor authentication after verifying a code. */
 export async function disableSecondFactor(
   stores: AccountStores,
   actor: Actor,

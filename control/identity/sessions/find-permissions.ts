@@ -7,7 +7,6 @@ import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
 
-/** The current permissions of an authenticated session or API token. */
 export interface CallerPermissions extends Pick<Actor, 'name' | 'role' | 'zones'> {
   /** Whether the account has two-factor authentication. Set only for sessions. */
   readonly hasSecondFactor?: boolean;
@@ -74,7 +73,6 @@ interface TokenRow {
 const VALID_TOKEN = `FROM machine_tokens t JOIN accounts a ON a.id = t.account_id
   WHERE t.id = $1 AND NOT a.disabled AND t.revoked_at IS NULL AND (t.expires_at IS NULL OR t.expires_at > now())`;
 
-/** Authenticates an API token and returns its current permissions. */
 export async function findTokenPermissions(
   { database }: DatabaseStore,
   { id, secret }: { readonly id: string; readonly secret: string },

@@ -22,7 +22,6 @@ export const signInAuditFields = (method: SignInMethod) => ({
 
 export type ClientKind = 'browser' | 'script';
 
-/** The client that is signing in. */
 export interface SignInSource {
   readonly client: ClientKind;
   readonly address: string | null;
@@ -37,7 +36,6 @@ export interface OpenedSession {
   readonly account: Pick<AccountRecord, 'id' | 'handle'>;
 }
 
-/** Builds the actor for an authenticated account. */
 export const accountActor = (
   account: Pick<AccountRecord, 'handle' | 'role' | 'zones'>,
   address: string | null,

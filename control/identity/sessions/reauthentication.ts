@@ -10,7 +10,6 @@ const RECENT_MINUTES = 15;
 
 export interface Reauthentication {
   readonly session: string | undefined;
-  /** The current password. */
   readonly current?: string | undefined;
 }
 

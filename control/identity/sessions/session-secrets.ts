@@ -2,7 +2,6 @@ import { timingSafeEqual } from 'node:crypto';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SIGN_IN_METHODS, type SignInMethod } from './open-session.ts';
 
-/** The claims of a verified refresh token. */
 export interface RefreshClaim {
   readonly session: string;
   readonly generation: number;

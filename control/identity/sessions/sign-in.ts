@@ -119,7 +119,6 @@ async function proceed(
   return { result: { pending: { account: account.id, by } }, audit: [event] };
 }
 
-/** Completes a pending sign-in with a TOTP or recovery code. */
 export async function signInByCode(
   { database, keyRing }: AccountStores,
   pending: PendingSignIn,

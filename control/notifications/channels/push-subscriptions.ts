@@ -36,7 +36,6 @@ export const decryptPushTarget = (
   keyRing: KeyRing,
 ): StoredPushTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, sealContextOf(id)))) });
 
-/** Lists the push channels' public keys and the actor's subscribed browsers. */
 export async function listOwnPushSubscriptions(
   { database }: DatabaseStore,
   { name }: Actor,

@@ -4,7 +4,6 @@ import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { fromChannelColumns, toChannelColumns, type ChannelConfiguration } from './configuration.ts';
 
-/** The database, and the key ring that encrypts channel secrets and addresses. */
 export interface ChannelStores extends DatabaseStore {
   readonly keyRing: KeyRing;
 }

@@ -12,7 +12,6 @@ const PURPOSE = 'route-mails';
 /** Cannot occur in a route id. */
 const SEPARATOR = '~';
 
-/** Token for the unsubscribe link in a route's emails. */
 export function createOptOutToken(keyRing: KeyRing, route: string, account: string): string {
   return signLinkToken(keyRing, PURPOSE, `${route}${SEPARATOR}${account}`);
 }

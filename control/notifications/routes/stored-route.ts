@@ -58,12 +58,10 @@ export interface RouteQuery {
 
 export interface EmailOptOut {
   readonly route: string;
-  /** Account id. */
   readonly account: string;
   readonly handle: string;
 }
 
-/** Loads the accounts that unsubscribed from a route's emails. */
 export async function loadEmailOptOuts(database: Pick<Pool, 'query'>): Promise<readonly EmailOptOut[]> {
   const { rows } = await database.query<EmailOptOut>(
     `SELECT s.route_id AS route, s.account_id AS account, a.handle FROM stopped_mails s JOIN accounts a ON a.id = s.account_id

@@ -39,7 +39,6 @@ function nameSubscriptionArea(
 }
 
 const CONFIRM_WITHIN = '2 days';
-/** Maximum number of pending confirmation emails per address. */
 const MAX_PENDING_PER_ADDRESS = 3;
 /** Global hourly limit on unconfirmed subscriptions, so that the public form cannot be used to send spam. */
 const MAX_PENDING_PER_HOUR = 500;
@@ -50,7 +49,6 @@ const subjectOf = (id: string): string => `subscriber:${id}`;
 /** Subscribers have no account, so the audit log records the platform and the client's IP address. */
 const actorFrom = (from: string | null): Actor => ({ ...SYSTEM_ACTOR, via: 'api', from });
 
-/** Token for the confirm and unsubscribe links in a subscriber's emails. */
 export const createSubscriberToken = (keyRing: KeyRing, id: string): string => signLinkToken(keyRing, PURPOSE, id);
 
 /** Double opt-in: sends a confirmation email. An existing subscription stays active until it is confirmed. */

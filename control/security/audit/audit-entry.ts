@@ -77,7 +77,6 @@ export type AuditAction = (typeof AUDIT_ACTIONS)[number];
 
 export type AuditedFields = Readonly<Record<string, unknown>>;
 
-/** One change to one resource, to be recorded in the audit log. */
 export interface AuditEvent {
   readonly action: AuditAction;
   /** `<resource>:<id>`, such as `device:dev-1`. */

@@ -5,7 +5,6 @@ import type { DatabaseStore } from '../../stores.ts';
 import type { AuditAction, AuditedFields } from './audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 
-/** An audit entry as the API and CLI return it. */
 export interface AuditLogEntry {
   readonly seq: number;
   readonly at: string;

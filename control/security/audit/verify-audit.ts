@@ -9,7 +9,6 @@ import type { Stores } from '../../stores.ts';
 import { loadAuditCheckpoint } from './audit-checkpoint.ts';
 import { chainHash } from './audit-entry.ts';
 
-/** The first entry that breaks the hash chain, and why. */
 export interface AuditBreak {
   readonly seq: number;
   readonly reason: string;

@@ -37,7 +37,6 @@ interface UnblockedNetwork {
   readonly ended: number;
 }
 
-/** A validated request to block a network. */
 interface ParsedBlock {
   readonly network: Network;
   readonly reason: string | null;

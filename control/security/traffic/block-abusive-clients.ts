@@ -22,7 +22,6 @@ export interface AutoBlockOptions {
   readonly terms: BlockPolicy;
 }
 
-/** A client with an unusual number of rejected requests. */
 interface Suspect extends ClientRejections {
   readonly address: string;
   readonly before: BlockTerm | undefined;

@@ -48,7 +48,6 @@ export async function blockClient(
   });
 }
 
-/** Lifts an API block. */
 export async function unblockClient({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const { rows } = await client.query<{ address: string | null; country: string | null; reason: string | null }>(

@@ -35,7 +35,6 @@ export async function listOpenSessions(
   );
 }
 
-/** Ends all sessions of an account and returns their ids. */
 export async function endAccountSessions(
   { database }: DatabaseStore,
   actor: Actor,

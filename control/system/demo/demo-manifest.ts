@@ -59,7 +59,6 @@ const ALERT_SOURCES = `
 const testSources = (aggregate: 'bool_and' | 'bool_or'): string =>
   `(SELECT ${aggregate}(device IN (TABLE demo_devices)) IS TRUE FROM (${ALERT_SOURCES}) sources)`;
 
-/** SQL: only demo devices contributed to `alerts a`. */
 export const IS_SIMULATED_ALERT = testSources('bool_and');
 /** SQL: at least one demo device contributed to `alerts a`. */
 export const INVOLVES_DEMO_DEVICE = testSources('bool_or');

@@ -13,7 +13,6 @@ import {
 } from './demo-manifest.ts';
 import { stopDemoFleet } from './demo.ts';
 
-/** Returns what removing the demo would delete and keep. */
 export async function previewDemoRemoval({ database }: DatabaseStore, actor: Actor): Promise<Outcome<DemoRemoval>> {
   if (actor.role !== 'admin' || actor.zones !== null)
     return rejectWith('forbidden', 'only a global admin can remove the demo');

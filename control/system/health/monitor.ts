@@ -38,7 +38,6 @@ export class HealthMonitor {
     return await this.#current().snapshot;
   }
 
-  /** Discards the cached snapshot. */
   invalidate(): this {
     this.#check = undefined;
     return this;

@@ -11,7 +11,6 @@ import { changeRegistry } from '../../change-registry.ts';
 import { generateApiKey } from '../../fleet/credentials/write-api-keys.ts';
 import { parseKeyBytes } from '../../fleet/credentials/write-keys.ts';
 
-/** Credentials of the probe device, with which the platform tests its own pipeline. */
 export interface ProbeIdentity {
   readonly signer: PackSigner;
   readonly apiKey: string;

@@ -36,7 +36,6 @@ export interface HealthStores {
   readonly redis: Redis;
 }
 
-/** Point-in-time copy of all inputs of the health checks. */
 export interface HealthSnapshot extends RuleContext {
   /** Undefined while Redis is down. */
   readonly pipeline: PipelineState | undefined;

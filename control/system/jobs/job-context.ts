@@ -1,6 +1,5 @@
 import type { DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 
-/** The context passed to a running job. */
 export interface JobRunContext {
   /** Aborted when a user stops the job, its time limit expires, or the service shuts down. */
   readonly signal: AbortSignal;

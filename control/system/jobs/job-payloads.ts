@@ -59,7 +59,6 @@ export class JobPayloadStore {
 
 const sealContext = (kind: JobPayloadKind, job: string) => ({ table: 'jobs', column: kind, row: job });
 
-/** The data that the queue stores for a job: its kind, subject and owner. */
 export const jobDataSchema = z.object({
   kind: jobKindSchema,
   about: z.string(),

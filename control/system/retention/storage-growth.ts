@@ -9,7 +9,6 @@ export interface StoredTable {
   readonly partitions: readonly Partition[];
 }
 
-/** The tables that grow with time, with their size on disk. */
 export async function listGrowingTables({ database }: DatabaseStore): Promise<readonly StoredTable[]> {
   const partitioned = [...PARTITIONED_TABLES, 'audit_entries' as const].map(async (table) => {
     const partitions = await listPartitions(database, table);

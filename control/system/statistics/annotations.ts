@@ -12,7 +12,6 @@ interface Counted {
   readonly zones: readonly (NamedRef | null)[];
 }
 
-/** Finds notable peaks in the statistics, for chart annotations. */
 export async function findAnnotations(
   database: Pool,
   scope: StatisticsScope,
@@ -51,7 +50,6 @@ export function findOfflinePeak(
   };
 }
 
-/** Average number of enabled devices that were offline. */
 function averageOffline(steps: readonly IntakeBucket[]): number {
   const samples = Math.max(0, ...steps.map((step) => step.samples));
   if (samples === 0) return 0;

@@ -23,7 +23,6 @@ export async function countRejections(database: Pool, scope: StatisticsScope): P
   return rows;
 }
 
-/** Counts the rejected messages of each registered device. */
 export async function countRejectionsByDevice(
   database: Pool,
   { stepsS, toS }: StatisticsScope,

@@ -5,7 +5,6 @@ import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
 import { zoneNotFound } from '../../fleet/zones/visible-zones.ts';
 
-/** The devices and time buckets that statistics cover. */
 export interface StatisticsScope {
   readonly device: string | undefined;
   /** Null for all devices, including those outside all zones. */

@@ -20,7 +20,6 @@ const TRUCK_MS2 = 0.05;
 const PASSING_S = 8;
 const TRUCK_SALT = 41;
 
-/** Trucks passing at random times, each of which shakes only one device. */
 function createTraffic(seed: number, startUs: number, durationS: number, trucks: number, sites: number): Disturbance {
   const passing = Array.from({ length: trucks }, (_, number) => ({
     site: Math.floor(uniformBetweenAt(0, sites, seed, TRUCK_SALT, number, 1)),
@@ -59,7 +58,6 @@ function createBrokenSensor(seed: number, index: number): Disturbance {
   };
 }
 
-/** The imperfections of one sensor. */
 export interface SensorModel {
   /** Clock offset in microseconds; positive is ahead. */
   readonly clockErrorUs: number;
@@ -73,7 +71,6 @@ export interface FieldScenario extends Scenario {
   /** Ground truth: the real earthquakes, all inside the network. */
   readonly quakes: readonly Quake[];
   sensorAt(index: number): SensorModel;
-  /** Owner of the device at `index`. */
   ownerAt(index: number): string;
   /** Arrival time of a pack sent at `sentUs`; undefined if it is lost. */
   arrivalUs(index: number, sentUs: number): number | undefined;

@@ -29,7 +29,6 @@ export interface DashboardSource {
   readonly rows: readonly DashboardRow[];
 }
 
-/** Lays the panels out on the grid and assigns their ids. */
 export function createDashboard({
   uid,
   title,

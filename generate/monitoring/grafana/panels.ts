@@ -34,7 +34,6 @@ interface PanelText {
   readonly width?: number;
 }
 
-/** A PromQL query, which draws one series per label set. */
 export interface PromQuery {
   readonly expr: string;
   /** Legend format, with `{{label}}` placeholders. */
@@ -94,7 +93,6 @@ function byThreshold(unit: GrafanaUnit, steps: ThresholdSteps): FieldConfig {
   return { unit, thresholds, color: { mode: FieldColorModeId.Thresholds } };
 }
 
-/** Time series panel from Prometheus. */
 export function timeSeriesPanel({
   unit,
   queries,
@@ -139,7 +137,6 @@ function lineStyle(isStacked: boolean): Record<string, unknown> {
   };
 }
 
-/** Stat panel that shows a current value from Prometheus. */
 export function statPanel({
   unit,
   queries,

@@ -8,7 +8,6 @@ import type { Redis as ServiceRedis } from '../../../platform/redis/open-redis.t
 const FENCE = { lease: 'operator', token: 0 } as const;
 /** Reporting period longer than the bench, so that devices stay online without sending. */
 const PERIOD_US = 600_000_000;
-/** Every nth device is offline. */
 const OFFLINE_EVERY = 50;
 const SEVERITIES = ['Severe', 'Moderate', 'Minor'] as const;
 
@@ -22,7 +21,6 @@ const positionOf = (device: number): { readonly lat: number; readonly lon: numbe
   };
 };
 
-/** Inserts `count` devices and their presence records. */
 export async function registerConsoleFleet(database: Pool, redis: Redis, count: number): Promise<void> {
   const devices = Array.from({ length: count }, (_, device) => ({ id: idOf(device), ...positionOf(device) }));
   await database.query(

@@ -47,7 +47,6 @@ export interface CataloguedQuake extends Position {
   readonly magnitude: number;
 }
 
-/** A recording and its earthquake, as listed in a national catalogue. */
 export interface RecordedQuake extends CataloguedQuake {
   readonly recording: string;
   readonly path: string;

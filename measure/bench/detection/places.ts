@@ -9,11 +9,9 @@ export const namedPlaceSchema = z.object({
 });
 export type NamedPlace = z.infer<typeof namedPlaceSchema>;
 
-/** Position of the OpenEEW station in Mexico City. */
 const MEXICO_CITY: NamedPlace = { name: 'Mexico City', lat: 19.33, lon: -99.18 };
 const DEFAULT_PLACE_WITHIN_M = 1_000_000;
 
-/** Parses one `--place` and appends it to the earlier ones. */
 export function collectPlace(text: string, earlier: readonly NamedPlace[] = []): readonly NamedPlace[] {
   const [, name, lat, lon] = /^(.+)=\s*([-+\d.]+)\s*,\s*([-+\d.]+)\s*$/.exec(text) ?? [];
   const place = namedPlaceSchema.safeParse({ name, lat: Number(lat), lon: Number(lon) });

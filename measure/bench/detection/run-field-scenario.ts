@@ -16,7 +16,6 @@ export const SAMPLE_US = 20_000;
 const PACK_US = 500_000;
 const FOURTH = 3;
 
-/** The part of a field scenario that a detection run needs. */
 export type FieldModel = Pick<FieldScenario, 'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'>;
 
 interface SentPack {
@@ -26,7 +25,6 @@ interface SentPack {
   readonly arrivedUs: number;
 }
 
-/** Runs the rules over a scenario in virtual time and returns all transitions. */
 export function runFieldScenario(
   scenario: FieldModel,
   sites: readonly SensorSite[],

@@ -2,7 +2,6 @@ import type { RunTransition } from '../../../core/detection/engine/detection-run
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 
-/** A ground-truth earthquake. */
 export interface TrueQuake extends Position {
   readonly originUs: number;
 }

@@ -12,7 +12,6 @@ const AFTERSHOCK_ORIGIN_WITHIN_S = 5;
 
 export type RecordingScore = ReturnType<typeof scoreRecording>;
 
-/** Compares the alerts of one replay with the catalogue. */
 export function scoreRecording(
   quake: RecordedQuake,
   transitions: readonly RunTransition[],
@@ -99,7 +98,6 @@ function describePhantom(quake: CataloguedQuake, history: AlertHistory) {
   };
 }
 
-/** Formats a score as one human-readable line. */
 export function formatRecordingScore(score: RecordingScore): string {
   const falseAlerts = `${score.false_alerts} false alerts`;
   if (score.expect === 'silence') return `silence expected; ${falseAlerts}`;

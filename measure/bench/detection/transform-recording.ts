@@ -25,7 +25,6 @@ export function restartedAt(recording: Recording, timeS: number): Recording {
   return recording.filter(({ cloud_t: arrivedS, x, sr }) => arrivedS - x.length / sr >= timeS);
 }
 
-/** Adds white noise to every axis. */
 export function withNoise(recording: Recording, rmsGal: number, seed: number): Recording {
   let sample = 0;
   return mapSamples(recording, devicesOf(recording), (gal) => gal + rmsGal * gaussianAt(seed, (sample += 1)));

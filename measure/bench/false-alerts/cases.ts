@@ -16,7 +16,6 @@ const SUSTAINED_S = 40;
 const BRIEF_S = 15;
 const STRIKES = 4;
 
-/** Disturbances without an earthquake: none may raise an alert. */
 export function listFalseAlertCases(): readonly FalseAlertCase[] {
   return NETWORK_KINDS.flatMap((network, number) => [
     ...APART_KM.flatMap((apartKm, step) => twoSiteCases(network, apartKm, 100 * number + 10 * step)),

@@ -13,7 +13,6 @@ const resultSchema = z.object({
 
 const POLL_MS = 50;
 
-/** Controls a pool of subscribers running in a worker thread. */
 export class SubscriberThread implements AsyncDisposable {
   readonly #thread: Worker;
 

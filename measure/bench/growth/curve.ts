@@ -1,4 +1,3 @@
-/** Cost of a unit of work as a function of scale. */
 export interface ScalingCurve {
   /** Field name in the JSON output. */
   readonly name: string;

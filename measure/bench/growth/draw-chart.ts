@@ -72,7 +72,6 @@ function drawPlot({ costOf, by, unit, points }: ScalingCurve): readonly string[]
   ];
 }
 
-/** Draws the legend in the cell after the last plot. */
 function drawLegend(): readonly string[] {
   const { left, top, width, height } = PLOT;
   const level = top + height - DECADE.y;

@@ -32,7 +32,6 @@ const MAX_DEVICES = Math.max(...FLEETS.map(({ count }) => count));
 const MINUTE = { readings: 10, spacingMs: 6000 } as const;
 /** A device's first message costs more, so it is sent unmeasured, with timestamps older than all measured ones. */
 const FIRST = { readings: 1, spacingMs: 60_000, perS: 3000, ageS: 3 * 3600 } as const;
-/** Messages sent to warm up the JIT compiler. */
 const WARM_UP_MESSAGES = 10_000;
 
 const RULE = ruleSchema.parse({

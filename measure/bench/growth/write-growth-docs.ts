@@ -8,7 +8,6 @@ const CHART = 'docs/images/growth.svg';
 const BEGIN = '<!-- Written by "npm run bench -- growth". -->';
 const END = '<!-- Until here. -->';
 
-/** Writes the chart and the results table into the documentation. */
 export function writeGrowthDocs(curves: readonly ScalingCurve[]): void {
   writeFileSync(projectFile(CHART), drawChart(curves));
   const page = projectFile(PAGE);

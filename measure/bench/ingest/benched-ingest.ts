@@ -18,7 +18,6 @@ export interface LoadPlan {
   readonly connections: number;
 }
 
-/** One measurement window. */
 export interface LoadWindow {
   readonly warmUpMs: number;
   readonly windowMs: number;
@@ -26,7 +25,6 @@ export interface LoadWindow {
   readonly maxPerS: number;
 }
 
-/** Results aggregated over all windows. */
 export interface IngestMeasurement {
   /** Accepted requests, including warm-up. */
   readonly accepted: number;
@@ -42,7 +40,6 @@ export interface IngestMeasurement {
   readonly failures: ReadonlyMap<string, number>;
 }
 
-/** A private ingest service and Redis, measured in windows of load. */
 export class IngestUnderTest implements AsyncDisposable {
   readonly #plan: LoadPlan;
   readonly #stop: AbortSignal;

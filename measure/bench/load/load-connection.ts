@@ -60,7 +60,6 @@ export class LoadConnection {
     return !this.#waiting && !this.#ended;
   }
 
-  /** Sends the next request if the connection is idle. */
   resume(): void {
     if (this.isIdle) this.#send();
   }

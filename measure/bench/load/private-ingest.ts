@@ -9,14 +9,12 @@ export interface PrivateIngest extends AsyncDisposable {
   readonly pid: number;
 }
 
-/** The configuration that `startPrivateIngest` runs with. */
 export function loadBenchIngestConfig(): IngestConfig {
   return loadIngestConfig(
     serviceEnvironment('ingest', process.env, { redisUrl: 'redis://127.0.0.1', databaseUrl: '' }),
   );
 }
 
-/** Starts only the ingest service and waits until it is ready. */
 export async function startPrivateIngest(
   redisUrl: string,
   folder: string,

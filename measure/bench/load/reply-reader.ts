@@ -1,7 +1,6 @@
 export interface HttpReply {
   readonly status: number;
   readonly body: string;
-  /** Retry-After header, if present. */
   readonly retryAfterS?: number;
 }
 

@@ -4,7 +4,6 @@ import type { PrivateRedis } from '../private-redis.ts';
 
 const PROJECTED_WITHIN_MS = 20_000;
 
-/** Waits until the worker has projected this registry version to Redis. */
 export async function untilProjected(redis: PrivateRedis['client'], version: string, stop: AbortSignal): Promise<void> {
   const deadlineMs = performance.now() + PROJECTED_WITHIN_MS;
   while (BigInt((await redis.get(redisKeys.registryVersion)) ?? '0') < BigInt(version)) {

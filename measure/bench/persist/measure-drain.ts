@@ -22,7 +22,6 @@ export interface DrainMeasurement {
   readonly stored: number;
   readonly rolledUp: number;
   readonly rowsPerS: number;
-  /** CPU cost per row. */
   readonly cost: CpuCostByComponent;
   /** Baseline: rows per second for a server-side COPY of the same rows into an unindexed table. */
   readonly copyPerS: number;

@@ -20,7 +20,6 @@ const IDLE_SOCKETS = 2000;
 
 export interface RoundPlan {
   readonly devices: readonly FleetDevice[];
-  /** Packs per device. */
   readonly packs: number;
   readonly readings: number;
   readonly perS: number;
@@ -44,7 +43,6 @@ interface Parts {
   readonly stop: AbortSignal;
 }
 
-/** Sends load in rounds and measures each component's CPU time. */
 export class FleetRounds {
   readonly problems: string[] = [];
   readonly #parts: Parts;

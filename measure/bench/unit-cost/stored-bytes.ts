@@ -22,7 +22,6 @@ export async function readRedisBytes(redis: Redis): Promise<ReadonlyMap<string, 
   return bytes;
 }
 
-/** Reads one numeric field of INFO. */
 export async function readRedisInfo(redis: Redis, name: string): Promise<number> {
   const value = new RegExp(`^${name}:(\\d+)`, 'm').exec(await redis.info('everything'))?.[1];
   if (value === undefined) throw new Error(`Redis INFO has no field ${name}`);
@@ -65,7 +64,6 @@ export async function readDatabaseBytes(database: Pool): Promise<DatabaseBytes> 
   };
 }
 
-/** Counts the rows of the per-minute rollup. */
 export async function countMinuteRows(database: Pool): Promise<number> {
   const { rows } = await database.query<{ rows: string }>('SELECT count(*)::text AS rows FROM readings_minute');
   return Number(rows[0]?.rows);

@@ -6,7 +6,6 @@ export const DEVICE_COUNT = 20_000;
 export const QUIET_PACKS_PER_S = 400;
 /** Close to the capacity of ingest and Redis on two cores shared with the load generator. */
 export const BUSY_PACKS_PER_S = 1000;
-/** Readings per pack. */
 export const READINGS_PER_PACK = 10;
 
 export interface UnitCosts {

@@ -20,7 +20,6 @@ export interface BroadcastOptions {
   readonly token: string | undefined;
 }
 
-/** Output of `npm run stress -- broadcast --json`. */
 export interface BroadcastReport {
   readonly clients: number;
   readonly broadcasters: number;

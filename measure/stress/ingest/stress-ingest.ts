@@ -66,7 +66,6 @@ async function withIngestTarget<T>(
 
 export interface StressOutcome {
   readonly summary: RunSummary;
-  /** Human-readable summary. */
   readonly text: string;
   readonly problem: string | undefined;
   /** Final pack count in the platform's statistics; undefined if no API was available. */

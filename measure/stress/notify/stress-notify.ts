@@ -26,7 +26,6 @@ import { BroadcastClient } from '../broadcast/broadcast-client.ts';
 
 const postSchema = z.object({ data: z.object({ alert: z.object({ began_at: z.string() }) }) });
 
-/** A webhook receiver that counts notifications by id and records their arrival times. */
 class WebhookCounter implements AsyncDisposable {
   readonly #times = new Map<string, { readonly text: string; readonly atMs: number }>();
   #doubled = 0;
@@ -86,7 +85,6 @@ export interface NotifyOptions {
   readonly seconds: number;
 }
 
-/** Output of `npm run stress -- notify --json`. */
 export interface NotifyReport {
   readonly alerts: number;
   readonly routes: number;

@@ -150,7 +150,6 @@ interface PhaseReport {
   readonly shown_within_ms: number;
 }
 
-/** Output of `npm run stress -- public-page --json`. */
 interface PublicPageReport {
   readonly viewers: number;
   readonly phases: readonly PhaseReport[];

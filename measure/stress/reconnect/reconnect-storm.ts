@@ -13,7 +13,6 @@ export interface StormResult {
 
 const POLL_MS = 50;
 
-/** A large number of clients that are all disconnected at once. */
 export class ReconnectStorm implements Disposable {
   readonly #clients: AlertClient[] = [];
   #gaps = 0;

@@ -5,7 +5,6 @@ import { startPrivateService, type PrivateService } from '../../bench/private-se
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
 
-/** Output of `npm run stress -- reconnect --json`. */
 export interface ReconnectReport {
   readonly clients: number;
   /**

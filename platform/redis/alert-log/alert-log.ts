@@ -57,7 +57,6 @@ export interface OperatorAction {
   readonly alertId: string;
   /** `updated` acknowledges the alert or releases its acknowledgement. */
   readonly kind: 'updated' | 'cancelled';
-  /** The operator's name. */
   readonly name: string;
   readonly note?: string | undefined;
   /** For `updated`: when the acknowledgement expires, in Unix microseconds, or `released` to withdraw it. */
@@ -308,7 +307,6 @@ export class AlertLog {
   }
 }
 
-/** Builds a transition's acknowledgement fields. */
 function acknowledgementFields(
   by: string | undefined,
   until: number | undefined,

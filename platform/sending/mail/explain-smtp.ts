@@ -2,7 +2,6 @@ import { ProxyError } from '../outbound-proxy.ts';
 import { quoteReply } from '../quote-reply.ts';
 import { sendFailure, type Sent } from '../sent.ts';
 
-/** The fields that nodemailer adds to an error. */
 export interface SmtpError {
   readonly message: string;
   readonly code?: string | undefined;
@@ -41,7 +40,6 @@ function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext
   return `${host} ${code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer'}`;
 }
 
-/** Explains a failure after the login. */
 export function explainMessageFailure(error: SmtpError, { host, secrets }: SmtpContext): Sent {
   const { command, response, responseCode } = error;
   if (response === undefined || responseCode === undefined) {

@@ -104,7 +104,6 @@ export interface Mail {
 
 type Transport = ReturnType<typeof openTransport>;
 
-/** Sends through one SMTP server, with a connection pool. */
 export class MailSender implements Disposable {
   readonly #server: MailServer;
   readonly #transport: Transport;

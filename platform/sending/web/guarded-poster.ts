@@ -57,7 +57,6 @@ export interface PostRequest {
   readonly body: string | Buffer;
   /** PEM certificates to trust instead of the system's. */
   readonly ca?: string | null | undefined;
-  /** Secrets to redact from the quoted response. */
   readonly secrets?: HttpReply['secrets'];
 }
 

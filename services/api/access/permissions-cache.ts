@@ -6,7 +6,6 @@ import { TtlCache } from '../../../control/ttl-cache.ts';
 const TTL_MS = 4000;
 const MAX_ENTRIES = 10_000;
 
-/** Caches the permissions of sessions and API tokens. */
 export class PermissionsCache extends TtlCache<Outcome<CallerPermissions>> {
   constructor() {
     super(TTL_MS, MAX_ENTRIES);

@@ -26,7 +26,6 @@ import { deviceParams, withVersion } from './device-routes.ts';
 
 const common = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
 
-/** Routes for device keys, API keys, enrolment tokens, retirement and unit corrections. */
 export function addCredentialRoutes(operations: Operations, stores: DeviceChangeStores): void {
   const { idempotency } = stores;
 

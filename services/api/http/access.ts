@@ -9,9 +9,7 @@ const SCOPES = {
   self: "concerns the caller's own account, sessions or jobs",
 } as const;
 
-/** What an operation requires of its caller. */
 export interface Access {
-  /** Minimum role. */
   readonly needs: Role;
   /** `global` is enforced before the handler runs. With `zone` and `self`, the handler filters by the actor. */
   readonly scope: keyof typeof SCOPES;

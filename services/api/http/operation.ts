@@ -6,7 +6,6 @@ import type { Outcome } from '../../../control/outcome.ts';
 import { describeAccess, checkAccess, type Access } from './access.ts';
 import { sendOperationError } from './problem-reply.ts';
 
-/** The authenticated actor of a request, and its session. */
 export interface Caller {
   readonly actor: Actor;
   /** Undefined for an API token. */
@@ -38,17 +37,14 @@ interface OperationSpec<Params, Query, Body, Reply extends z.ZodType> {
   readonly status?: number;
   /** Media type of a non-JSON text response. */
   readonly type?: string;
-  /** Overrides the default request body limit. */
   readonly maxBodyBytes?: number;
 }
 
-/** An operation for authenticated callers. */
 export interface Operation<Params, Query, Body, Reply extends z.ZodType>
   extends OperationSpec<Params, Query, Body, Reply>, Access {
   readonly handle: (caller: Caller, input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
 }
 
-/** An operation that needs no authentication, such as signing in. */
 export interface PublicOperation<Params, Query, Body, Reply extends z.ZodType> extends OperationSpec<
   Params,
   Query,
@@ -135,7 +131,6 @@ export class Operations {
   }
 }
 
-/** OpenAPI description of all error responses. */
 const ERROR_RESPONSE = {
   description: 'Error, as problem details (RFC 9457)',
   content: { 'application/problem+json': { schema: apiProblemSchema } },

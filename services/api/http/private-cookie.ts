@@ -2,7 +2,6 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 
 export interface PrivateCookieOptions {
   readonly name: string;
-  /** The cookie's `Path` attribute. */
   readonly path: string;
   readonly maxAgeS: number;
   readonly port: number;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { type Outcome } from '../../../control/outcome.ts';
+import type { Outcome } from '../../../control/outcome.ts';
 
 /** Sets the `ETag` that a client sends back as `If-Match` (RFC 9110), so that concurrent edits do not overwrite each other. */
 export function setVersionEtag(reply: FastifyReply, version: number): void {

@@ -44,7 +44,6 @@ function addAccountEmailRoutes(operations: Operations, stores: AccountStores): v
   });
 }
 
-/** Registers the endpoints for channels, notification routes, deliveries, drills and account emails. */
 export function addNotificationRoutes(
   operations: Operations,
   stores: ChannelStores & Stores,

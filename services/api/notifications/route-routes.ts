@@ -29,7 +29,6 @@ import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-/** Registers the endpoints that manage notification routes. */
 export function addRouteRoutes(operations: Operations, stores: DatabaseStore, idempotency: IdempotencyStore): void {
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
     const found = withVersionEtag(reply, await findRoute(stores, actor, saved.id));

@@ -9,7 +9,6 @@ export interface ConnectQueueSettings {
   readonly maxWaitS: number;
 }
 
-/** A connection waiting for admission. */
 export interface PendingConnection {
   readonly address: string;
   readonly proceed: () => void;

@@ -1,5 +1,4 @@
 export interface ConnectionLimitSettings {
-  /** Maximum number of connections to this process. */
   readonly max: number;
   readonly maxPerAddress: number;
   readonly maxPerAccount: number;
@@ -7,7 +6,6 @@ export interface ConnectionLimitSettings {
 
 export type ConnectionLimitReason = 'too-many' | 'too-many-of-address';
 
-/** Counts and limits open connections: in total, per address and per account. */
 export class ConnectionLimits {
   readonly #settings: ConnectionLimitSettings;
   readonly #countByAddress = new Map<string, number>();

@@ -33,7 +33,6 @@ export interface ConnectionRejection {
   readonly afterS: number | undefined;
 }
 
-/** Callbacks for a connection that is waiting for admission. */
 export interface AdmissionCallbacks {
   /** Registers a callback for when the client disconnects while waiting. */
   onAborted(callback: () => void): void;

@@ -1,7 +1,6 @@
 const BURST = 20;
 const REFILL_PER_S = 2;
 
-/** Token bucket that rate-limits the messages of one client. */
 export class MessageRateLimiter {
   #tokens = BURST;
   #refilledAtMs: number;

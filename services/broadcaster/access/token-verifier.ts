@@ -12,7 +12,6 @@ export interface TokenSettings {
   readonly issuer: string | undefined;
 }
 
-/** The identity and permissions from a verified token. */
 export interface TokenAccount {
   readonly name: string;
   readonly expiresAtMs: number;

@@ -3,7 +3,6 @@ import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { FilterSet, FilterSets } from './filter-sets.ts';
 
-/** The connections of one transport: WebSocket or server-sent events. */
 export interface FanOutTarget {
   publish(set: FilterSet, entry: AlertEntry, matchChange: MatchChange): void;
 }

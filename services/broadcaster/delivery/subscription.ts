@@ -7,7 +7,6 @@ import type { AlertWindow } from '../stream/alert-window.ts';
 import type { Audience } from '../views/audience.ts';
 import type { FilterSet, FilterSets } from './filter-sets.ts';
 
-/** The transport of one subscriber: a WebSocket or an event stream. */
 export interface SubscriberTransport {
   /** Returns false on backpressure. Call `pump` once the connection has drained. */
   send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean;
@@ -22,7 +21,6 @@ export interface SubscriberTransport {
   onBehind(): void;
 }
 
-/** The part of the alert stream that a subscription uses. */
 export interface SubscribedStream {
   readonly window: AlertWindow;
   /** Catches up with Redis. Resolves to false if that fails. */
@@ -81,7 +79,6 @@ export class Subscription {
     this.#from = stream.window.end;
   }
 
-  /** Whether the client has not subscribed yet. */
   get isWaiting(): boolean {
     return this.#set === undefined && this.#resuming === 0 && !this.#isClosed;
   }

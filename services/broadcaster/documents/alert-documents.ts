@@ -10,7 +10,6 @@ import { audienceKey, type Audience } from '../views/audience.ts';
 import { QuorumViews } from '../views/quorum-views.ts';
 import { isQuorumAlert, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
 
-/** How long a snapshot of the alerts is cached. */
 const SNAPSHOT_TTL_MS = 1000;
 /** Maximum entries in the Atom feed. Clients that need more should subscribe to the stream. */
 const MAX_FEED_ENTRIES = 1000;

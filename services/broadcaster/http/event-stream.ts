@@ -126,7 +126,6 @@ export class EventStream implements SubscriberTransport {
     this.#options.response.cork(() => this.#options.response.end());
   }
 
-  /** Cleans up after the connection has closed. */
   closed(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

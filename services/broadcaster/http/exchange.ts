@@ -5,7 +5,6 @@ import type { Audience } from '../views/audience.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 
-/** What an authorised client may receive. */
 export interface ClientAccess {
   /** Undefined for an anonymous client or a Telltale service. */
   readonly account: TokenAccount | undefined;
@@ -20,7 +19,6 @@ export class HttpExchange {
   readonly response: HttpResponse;
   readonly query: string | undefined;
   readonly lastEventId: string;
-  /** The route's path parameter. */
   readonly parameter: string;
   readonly #policy: ConnectionPolicy;
   readonly #allowedOrigin: string | undefined;
@@ -92,7 +90,6 @@ export class HttpExchange {
     });
   }
 
-  /** Writes the headers of a streaming response. */
   begin(type: string, headers: Readonly<Record<string, string>> = {}): void {
     this.#writeHead('200 OK', type, headers);
   }

@@ -21,11 +21,9 @@ import type { AlertStream } from '../stream/alert-stream.ts';
 import type { AlertEntry } from '../stream/alert-entry.ts';
 import type { Audience } from '../views/audience.ts';
 
-/** Per-socket user data in uWebSockets. */
 export interface SocketData {
   /** The client address that the connection counts against. */
   readonly address: string;
-  /** The token from the handshake, if any. */
   token: string | undefined;
   readonly hasSubprotocol: boolean;
   /** True if the URL has `auth=required`: the client must authenticate and never gets the public view. */
@@ -56,7 +54,6 @@ const PING_COST = 0.2;
 /** Result of uWebSockets' `send` when the backpressure limit is exceeded; the socket is about to close. */
 const DROPPED = 2;
 
-/** One `/ws/alerts` connection: authentication, rate limiting and its subscription. */
 export class SocketSession implements SubscriberTransport {
   readonly #socket: WebSocket<SocketData>;
   readonly #context: SessionContext;
@@ -171,7 +168,6 @@ export class SocketSession implements SubscriberTransport {
     this.#socket.end(closeCodes.serviceRestart, 'service restart');
   }
 
-  /** Cleans up after the connection has closed. */
   closed(): void {
     this.#isClosed = true;
     this.#subscription.close();

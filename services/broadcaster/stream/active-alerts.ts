@@ -29,7 +29,6 @@ export class ActiveAlerts {
     else this.#alerts.set(facts.field, views);
   }
 
-  /** The latest transition of each matching alert, as JSON for this audience. */
   bodies(requested: AlertFilters, audience: Audience): readonly string[] {
     const filters = limitToAudience(requested, audience);
     return [...this.#alerts.values()].flatMap((views) => {

@@ -15,7 +15,6 @@ export interface StreamEnd {
   readonly length: number;
 }
 
-/** An unparsed Redis stream entry. */
 export interface RawStreamEntry {
   readonly at: Cursor;
   readonly json: string | undefined;

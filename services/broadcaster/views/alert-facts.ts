@@ -1,7 +1,6 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { FilteredAlert } from '../../../core/alerts/alert-filter.ts';
 
-/** The fields of a transition needed for filtering and ordering. */
 export interface AlertFacts extends FilteredAlert {
   readonly alertId: string;
   readonly subject: string;

@@ -7,7 +7,6 @@ export function limitToAudience(filters: AlertFilters, audience: Audience): Aler
   return audience === 'public' ? filters : limitToZones(filters, audience);
 }
 
-/** Cache key that is equal for audiences with the same access. */
 export function audienceKey(audience: Audience): string {
   return typeof audience === 'object' ? JSON.stringify([...audience].sort()) : (audience ?? 'all');
 }

@@ -5,7 +5,6 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readDevices, readRules } from '../../../platform/redis/read-projection.ts';
 
-/** The rules and devices needed to restrict the views of a batch of quorum alerts. */
 export interface RegistryExcerpt {
   readonly rules: ReadonlyMap<string, Rule>;
   readonly devices: ReadonlyMap<string, { readonly zones: readonly string[] }>;

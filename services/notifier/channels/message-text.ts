@@ -41,7 +41,6 @@ export function toPlainText({ contents, notice, language }: OutgoingMessage): Me
 export const joinLines = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join('\n');
 
 interface FitOptions {
-  /** Escapes one character. */
   readonly escape?: (character: string) => string;
   readonly unit?: 'utf16' | 'bytes';
 }

@@ -10,7 +10,6 @@ import type { ChannelTypeSender } from './type-definition.ts';
 export interface SenderOptions {
   readonly config: NotifierConfig;
   readonly resources: ResourceStack;
-  /** The console's base URL. */
   readonly publicUrl: string;
   /** Called when a push service reports that a subscription has expired. */
   readonly onPushTargetGone: (id: string) => void;
@@ -18,7 +17,6 @@ export interface SenderOptions {
   readonly resolve?: ResolveHost;
 }
 
-/** Creates a sender that dispatches to the implementation for each channel's type. */
 export function openSenders({
   config,
   resources,

@@ -1,7 +1,6 @@
 import type { OutgoingMessage } from '../messages/message.ts';
 import { escapeAndTruncate, toPlainText } from './message-text.ts';
 
-/** The payload that the console's service worker shows. */
 export interface PushBody {
   readonly id: string;
   /** The alert id, so that a later push replaces the notification; otherwise the message id. */

@@ -23,12 +23,10 @@ export type ChannelOf<Kind extends ChannelType> = Pick<StoredChannel, 'id' | 've
 export interface SenderContext {
   readonly poster: GuardedPoster;
   readonly smtpProxy: OutboundProxy | undefined;
-  /** The console's base URL. */
   readonly publicUrl: string;
   readonly onPushTargetGone: (id: string) => void;
 }
 
-/** A `ChannelSender` for the channels of one type. */
 export interface ChannelTypeSender<Kind extends ChannelType> {
   send(channel: ChannelOf<Kind>, message: OutgoingMessage): Promise<Sent>;
   check?(channel: ChannelOf<Kind>): Promise<Sent | undefined>;

@@ -33,7 +33,6 @@ const ZERO = { ms: 0, seq: 0 };
 export const isCursorAfter = (id: string, other: string): boolean =>
   compareCursors(parseCursor(id) ?? ZERO, parseCursor(other) ?? ZERO) > 0;
 
-/** Feeds the dispatcher from Redis: transitions from the alert stream, and results from the senders. */
 export class AlertFeed {
   /** Stream id of the last applied transition. */
   cursor: string;

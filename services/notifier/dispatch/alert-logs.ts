@@ -54,7 +54,6 @@ export class AlertLogs {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
   }
 
-  /** The actual earthquakes that are still active. */
   activeEarthquakes(): readonly TrackedAlert[] {
     return [...this.#series.values()].flatMap(({ alerts }) =>
       alerts.filter(({ end, isPublic }) => end === null && isPublic === true),

@@ -25,7 +25,6 @@ const RETRY_GAPS_S = [1, 2, 5, 10] as const;
 /** Maximum pause of a channel. A longer `Retry-After` applies only to its recipient and alert. */
 const MAX_PAUSE_S = 60;
 
-/** Initial health for a new channel, or a new version of its settings. */
 export function initialChannelHealth(channel: StoredChannel, isEdited: boolean, nowMs: number): ChannelHealth {
   const { id, version, failure: reason, failing_since: since } = channel;
   return {

@@ -67,7 +67,6 @@ class DeadlineQueue<T extends DeadlineEntry> {
   }
 }
 
-/** A message that is queued for its channel. */
 export interface QueuedMessage extends DeadlineEntry {
   readonly channel: string;
   readonly priority: SendPriority;

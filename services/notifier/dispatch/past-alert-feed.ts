@@ -11,7 +11,6 @@ const CURSOR_FIELD = 'past-cursor';
 const READ_COUNT = 100;
 const READ_INTERVAL_MS = 400;
 
-/** Feeds the dispatcher with past alerts. */
 export class PastAlertFeed {
   readonly #context: FeedContext;
   readonly #dispatcher: Dispatcher;

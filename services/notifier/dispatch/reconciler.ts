@@ -29,7 +29,6 @@ const RETRY_AFTER_ERROR_MS = 10_000;
 
 const idOf = (name: readonly unknown[]): string => nameBasedId(JSON.stringify(name));
 
-/** Reconciles changed partitions and queues their due sends with the scheduler. */
 export class Reconciler {
   readonly #context: ReconcilerContext;
   readonly #dirty = new Set<LogPartition>();

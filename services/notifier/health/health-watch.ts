@@ -6,7 +6,6 @@ import type { HealthGauges } from '../metrics.ts';
 import type { AdminNotices } from './admin-notices.ts';
 import type { HeartbeatPinger } from './heartbeat.ts';
 
-/** Checks health periodically, for the metrics, the heartbeat and the admins. */
 export class HealthReporter implements HealthGauges {
   readonly #monitor: HealthMonitor;
   readonly #notices: AdminNotices | undefined;

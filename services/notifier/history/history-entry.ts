@@ -12,7 +12,6 @@ export interface HistoryEntry {
     readonly tookMs: number;
     readonly failure: string | null;
   }[];
-  /** Channels that began or stopped failing. */
   readonly channels: readonly {
     readonly id: string;
     readonly version: number;

@@ -9,7 +9,6 @@ import {
   type ShakingEvidence,
 } from '../../../core/seismology/shaking.ts';
 
-/** A triggered station. */
 export interface TriggeredStation {
   readonly name: string;
   readonly position: Position;

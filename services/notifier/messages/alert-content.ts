@@ -109,9 +109,7 @@ export interface AlertContent {
   readonly otherActive?: string | undefined;
   /** Start, duration and peak severity of an ended alert. */
   readonly timeline: string | undefined;
-  /** A description of what was measured. */
   readonly evidenceText: string | undefined;
-  /** What the recipient should do. */
   readonly instruction: string | undefined;
   readonly began: string;
   /** True while an active earthquake's waves may be travelling. Enables arrival times and the map. */
@@ -127,7 +125,6 @@ export interface AlertContent {
 }
 
 export interface ContentContext extends Locale {
-  /** The console's base URL. */
   readonly publicUrl: string;
   readonly kind: TransitionKind;
   readonly reason: SendReason;

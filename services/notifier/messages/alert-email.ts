@@ -44,7 +44,6 @@ export interface EmailContext {
   readonly sentMs: number;
   /** Footer text that explains why the recipient gets the email. */
   readonly reason: string;
-  /** Unsubscribe link, if there is one. */
   readonly unsubscribeUrl: string | undefined;
   readonly map?: AttachedMap | undefined;
 }

@@ -15,7 +15,6 @@ export interface Measurement {
   readonly zoneName: string | undefined;
 }
 
-/** A place that a message about an earthquake mentions. */
 export interface AffectedPlace {
   /** Place name; undefined for a subscriber's location outside any town. */
   readonly name: string | undefined;

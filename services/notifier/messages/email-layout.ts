@@ -30,7 +30,6 @@ export interface EmailPage {
   readonly title: string;
   /** Preheader text, which inboxes show next to the subject. */
   readonly preview: string;
-  /** Table rows of the email body. */
   readonly rows: readonly Html[];
 }
 

@@ -28,7 +28,6 @@ export interface OutgoingMessage {
   readonly contents: readonly AlertContent[];
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: Notice | undefined;
-  /** Unsubscribe link. */
   readonly unsubscribeUrl?: string | undefined;
   /** Addresses that earlier attempts completed or that were permanently rejected. */
   readonly addresses?: AddressResults | undefined;

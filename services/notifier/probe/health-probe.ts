@@ -27,7 +27,6 @@ export interface HealthProbeOptions {
   /** Where probe readings are sent. If undefined, the services are only checked individually. */
   readonly ingestUrl: string | undefined;
   readonly broadcasterUrl: string | undefined;
-  /** Credentials for authenticating to the broadcaster. */
   readonly trust?: ServiceTrust;
   /** Rejects if the job queue is unavailable. */
   readonly pingQueue: () => Promise<unknown>;

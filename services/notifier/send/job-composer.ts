@@ -40,7 +40,6 @@ export interface ComposerContext {
   readonly registry: RegistryView;
   readonly maps: AlertMaps;
   readonly keyRing: KeyRing;
-  /** The console's base URL. */
   readonly publicUrl: string;
 }
 

@@ -11,7 +11,6 @@ import { toAlertChange, type AlertSnapshot, type TrackedAlert } from '../../../c
 import type { Place } from '../../../core/places/place.ts';
 import type { TriggeredStation } from '../map/map-request.ts';
 
-/** Registry data that is needed to describe an alert. */
 export interface AlertContext {
   /** The rule's definition; undefined once it is deleted. */
   readonly rule: unknown;

@@ -25,7 +25,6 @@ import { readIfMatchVersion, setVersionEtag } from '../../http/versions.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
-/** Routes for the caller's own account. */
 export function addProfileRoutes(
   operations: Operations,
   stores: PasswordStores,

@@ -15,7 +15,6 @@ import type { Operations } from '../../http/operation.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
-/** Routes for managing two-factor authentication. */
 export function addSecondFactorRoutes(
   operations: Operations,
   stores: AccountStores,

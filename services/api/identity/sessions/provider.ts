@@ -58,7 +58,6 @@ export interface OidcProviderOptions {
   readonly clientSecret: string | undefined;
   readonly clientAuth: 'auto' | 'client_secret_basic' | 'client_secret_post';
   readonly log: Logger;
-  /** Display name of the provider. */
   readonly name: string;
 }
 

@@ -49,7 +49,6 @@ export interface SessionOptions {
   readonly attempts: AttemptLimiter;
   readonly cookie: PrivateCookie;
   readonly addressOf: (request: FastifyRequest) => string | null;
-  /** Whether open sign-up is enabled. */
   readonly maySignUp: boolean;
   /** The OpenID Connect provider, if single sign-on is configured. */
   readonly provider: { readonly name: string } | undefined;

@@ -44,12 +44,10 @@ export class ClientBlockCache {
     );
   }
 
-  /** Finds the automatic block of unauthenticated requests from an address. */
   findForAnonymous(source: string | null): ClientBlock | undefined {
     return this.#find(source, null);
   }
 
-  /** Finds the automatic block of one account or token at an address. */
   findFor(source: string | null, who: string): ClientBlock | undefined {
     return this.#find(source, who);
   }

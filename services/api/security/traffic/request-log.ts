@@ -27,7 +27,6 @@ export class RequestLog {
     this.#onDropped = onDropped;
   }
 
-  /** Number of distinct buffered requests. */
   get size(): number {
     return this.#buffer.size;
   }

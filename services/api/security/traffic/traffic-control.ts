@@ -89,7 +89,6 @@ const OFFENCE_RESET_MS = 7 * 86_400_000;
 const MAX_SCANNED_PATHS = 5;
 const MAX_GUESSED_ACCOUNTS = 5;
 
-/** Starts request logging, rate limiting and blocking for the API. */
 export async function startTrafficControl(parts: TrafficControlOptions): Promise<TrafficControl> {
   const { config, stores, registry, resources, log, watchEveryMs = ABUSE_CHECK_INTERVAL_MS } = parts;
   const sourceOf = (request: FastifyRequest): string | null =>

@@ -34,7 +34,6 @@ interface TrafficRouteOptions {
   readonly permissions: PermissionsCache;
 }
 
-/** Routes for the request log, security events, sessions and blocks. */
 export function addTrafficRoutes(operations: Operations, { stores, places, permissions }: TrafficRouteOptions): void {
   operations.add({
     method: 'GET',

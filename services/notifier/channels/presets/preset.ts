@@ -3,7 +3,6 @@ import type { HttpReply } from '../../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import type { ChannelTraits } from '../type-definition.ts';
 
-/** The body that one kind of webhook receiver expects. */
 export interface WebhookPreset {
   readonly traits: ChannelTraits;
   /** @param url a copy of the channel's URL, which the preset may modify */
