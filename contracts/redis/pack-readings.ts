@@ -1,48 +1,72 @@
+import { ReadingColumns } from '../../core/detection/engine/reading-columns.ts';
 import { POSITION_METRIC, type NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
-import type { AdmittedPack } from './admitted-pack.ts';
+import { unpackTimes, unpackValues } from '../../core/telemetry/chunk/chunk.ts';
+import { countReadings, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
+import { MAX_READINGS_PER_PACK } from '../../core/telemetry/reading.ts';
 import { positionsOf } from './pack-positions.ts';
 
-type PackColumns = Pick<AdmittedPack, 'device' | 'metrics' | 'units' | 'metric' | 'time_us' | 'value'>;
+type DevicePack = PackColumns & { readonly device: string };
 
-/** The readings of a pack that rules can compare, in its order: numbers, and true and false as 1 and 0. */
-export function numericReadingsOf(pack: PackColumns): readonly NumericReading[] {
-  const { device, metrics, units, metric: numbers } = pack;
-  const readings: NumericReading[] = [];
-  for (let index = 0; index < numbers.length; index += 1) {
-    const number = numbers[index] ?? 0;
-    const timeUs = pack.time_us[index];
-    const given = pack.value[index];
-    const metric = metrics[number];
-    if (timeUs === undefined || metric === undefined) continue;
-    if (typeof given !== 'number' && typeof given !== 'boolean') continue;
-    const unit = units[number] ?? undefined;
-    const value = Number(given);
-    // Not one literal with a spread in it: that takes many times as long.
-    readings.push(unit === undefined ? { device, metric, timeUs, value } : { device, metric, timeUs, value, unit });
+const chunkTimesUs = new Float64Array(MAX_READINGS_PER_PACK);
+const chunkValues = new Float64Array(MAX_READINGS_PER_PACK);
+
+/**
+ * Loads the readings that rules can evaluate: numbers, booleans as 1 and 0, and positions. They are ranked by time and
+ * then in the order of `expandChunks`, so rows and chunks give a transition the same cause.
+ */
+export function loadPackReadings(pack: DevicePack, into: ReadingColumns): ReadingColumns {
+  const { device, units, chunks = [] } = pack;
+  const reported = positionsOf(pack).toSorted((a, b) => a.timeUs - b.timeUs);
+  const metrics = reported.length === 0 ? pack.metrics : [...pack.metrics, POSITION_METRIC];
+  into.reset({ device, metrics, units, positions: reported.map(({ lat, lon }) => ({ lat, lon })) });
+  for (const chunk of chunks) {
+    const stride = chunk.metrics.length;
+    const start = into.extend(chunk.samples * stride);
+    const { metricIds, timesUs, values } = into;
+    unpackTimes(chunk, chunkTimesUs);
+    for (const [position, id] of chunk.metrics.entries()) {
+      unpackValues(chunk, position, chunkValues);
+      for (let sample = 0, at = start + position; sample < chunk.samples; sample += 1, at += stride) {
+        metricIds[at] = id;
+        timesUs[at] = chunkTimesUs[sample] ?? 0;
+        values[at] = chunkValues[sample] ?? 0;
+      }
+    }
   }
-  return readings;
+  for (let index = 0; index < pack.metric.length; index += 1) {
+    const id = pack.metric[index] ?? 0;
+    const timeUs = pack.time_us[index];
+    const value = pack.value[index];
+    if (timeUs !== undefined && pack.metrics[id] !== undefined && isNumeric(value))
+      into.push(id, timeUs, Number(value));
+  }
+  into.sortByTime();
+  // Positions rank after all readings, so that they do not shift the ranks that existing causes use.
+  for (const [index, { timeUs }] of reported.entries()) {
+    into.push(pack.metrics.length, timeUs, index, countReadings(pack) + index);
+  }
+  return into;
 }
 
-/** The metric of each reading that `numericReadingsOf` leaves out. */
-export function nonNumericMetricsOf({ metrics, metric, value }: PackColumns): readonly string[] {
-  return metric.flatMap((number, index) =>
-    typeof value[index] === 'number' || typeof value[index] === 'boolean' ? [] : (metrics[number] ?? []),
-  );
+const scratch = new ReadingColumns();
+
+/** The result of `loadPackReadings` as objects, for a backtest, which passes one message to several runs. */
+export function ruleReadingsOf(pack: DevicePack): readonly NumericReading[] {
+  const readings = loadPackReadings(pack, scratch);
+  return Array.from({ length: readings.length }, (_, index) => readings.at(index));
 }
 
-/** The positions of a pack, for rules that look at those. */
-export function positionReadingsOf(pack: PackColumns): readonly NumericReading[] {
-  return positionsOf(pack).map(({ timeUs, lat, lon }) => ({
-    device: pack.device,
-    metric: POSITION_METRIC,
-    timeUs,
-    value: 0,
-    position: { lat, lon },
-  }));
+const isNumeric = (value: unknown): value is number | boolean =>
+  typeof value === 'number' || typeof value === 'boolean';
+
+/** The metric of each reading that is a string or only a sum; undefined if there is none. */
+export function nonNumericMetricsOf({ metrics, metric, value }: PackColumns): readonly string[] | undefined {
+  if (value.every(isNumeric)) return undefined;
+  return metric.flatMap((id, index) => (isNumeric(value[index]) ? [] : (metrics[id] ?? [])));
 }
 
-/** The metrics that have a boolean value; undefined if none has. */
-export function switchesOf({ metrics, metric, value }: AdmittedPack): readonly string[] | undefined {
+/** The metrics whose last value is a boolean; undefined if no value is. */
+export function switchesOf({ metrics, metric, value }: PackColumns): readonly string[] | undefined {
   if (!value.some((each) => typeof each === 'boolean')) return undefined;
   return metrics.filter((_, index) => typeof value[metric.lastIndexOf(index)] === 'boolean');
 }

@@ -1,5 +1,6 @@
+import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
 import { estimateClockOffset, sampleClockOffset } from '../telemetry/clock-offset.ts';
-import { isLateReading, LATE_AFTER_US, MAX_METRICS_PER_DEVICE, type EnvelopeTimes } from '../telemetry/reading.ts';
+import { isDelayedEnvelope, LATE_AFTER_US, MAX_METRICS_PER_DEVICE, type EnvelopeTimes } from '../telemetry/reading.ts';
 import { AxisWindow, type AxisState } from './axis-window.ts';
 import { addReading, findOverdue, type MetricReports } from './metric-reports.ts';
 import { addWindow, type MotionHealth } from './motion-health.ts';
@@ -8,8 +9,7 @@ import { findProblems, type SensorProblem, type SensorRole } from './sensor-prob
 import { SkipCounter, type SkippedReadings } from './skipped-readings.ts';
 
 export interface ObservedPack extends EnvelopeTimes {
-  /** In time order per metric. */
-  readonly readings: readonly { readonly metric: string; readonly timeUs: number; readonly value: number }[];
+  readonly readings: ReadingColumns;
   /** The metrics that have a boolean value. */
   readonly switches?: readonly string[] | undefined;
 }
@@ -39,11 +39,6 @@ const CLOCK_WINDOWS = 3;
  * long. Others may be quieter than their resolution, especially if the firmware removes the offset and rounds to zero.
  */
 const STUCK_AFTER_US = { lively: 20e6, zero: 120e6, other: 40e6 };
-
-/** Hot path: faster than `AXES.indexOf`. */
-function axisOf(metric: string): number {
-  return metric === 'acc_x' ? 0 : metric === 'acc_y' ? 1 : metric === 'acc_z' ? 2 : -1;
-}
 
 export function clockBehindMs({ clockMs }: Pick<SensorState, 'clockMs'>): number | undefined {
   return clockMs.length < CLOCK_WINDOWS ? undefined : estimateClockOffset(clockMs)?.offsetMs;
@@ -118,7 +113,7 @@ export class SensorMonitor {
   /** The metrics of a message and the axes of the device, which may arrive in other messages. */
   metricsWith({ readings }: ObservedPack): ReadonlySet<string> {
     const metrics = new Set(AXES.filter((_, index) => this.#axes?.[index] !== undefined));
-    for (const { metric } of readings) metrics.add(metric);
+    for (const metric of readings.presentMetrics()) metrics.add(metric);
     return metrics;
   }
 
@@ -135,7 +130,8 @@ export class SensorMonitor {
    */
   observe(pack: ObservedPack, isWatched: (metric: string) => boolean = () => false): boolean {
     const { createdUs, receivedUs, readings } = pack;
-    const newestUs = this.#addSamples(pack);
+    const newestUs = readings.length === 0 ? undefined : readings.newestUs;
+    this.#addSamples(pack);
     const isNewReport = this.#addReport(newestUs ?? createdUs, pack);
     this.#trackMetrics(pack, isNewReport, isWatched);
     const clockMs = sampleClockOffset({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
@@ -162,19 +158,24 @@ export class SensorMonitor {
     this.#problems = findProblems(facts, role);
   }
 
-  /** Returns the time of the newest reading. */
-  #addSamples(pack: ObservedPack): number | undefined {
-    let newestUs = -Infinity;
-    for (const { metric, timeUs, value } of pack.readings) {
-      if (timeUs > newestUs) newestUs = timeUs;
-      const index = axisOf(metric);
-      if (index < 0 || isLateReading(timeUs, pack)) continue;
-      const axis = ((this.#axes ??= [undefined, undefined, undefined])[index] ??= new AxisWindow());
-      // The clock was set back.
-      if (axis.lastUs - timeUs > LATE_AFTER_US) axis.interrupt();
-      axis.add(timeUs, value);
+  #addSamples(pack: ObservedPack): void {
+    if (isDelayedEnvelope(pack)) return;
+    const { length, metrics, metricIds, timesUs, values } = pack.readings;
+    const lateBeforeUs = pack.createdUs - LATE_AFTER_US;
+    for (const [axis, metric] of AXES.entries()) {
+      const id = metrics.indexOf(metric);
+      if (id < 0) continue;
+      let window = this.#axes?.[axis];
+      for (let index = 0; index < length; index += 1) {
+        if (metricIds[index] !== id) continue;
+        const timeUs = timesUs[index] ?? 0;
+        if (timeUs < lateBeforeUs) continue;
+        window ??= (this.#axes ??= [undefined, undefined, undefined])[axis] = new AxisWindow();
+        // The clock was set back.
+        if (window.lastUs - timeUs > LATE_AFTER_US) window.interrupt();
+        window.add(timeUs, values[index] ?? 0);
+      }
     }
-    return newestUs === -Infinity ? undefined : newestUs;
   }
 
   /** Returns whether the message begins a new report, as opposed to continuing the previous one. */
@@ -197,14 +198,13 @@ export class SensorMonitor {
       if (!isWatched(metric)) this.#reports.delete(metric);
       else if (isNewReport) this.#reports.set(metric, { ...each, missed: each.missed + 1 });
     }
-    let seen: Set<string> | undefined;
+    const pending = readings.metrics.filter((metric) => !AXES.includes(metric) && isWatched(metric));
     // Backwards: only the newest reading of each metric counts.
-    for (let index = readings.length - 1; index >= 0; index -= 1) {
-      const reading = readings[index];
-      if (reading === undefined || axisOf(reading.metric) >= 0 || seen?.has(reading.metric) === true) continue;
-      const { metric, timeUs, value } = reading;
-      (seen ??= new Set()).add(metric);
-      if (!isWatched(metric)) continue;
+    for (let index = readings.length - 1; index >= 0 && pending.length > 0; index -= 1) {
+      const metric = readings.metricAt(index);
+      if (!pending.includes(metric)) continue;
+      pending.splice(pending.indexOf(metric), 1);
+      const { timeUs, value } = readings.at(index);
       this.#reports.set(metric, addReading(this.#reports.get(metric), metric, timeUs, value));
       if (this.#isOverdue(metric)) this.#isDue = true;
     }
@@ -218,7 +218,7 @@ export class SensorMonitor {
     if (switches === undefined && this.#switches.length === 0) return;
     this.#hasSwitch = true;
     const before = this.#switches;
-    const unchanged = before.filter((name) => !readings.some(({ metric }) => metric === name));
+    const unchanged = before.filter((name) => !readings.presentMetrics().includes(name));
     this.#switches = [...unchanged, ...(switches ?? [])].slice(-MAX_METRICS_PER_DEVICE);
     if (this.#switches.length !== before.length) this.#isDue = true;
   }

@@ -49,11 +49,11 @@ export class SkipCounter implements SkipRecorder {
   }
 
   /** Commits the skips of one message. Returns whether the entries changed. */
-  commit(readings: readonly { readonly metric: string }[], nowUs: number): boolean {
+  commit(readings: { presentMetrics(): readonly string[] }, nowUs: number): boolean {
     const pending = this.#pending;
     if (pending === undefined && this.#entries.length === 0) return false;
     const hasEnded = ({ streak, metric }: SkippedReadings): boolean =>
-      streak > 0 && readings.some((reading) => reading.metric === metric);
+      streak > 0 && readings.presentMetrics().includes(metric);
     const isExpired = ({ lastUs }: SkippedReadings): boolean => nowUs - lastUs > RETENTION_US;
     if (pending === undefined && !this.#entries.some((entry) => hasEnded(entry) || isExpired(entry))) return false;
     this.#pending = undefined;

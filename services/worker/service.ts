@@ -82,7 +82,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     ...createRegistryLoops(context, projector),
     ...createAuditLoops(context),
     { name: 'measure backlogs', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlogs.refresh() },
-    { name: 'watch clocks', pauseMs: CLOCK_CHECK_INTERVAL_MS, pass: () => clocks.look() },
+    { name: 'watch clocks', pauseMs: CLOCK_CHECK_INTERVAL_MS, pass: () => clocks.refresh() },
     { name: 'leases', pauseMs: leases.checkIntervalMs, pass: () => leases.check() },
     ...createPersistLoops(context, storage, {
       detectLagMs: detection.maxLagMs,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
-import { evaluateRule, initialState, type RuleState } from '../../core/detection/engine/evaluate.ts';
+import { evaluateRule } from '../../core/detection/engine/evaluate.ts';
+import { initialState, type RuleState } from '../../core/detection/engine/state.ts';
 import type { NumericReading, RuleTransition } from '../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';
 

@@ -1,5 +1,5 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { numericReadingsOf, positionReadingsOf } from '../../../contracts/redis/pack-readings.ts';
+import { ruleReadingsOf } from '../../../contracts/redis/pack-readings.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { DELAYED_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../../core/telemetry/reading.ts';
 import { readSeries, type NamedSeries, type SeriesReading } from '../../../platform/postgres/readings/read-series.ts';
@@ -59,7 +59,7 @@ function packOf({ series: { device }, reading: { receivedUs } }: HistoryRow, row
     time_us: rows.map(({ reading }) => reading.timeUs),
     value: rows.map(({ reading: { value } }) => (typeof value === 'string' ? null : value)),
   };
-  const readings = [...numericReadingsOf(columns), ...positionReadingsOf(columns)];
+  const readings = ruleReadingsOf(columns);
   return { device, arrivedUs: receivedUs, createdUs: createdUsOf(rows, receivedUs), readings };
 }
 

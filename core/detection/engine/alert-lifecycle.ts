@@ -1,8 +1,8 @@
 /**
- * Between a condition that holds and people who are told: severity, times in which nobody is told, repeats, and alerts that come
- * and go. What the kinds of rules find is whether the condition holds; what is made of it here is the same for all of them.
+ * Turns a rule's condition into an alert: severity levels, mutes and schedules, repeats, and flapping. The rule kinds
+ * only decide whether the condition holds; this part is the same for all of them.
  *
- *      condition holds ──▶ in force? ──no──▶ held, until it is in force or the condition ends
+ *      condition holds ──▶ rule active? ──no──▶ suppressed, until the rule is active or the condition ends
  *                             │yes
  *                             ▼
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
@@ -10,8 +10,9 @@
 import type { Evidence, Severity } from '../../alerts/alert.ts';
 import { applyMeasure, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
-import type { MeasureResult, RuleTransition } from './reading-evaluation.ts';
+import { nextActiveUs } from '../rules/next-active-time.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import type { MeasureResult, RuleTransition } from './reading-evaluation.ts';
 
 /** Alert state that is stored with a rule's condition state. The field names are part of the checkpoint format. */
 export interface AlertState {
@@ -47,6 +48,24 @@ export function clearAfterS(
   return Math.max(clearAfter, flapping.within_s);
 }
 
+/**
+ * The earliest time from `fromUs` on at which a measure can lead to a transition although it neither raises nor clears
+ * the condition nor is stronger. Before that time it is enough to call `decideAlert` for the last of several measures.
+ */
+export function nextDecisionUs(
+  rule: Extract<DeviceRule, { readonly levels: unknown }>,
+  device: string,
+  { raised, held, toldUs, toldSeverity }: Condition & AlertState,
+  fromUs: number,
+): number {
+  if (rule.levels.length > 0) return fromUs;
+  if (!raised) return Infinity;
+  // One microsecond early, so that rounding cannot make either result late.
+  if (held === true) return (nextActiveUs(rule, device, fromUs) ?? Infinity) - 1;
+  if (toldUs === undefined || toldSeverity !== undefined) return fromUs;
+  return toldUs + (rule.repeat_every_s ?? Infinity) * 1e6 - 1;
+}
+
 /** Returns the alert state after a measure has been evaluated, and the transition to publish, if any. */
 export function decideAlert(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
@@ -54,7 +73,7 @@ export function decideAlert(
   before: Condition & AlertState,
   after: Condition,
   measured: MeasureResult,
-): { readonly told: AlertState; readonly transition?: RuleTransition | undefined } {
+): { readonly alert: AlertState; readonly transition?: RuleTransition | undefined } {
   const { measure, isStronger = false } = measured;
   const { timeUs } = measure;
   const wasPublished = before.raised && before.held !== true;
@@ -67,21 +86,21 @@ export function decideAlert(
   const { toldUs = timeUs, toldSeverity = rule.severity } = before;
   if (!after.raised) {
     const transition = wasPublished ? buildTransition(rule, 'cleared', toldSeverity, measured) : undefined;
-    return { told: { raises, levels }, transition };
+    return { alert: { raises, levels }, transition };
   }
-  const now = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
+  const published = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
   if (!wasPublished) {
-    if (!isRuleActive(rule, device, timeUs)) return { told: { held: true, raises, levels, untoldUs: timeUs } };
-    return { told: now, transition: buildTransition(rule, 'raised', severity, measured) };
+    if (!isRuleActive(rule, device, timeUs)) return { alert: { held: true, raises, levels, untoldUs: timeUs } };
+    return { alert: published, transition: buildTransition(rule, 'raised', severity, measured) };
   }
   const isDue = rule.repeat_every_s !== undefined && timeUs - toldUs >= rule.repeat_every_s * 1e6;
   const hasUpdate = isStronger || isDue || severity !== toldSeverity;
   // A suppressed update is recorded in `untoldUs`, and published when the suppression ends.
   if (!hasUpdate || !isRuleActive(rule, device, timeUs)) {
-    const told = { raises, levels, toldUs, toldSeverity: before.toldSeverity };
-    return { told: hasUpdate ? { ...told, untoldUs: timeUs } : told };
+    const alert = { raises, levels, toldUs, toldSeverity: before.toldSeverity };
+    return { alert: hasUpdate ? { ...alert, untoldUs: timeUs } : alert };
   }
-  return { told: now, transition: buildTransition(rule, 'updated', severity, measured) };
+  return { alert: published, transition: buildTransition(rule, 'updated', severity, measured) };
 }
 
 function buildTransition(
@@ -91,8 +110,8 @@ function buildTransition(
   measured: MeasureResult,
 ): RuleTransition {
   const { measure, burst } = measured;
-  const told = { kind, atUs: measure.timeUs, severity, evidence: evidenceOf(rule, kind, severity, measured) };
-  return burst === undefined ? told : { ...told, burst };
+  const transition = { kind, atUs: measure.timeUs, severity, evidence: evidenceOf(rule, kind, severity, measured) };
+  return burst === undefined ? transition : { ...transition, burst };
 }
 
 function nextRaises(
@@ -137,7 +156,7 @@ function evidenceOf(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   kind: RuleTransition['kind'],
   severity: Severity,
-  { readings, computedValue: told }: MeasureResult,
+  { readings, computedValue }: MeasureResult,
 ): Evidence {
   // Assigned field by field: spreading several objects is many times slower.
   const evidence: { -readonly [Field in keyof Omit<Evidence, 'readings'>]: Evidence[Field] } = {
@@ -145,7 +164,7 @@ function evidenceOf(
   };
   if (rule.kind === 'geofence') evidence.zone = rule.zone;
   else evidence.limit = limitOf(rule, kind, severity);
-  if (told !== undefined) evidence.measure = told;
+  if (computedValue !== undefined) evidence.measure = computedValue;
   if ('unit' in rule && rule.unit !== undefined) evidence.unit = rule.unit;
   return Object.assign(evidence, {
     readings: readings().map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),

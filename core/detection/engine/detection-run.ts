@@ -1,18 +1,20 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
 import type { ZoneArea } from '../../geo/zone-area.ts';
-import { Detector, triggerActivityOf, updatedPresence, type ArrivedPack } from './detector.ts';
-import { ARRIVAL_GRACE_US } from './evaluate.ts';
-import type { Presence, LocatedDevice } from '../quorum/presence.ts';
+import type { LocatedDevice, Presence } from '../quorum/presence.ts';
 import type { QuorumTransition } from '../quorum/quorum-event.ts';
 import { Quorums, type QuorumDecision } from '../quorum/quorums.ts';
-import type { TriggerMessage } from '../quorum/trigger.ts';
 import { motionMessageOf, triggerMessageOf, type VotingDevice } from '../quorum/trigger-messages.ts';
-import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
+import type { TriggerMessage } from '../quorum/trigger.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
-import type { SenderClock } from './sender-clock.ts';
+import { Detector, triggerActivityOf, updatedPresence, type ArrivedPack } from './detector.ts';
+import type { FoundPastAlert } from './evaluate-record.ts';
+import { ReadingColumns } from './reading-columns.ts';
+import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
 import { RuleIndex, type RuleTarget } from './rule-index.ts';
-import { inTimeOrder, RuleStates, type FoundPastAlert } from './rule-states.ts';
+import { RuleStates } from './rule-states.ts';
+import type { SenderClock } from './sender-clock.ts';
+import { ARRIVAL_GRACE_US } from './timers.ts';
 
 export interface RunDevice extends RuleTarget {
   readonly site: string | null;
@@ -70,6 +72,7 @@ export class DetectionRun {
   readonly #detector = new Detector(new RuleStates());
   readonly #quorums = new Quorums();
   readonly #presence = new Map<string, Map<string, Presence>>();
+  readonly #readings = new ReadingColumns();
   #triggers = 0;
   #clockUs = -Infinity;
   #advancedUs = -Infinity;
@@ -86,7 +89,7 @@ export class DetectionRun {
     const device = this.#devices.get(id);
     if (device === undefined) return passed;
     const times = { arrivedUs, receivedUs: arrivedUs, seenUs: arrivedUs, createdUs };
-    const pack = { ...times, clock, isMobile: device.isMobile, readings: inTimeOrder(readings) };
+    const pack = { ...times, clock, isMobile: device.isMobile, readings: this.#readings.load(readings) };
     const { timed, caused, reports } = this.#detector.receive(device, this.#rules, pack);
     this.#recordPresence(device, pack);
     return [

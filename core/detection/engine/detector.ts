@@ -1,16 +1,17 @@
+import type { MonitorState } from '../../seismology/motion-monitor.ts';
 import type { SensorMonitor } from '../../sensor-health/sensor-monitor.ts';
 import { SensorMonitors } from '../../sensor-health/sensor-monitors.ts';
-import type { MonitorState } from '../../seismology/motion-monitor.ts';
-import { isStaleReading } from '../../telemetry/reading.ts';
-import { clockToleranceS } from './clock-tolerance.ts';
-import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
-import { updatePresence, type Presence, type LocatedDevice } from '../quorum/presence.ts';
-import { readingAgeOf } from './reading-age.ts';
-import { POSITION_METRIC, type NumericReading } from './reading-evaluation.ts';
+import { LATE_AFTER_US } from '../../telemetry/reading.ts';
+import { updatePresence, type LocatedDevice, type Presence } from '../quorum/presence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
+import { clockToleranceS } from './clock-tolerance.ts';
+import type { CausedTransition } from './evaluate-message.ts';
+import { liveFromUs, readingAgeOf } from './reading-age.ts';
+import { ReadingColumns } from './reading-columns.ts';
+import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
-import type { ArrivedReading } from './arrived-reading.ts';
-import type { CausedTransition, RuleStates, TimedTransition } from './rule-states.ts';
+import type { RuleStates, TimedTransition } from './rule-states.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
 
 /** One message of a device as detection receives it. Times are Unix microseconds. */
@@ -24,8 +25,7 @@ export interface ArrivedPack {
   readonly createdUs: number;
   /** Undefined if the signing key is unknown, as in a backtest. */
   readonly clock?: SenderClock | undefined;
-  /** Sorted by time within each metric. */
-  readonly readings: readonly NumericReading[];
+  readonly readings: ReadingColumns;
   /** The metric of each reading that has no numeric value (a string, or only a sum). */
   readonly nonNumeric?: readonly string[] | undefined;
   /** The metrics that have a boolean value. */
@@ -73,15 +73,19 @@ export class Detector {
   }
 
   receive(target: RuleTarget, rules: RuleIndex, pack: ArrivedPack): DetectionResult {
-    const { arrivedUs, createdUs, seenUs } = pack;
+    const { arrivedUs, createdUs, seenUs, readings } = pack;
     const cancelled = this.states.cancelOutOfScope(target, rules, arrivedUs);
     const { newestUs, wasSetBack } = this.#trackClock(target.device, pack);
     const reset = wasSetBack ? this.states.resetAfterClockStep(target.device, rules, createdUs, arrivedUs) : [];
-    const readings = withAges(pack, seenUs);
     const sensor = this.sensors.of(target.device);
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
-    const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, reachedUs, sensor.skips);
-    const { caused, reports } = this.motion.observe(target, rules, { readings, reachedUs }, evaluated);
+    const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, {
+      reachedUs,
+      ageOf: (timeUs) => readingAgeOf(timeUs, pack, seenUs),
+      skips: sensor.skips,
+    });
+    const live = { readings, fromUs: liveFromUs(pack, seenUs), untilUs: reachedUs };
+    const { caused, reports } = this.motion.observe(target, rules, live, evaluated);
     this.#monitorHealth(sensor, target, rules, pack);
     return { timed: reset.length === 0 ? cancelled : [...cancelled, ...reset], caused, reports };
   }
@@ -143,16 +147,6 @@ export class Detector {
   }
 }
 
-function withAges(pack: ArrivedPack, seenUs: number): readonly ArrivedReading[] {
-  const { readings } = pack;
-  // Usually every reading is live.
-  if (readings.every(({ timeUs }) => readingAgeOf(timeUs, pack, seenUs) === undefined)) return readings;
-  return readings.map((reading) => {
-    const age = readingAgeOf(reading.timeUs, pack, seenUs);
-    return age === undefined ? reading : { ...reading, age };
-  });
-}
-
 /**
  * Returns the device's updated presence record for each trigger rule that received its readings.
  *
@@ -164,7 +158,7 @@ export function updatedPresence(
   activity: TriggerActivity | undefined,
   seenUs: number,
   before: (rule: string) => Presence | undefined,
-): readonly (readonly [rule: string, heard: Presence])[] {
+): readonly (readonly [rule: string, presence: Presence])[] {
   if (device === undefined || activity === undefined) return [];
   return activity.rules.map(({ id }) => [id, updatePresence(before(id), device, activity.untilUs, seenUs)]);
 }
@@ -176,13 +170,7 @@ export function triggerActivityOf(
   pack: ArrivedPack,
 ): TriggerActivity | undefined {
   if (!rules.hasTriggerRules) return undefined;
-  const metrics: string[] = [];
-  let untilUs = -Infinity;
-  for (const { metric, timeUs } of pack.readings) {
-    if (isStaleReading(timeUs, pack.seenUs)) continue;
-    if (!metrics.includes(metric)) metrics.push(metric);
-    if (timeUs > untilUs) untilUs = timeUs;
-  }
-  const activity = rules.triggerRulesFor(metrics, target);
-  return activity.length === 0 ? undefined : { rules: activity, untilUs };
+  const { readings, seenUs } = pack;
+  const active = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_AFTER_US), target);
+  return active.length === 0 ? undefined : { rules: active, untilUs: readings.newestUs };
 }

@@ -1,80 +1,35 @@
-import type { ZoneArea } from '../../geo/zone-area.ts';
-import { absenceDueUs, evaluateAbsence, fireAbsenceTimer, type AbsenceState } from '../kinds/absence.ts';
-import type { ArrivedReading } from './arrived-reading.ts';
-import { evaluateDeviation } from '../kinds/deviation.ts';
-import { evaluateGeofence } from '../kinds/geofence.ts';
-import type { ConditionState } from '../kinds/condition-state.ts';
-import { flushBuffer, flushDueUs, bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
-import {
-  hasTimers,
-  MAX_REORDER_DELAY_S,
-  nextRuleTimer,
-  fireRuleTimer,
-  type TimerRule,
-  type RuleTimer,
-  type QuietUntil,
-} from './timers.ts';
-import { clampNewestTimes, resetOrdering, withoutRetainedReadings } from './clock-correction.ts';
-import { evaluateRate } from '../kinds/rate.ts';
-import { inRuleUnit, triggerStrengthOf, ruleUnitOf } from '../rules/rule-unit.ts';
-import { isNewerReading, ownProperty, type MetricState } from '../kinds/hysteresis.ts';
-import type { KindEvaluation, MeasureResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
-import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
-import { clearAfterS, decideAlert, type AlertState } from './alert-lifecycle.ts';
-import { evaluateThreshold } from '../kinds/threshold.ts';
-
-export type ConditionRule = Exclude<DeviceRule, AbsenceRule>;
-
-type ConditionRuleState = ConditionState & AlertState & ReorderBuffer;
-
 /**
- * Timers run this far behind the newest message, to allow for the delay between ingest accepting a message and
- * appending it to the log.
+ * Advances a rule's state by readings: a range of a message at once, or one reading at a time. Both use the same code
+ * of the rule kinds and of the alert lifecycle.
  */
-export const ARRIVAL_GRACE_US = 1_000_000;
-
-/** The state of one rule for one device. */
-export type RuleState = ConditionRuleState | (AbsenceState & AlertState);
-
-export interface RuleEvaluation {
-  /** The input state itself (same reference) if nothing changed. */
-  readonly state: RuleState;
-  readonly transitions: readonly OrderedTransition[];
-}
-
-export interface OrderedTransition {
-  readonly transition: RuleTransition;
-  /** Ordinal among the transitions caused by one reading. Deterministic, so that a replay yields the same cause. */
-  readonly place: number;
-}
-
-/** What a rule needs for an evaluation apart from the reading. */
-export interface EvaluationContext {
-  /** Arrival time of the reading, Unix microseconds by the server's clock. */
-  readonly arrivedUs: number;
-  /**
-   * Latest plausible reading time of the message, by the device's clock. A reading dated after it must not make later
-   * messages look out of order. Unlimited by default.
-   */
-  readonly reachedUs?: number | undefined;
-  readonly areaOf: (zone: string) => ZoneArea | undefined;
-}
-
-/** The state for a device of which only the alert's status is known. */
-export function initialState({ kind }: DeviceRule, raised: boolean): RuleState {
-  switch (kind) {
-    case 'threshold':
-      return { kind, raised, metrics: {} };
-    case 'rate':
-      return { kind, raised, metrics: {}, samples: {} };
-    case 'deviation':
-      return { kind, raised, metrics: {}, inputs: {} };
-    case 'geofence':
-      return { kind, raised, metrics: {} };
-    case 'absence':
-      return { kind, raised };
-  }
-}
+import type { Position } from '../../geo/position.ts';
+import { evaluateAbsence } from '../kinds/absence.ts';
+import type { ConditionState } from '../kinds/condition-state.ts';
+import { evaluateDeviation, gatherDeviation } from '../kinds/deviation.ts';
+import { evaluateGeofence } from '../kinds/geofence.ts';
+import { isNewerReading, ownProperty, type Measure, type MetricState } from '../kinds/hysteresis.ts';
+import { evaluateRate } from '../kinds/rate.ts';
+import { evaluateThreshold } from '../kinds/threshold.ts';
+import { inRuleUnit, ruleUnitOf, triggerStrengthOf } from '../rules/rule-unit.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import { clearAfterS, decideAlert, nextDecisionUs, type AlertState } from './alert-lifecycle.ts';
+import { clampNewestTimes, withoutRetainedReadings } from './clock-correction.ts';
+import type { ArrivedReading } from './reading-age.ts';
+import { allOf, ReadingColumns } from './reading-columns.ts';
+import type { KindEvaluation, MeasureResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
+import { bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
+import {
+  asOnlyTransition,
+  initialState,
+  withOrdinal,
+  type ConditionRule,
+  type ConditionRuleState,
+  type EvaluationContext,
+  type OrderedTransition,
+  type RuleEvaluation,
+  type RuleState,
+} from './state.ts';
+import { ARRIVAL_GRACE_US, fireDueTimers, hasTimers, MAX_REORDER_DELAY_S } from './timers.ts';
 
 /**
  * Evaluates one reading. Idempotent: a repeated reading changes nothing. If the rule's kind has changed, the old state
@@ -107,6 +62,53 @@ export function evaluateRule(
 }
 
 /**
+ * Evaluates consecutive live readings of a message without creating a state for each, up to and including the first on
+ * which the alert lifecycle has to act. Returns undefined if the first reading has to go through `evaluateRule`: it is
+ * out of order, must be buffered, or meets a state that the rule has outdated. Rate and geofence rules always do.
+ *
+ * @param given the rule's readings as the device sent them
+ * @param converted the same in the rule's unit
+ */
+export function evaluateRange(
+  rule: DeviceRule,
+  before: RuleState,
+  { given, converted }: { readonly given: ReadingColumns; readonly converted: ReadingColumns },
+  from: number,
+  to: number,
+  context: EvaluationContext,
+): (RuleEvaluation & { readonly next: number }) | undefined {
+  if (rule.kind === 'absence') {
+    if (before.kind !== 'absence' || before.raised) return undefined;
+    // Only the first reading of the latest time leaves a trace in the state.
+    let last = to - 1;
+    while (last > from && given.timesUs[last - 1] === given.timesUs[last]) last -= 1;
+    const { state } = evaluateAbsence(rule, before, given.at(last), context.arrivedUs);
+    return { state, transitions: NO_TRANSITIONS, next: to };
+  }
+  if (rule.kind === 'rate' || rule.kind === 'geofence' || before.kind !== rule.kind) return undefined;
+  if (rule.lateness_s !== 0 || before.waiting !== undefined || before.unit !== ruleUnitOf(rule)) return undefined;
+  const stopUs = nextDecisionUs(rule, given.device, before, given.timesUs[from] ?? 0);
+  const range = { readings: converted, from, to, stopUs };
+  const effective = withFlappingDelay(rule, before);
+  const after =
+    effective.kind === 'threshold' && before.kind === 'threshold'
+      ? evaluateThreshold(effective, before, range)
+      : effective.kind === 'deviation' && before.kind === 'deviation' && before.gathered === undefined
+        ? evaluateDeviation(effective, before, range)
+        : undefined;
+  if (after === undefined) return undefined;
+  const { measured, next, latest } = after;
+  const { arrivedUs } = context;
+  const { state, transition } = applyLifecycle(rule, before, after.state, measured, given.at(next - 1), arrivedUs);
+  if (latest !== undefined && hasTimers(rule)) {
+    for (const measure of latest) {
+      if (measure.metric !== measured.measure.metric) retainReading(state, before.raised, measure, arrivedUs);
+    }
+  }
+  return { state, transitions: transition === undefined ? NO_TRANSITIONS : asOnlyTransition(transition), next };
+}
+
+/**
  * Like `evaluateRule`, but first fires the timers that fell due between the previous reading and this one. Only for
  * rules without `lateness_s`.
  */
@@ -120,18 +122,6 @@ export function evaluateAfterGap(
   if (!isOrdered || !hasTimers(rule) || !isNewerReading(before, reading))
     return evaluateRule(rule, before, reading, context);
   return evaluateInOrder(rule, before, [reading], context, context.arrivedUs - reading.timeUs);
-}
-
-/** Fires the timers that fall due before `untilUs` (device clock), assuming that the last readings still hold. */
-export function fireTimersUntil(
-  rule: ConditionRule,
-  device: string,
-  before: RuleState,
-  untilUs: number,
-): RuleEvaluation {
-  if (before.kind !== rule.kind || !hasTimers(rule)) return { state: before, transitions: [] };
-  const { state, transitions } = fireDueTimers(rule, device, before, untilUs);
-  return { state, transitions: transitions.map(withOrdinal) };
 }
 
 /**
@@ -149,92 +139,24 @@ function evaluateBehind(
   return { state: state === before ? before : { ...state, waiting, arrivedUs, reachedUs }, transitions };
 }
 
-/** When the state's next timer is due, Unix microseconds by the server's clock. */
-export function dueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
-  if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
-  if (state.kind === 'absence') return undefined;
-  const flushUs = flushDueUs(state, reorderDelayUs(rule));
-  const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : undefined;
-  return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
-}
-
-/** The result of a timer, with the time at which it was due (Unix microseconds by the server's clock). */
-interface TimerEvaluation extends RuleEvaluation {
-  readonly dueUs: number;
-}
-
-/**
- * Fires the state's next timer.
- *
- * @param atUs when the timer was due
- * @param nowUs time up to which no further reading has arrived
- */
-export function evaluateTimer(
-  rule: DeviceRule,
-  before: RuleState,
-  device: string,
-  atUs: number,
-  nowUs: number,
-  areaOf: EvaluationContext['areaOf'],
-): TimerEvaluation {
-  if (rule.kind === 'absence') {
-    if (before.kind !== 'absence') return { state: before, transitions: [], dueUs: atUs };
-    const { state, transition } = fireAbsenceTimer(rule, device, before, atUs, nowUs);
-    return { state, transitions: asOnlyTransition(transition), dueUs: transition?.atUs ?? atUs };
-  }
-  if (before.kind === 'absence') return { state: before, transitions: [], dueUs: atUs };
-  const flushUs = flushDueUs(before, reorderDelayUs(rule)) ?? Infinity;
-  if (hasTimers(rule)) {
-    const untilUs = Math.min(nowUs, flushUs);
-    const timer = nextTimerOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + untilUs - countsUs);
-    if (timer !== undefined && timer.dueUs <= flushUs) {
-      const { state, transitions } = fireRuleTimer(rule, device, before, timer.atUs);
-      return { state, transitions: transitions.map(withOrdinal), dueUs: timer.dueUs };
-    }
-  }
-  return { ...evaluateReleased(rule, before, flushBuffer(before, device), { arrivedUs: atUs, areaOf }), dueUs: atUs };
-}
-
-/** Handles a device clock that was set back: flushes the reorder buffer, then resets ordering and durations. */
-export function resetAfterClockStep(
-  rule: DeviceRule,
-  device: string,
-  before: RuleState,
-  atUs: number,
-  context: EvaluationContext,
-): RuleEvaluation {
-  if (before.kind === 'absence' || rule.kind === 'absence') return { state: before, transitions: [] };
-  const { state, transitions } = evaluateReleased(rule, before, flushBuffer(before, device), context);
-  return { state: resetOrdering(state, atUs, context.arrivedUs), transitions };
-}
-
-/** The next timer, unless a buffered reading precedes it. */
-function nextTimerOf(
-  rule: TimerRule,
-  device: string,
-  state: ConditionRuleState,
-  reached?: QuietUntil,
-): RuleTimer | undefined {
-  if (state.unit !== ruleUnitOf(rule)) return undefined;
-  const untilUs = (state.waiting?.[0]?.timeUs ?? Infinity) - ARRIVAL_GRACE_US;
-  const timer = nextRuleTimer(rule, device, state, reached && ((last) => Math.min(reached(last), untilUs)));
-  return timer !== undefined && timer.atUs < untilUs ? timer : undefined;
-}
-
 export function reorderDelayUs({ lateness_s: latenessS }: ConditionRule): number {
   return Math.min(latenessS, MAX_REORDER_DELAY_S) * 1e6;
 }
 
-function evaluateReleased(
+/** Evaluates the readings that the reorder buffer has released. */
+export function evaluateReleased(
   rule: ConditionRule,
   before: ConditionRuleState,
-  { readings, buffer: left, delayUs }: ReleasedReadings,
+  { readings, buffer, delayUs }: ReleasedReadings,
   context: EvaluationContext,
 ): { readonly state: ConditionRuleState; readonly transitions: readonly OrderedTransition[] } {
   const countsAfterUs = delayUs + reorderDelayUs(rule);
   const { state, transitions } = evaluateInOrder(rule, before, readings, context, countsAfterUs);
-  const known = left?.watermarkUs === undefined ? state : clampNewestTimes(state, left.watermarkUs);
-  return { state: { ...known, waiting: undefined, arrivedUs: undefined, reachedUs: undefined, ...left }, transitions };
+  const known = buffer?.watermarkUs === undefined ? state : clampNewestTimes(state, buffer.watermarkUs);
+  return {
+    state: { ...known, waiting: undefined, arrivedUs: undefined, reachedUs: undefined, ...buffer },
+    transitions,
+  };
 }
 
 /**
@@ -268,13 +190,9 @@ function evaluateInOrder(
       state = { ...known, ...after.state };
       continue;
     }
-    const { told, transition } = decideAlert(rule, reading.device, known, after.state, after.measured);
-    state = withAlertState(after.state, told, known);
-    if (timedRule !== undefined) retainReading(state, after.measured, reading, countsUs);
-    if (transition === undefined) continue;
-    const strength = triggerStrengthOf(rule, given, transition);
-    const complete = withPosition(transition, reading);
-    (transitions ??= []).push(strength === undefined ? complete : { ...complete, strength });
+    const decided = applyLifecycle(rule, known, after.state, after.measured, given, countsUs);
+    state = decided.state;
+    if (decided.transition !== undefined) (transitions ??= []).push(decided.transition);
   }
   return { state, transitions: transitions === undefined ? NO_TRANSITIONS : transitions.map(withOrdinal) };
 }
@@ -282,64 +200,6 @@ function evaluateInOrder(
 const NO_TRANSITIONS: readonly OrderedTransition[] = [];
 
 type Mutable<State> = { -readonly [Field in keyof State]: State[Field] };
-
-/** Mutates the newly created state: spreading several objects is many times slower. */
-function withAlertState(
-  made: ConditionState,
-  told: AlertState,
-  { watermarkUs, unit }: ConditionRuleState,
-): ConditionRuleState {
-  const state: Mutable<ConditionRuleState> = made;
-  if (told.held !== undefined) state.held = told.held;
-  if (told.levels !== undefined) state.levels = told.levels;
-  if (told.raises !== undefined) state.raises = told.raises;
-  if (told.toldUs !== undefined) state.toldUs = told.toldUs;
-  if (told.untoldUs !== undefined) state.untoldUs = told.untoldUs;
-  if (told.toldSeverity !== undefined) state.toldSeverity = told.toldSeverity;
-  if (watermarkUs !== undefined) state.watermarkUs = watermarkUs;
-  if (unit !== undefined) state.unit = unit;
-  return state;
-}
-
-/** Fires the timers that would have fired between two buffered readings, had they arrived in time. */
-function fireDueTimers(
-  rule: TimerRule,
-  device: string,
-  before: ConditionRuleState,
-  untilUs: number,
-): { readonly state: ConditionRuleState; readonly transitions: readonly RuleTransition[] } {
-  let state = before;
-  const transitions: RuleTransition[] = [];
-  for (;;) {
-    const timer = nextRuleTimer(rule, device, state, () => untilUs);
-    if (timer === undefined || timer.atUs >= untilUs) return { state, transitions };
-    const passed = fireRuleTimer(rule, device, state, timer.atUs);
-    if (passed.transitions.length === 0 && isSameState(passed.state, state)) return { state, transitions };
-    state = passed.state;
-    transitions.push(...passed.transitions);
-  }
-}
-
-/** Deep equality. Used to stop a timer that is due but changes nothing, which would otherwise fire forever. */
-export function isSameState(a: RuleState, b: RuleState): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
-}
-
-/** Stores the reading in the newly created state while a timer may still need it. */
-function retainReading(
-  state: ConditionRuleState,
-  { measure: { metric, value } }: MeasureResult,
-  { timeUs, position }: NumericReading,
-  countsUs: number,
-): void {
-  const known: Mutable<MetricState> | undefined = ownProperty(state.metrics, metric);
-  if (known === undefined || value === undefined || (!state.raised && known.beyondSinceUs === undefined)) return;
-  known.lasting = position === undefined ? { timeUs, countsUs, value } : { timeUs, countsUs, value, position };
-}
-
-function withOrdinal(transition: RuleTransition, place: number): OrderedTransition {
-  return { transition, place };
-}
 
 /**
  * Discards signal state that was measured in another unit than the rule now has. The alert and its timestamps are
@@ -356,13 +216,56 @@ function withoutOtherUnit(
   return { ...state, unit, inputs: {}, gathered: undefined, baseline: undefined, burst: undefined };
 }
 
-function asOnlyTransition(transition: RuleTransition | undefined): readonly OrderedTransition[] {
-  return transition === undefined ? [] : [{ transition, place: 0 }];
+/**
+ * Completes the state that a rule kind has just created with the alert's state, and returns the transition, if any.
+ * Mutates `created`, because spreading several objects is many times slower.
+ *
+ * @param given the evaluated reading as the device sent it
+ * @param countsUs start of the reading's timers, by the log's clock
+ */
+function applyLifecycle(
+  rule: ConditionRule,
+  before: ConditionRuleState,
+  created: ConditionState,
+  measured: MeasureResult,
+  given: NumericReading,
+  countsUs: number,
+): { readonly state: ConditionRuleState; readonly transition: RuleTransition | undefined } {
+  const { alert, transition } = decideAlert(rule, given.device, before, created, measured);
+  const state: Mutable<ConditionRuleState> = created;
+  if (alert.held !== undefined) state.held = alert.held;
+  if (alert.levels !== undefined) state.levels = alert.levels;
+  if (alert.raises !== undefined) state.raises = alert.raises;
+  if (alert.toldUs !== undefined) state.toldUs = alert.toldUs;
+  if (alert.untoldUs !== undefined) state.untoldUs = alert.untoldUs;
+  if (alert.toldSeverity !== undefined) state.toldSeverity = alert.toldSeverity;
+  if (before.watermarkUs !== undefined) state.watermarkUs = before.watermarkUs;
+  if (before.unit !== undefined) state.unit = before.unit;
+  const { position } = given;
+  if (hasTimers(rule)) retainReading(state, state.raised, measured.measure, countsUs, position);
+  if (transition === undefined) return { state, transition };
+  const strength = triggerStrengthOf(rule, given, transition);
+  return { state, transition: { ...transition, ...(position && { position }), ...(strength && { strength }) } };
 }
 
-function withPosition(transition: RuleTransition, { position }: NumericReading): RuleTransition {
-  return position === undefined ? transition : { ...transition, position };
+/** Stores a measure in a newly created state if a timer may need it. */
+function retainReading(
+  state: ConditionRuleState,
+  isRaised: boolean,
+  { metric, timeUs, value }: Measure,
+  countsUs: number,
+  position?: Position,
+): void {
+  const known: Mutable<MetricState> | undefined = ownProperty(state.metrics, metric);
+  if (known === undefined || value === undefined || (!isRaised && known.beyondSinceUs === undefined)) return;
+  known.lasting = position === undefined ? { timeUs, countsUs, value } : { timeUs, countsUs, value, position };
 }
+
+function withFlappingDelay<Rule extends ConditionRule>(rule: Rule, state: AlertState): Rule {
+  return rule.flapping === undefined ? rule : { ...rule, clear_after_s: clearAfterS(rule, state) };
+}
+
+const single = new ReadingColumns();
 
 function evaluateKind(
   given: ConditionRule,
@@ -371,12 +274,13 @@ function evaluateKind(
   areaOf: EvaluationContext['areaOf'],
   reachedUs: number,
 ): KindEvaluation<ConditionState> {
-  const rule = given.flapping === undefined ? given : { ...given, clear_after_s: clearAfterS(given, before) };
-  if (rule.kind === 'threshold' && before.kind === 'threshold') return evaluateThreshold(rule, before, reading);
-  if (rule.kind === 'rate' && before.kind === 'rate') return evaluateRate(rule, before, reading);
-  if (rule.kind === 'deviation' && before.kind === 'deviation') {
-    return evaluateDeviation(rule, before, reading, reachedUs);
+  const rule = withFlappingDelay(given, before);
+  if (rule.kind === 'threshold' && before.kind === 'threshold') {
+    return evaluateThreshold(rule, before, allOf(single.load([reading]))) ?? { state: before };
   }
+  if (rule.kind === 'rate' && before.kind === 'rate') return evaluateRate(rule, before, reading);
+  if (rule.kind === 'deviation' && before.kind === 'deviation')
+    return gatherDeviation(rule, before, reading, reachedUs);
   if (rule.kind === 'geofence' && before.kind === 'geofence') {
     return evaluateGeofence(rule, before, reading, areaOf(rule.zone));
   }

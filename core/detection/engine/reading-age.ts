@@ -1,6 +1,13 @@
-import { isDelayedEnvelope, isLateReading, isStaleReading, type EnvelopeTimes } from '../../telemetry/reading.ts';
-import { MAX_REORDER_DELAY_S } from './timers.ts';
+import {
+  isDelayedEnvelope,
+  isLateReading,
+  isStaleReading,
+  LATE_AFTER_US,
+  type EnvelopeTimes,
+} from '../../telemetry/reading.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import type { NumericReading } from './reading-evaluation.ts';
+import { MAX_REORDER_DELAY_S } from './timers.ts';
 
 /** Describes a reading that is too old for at least some rules. */
 export interface ReadingAge {
@@ -13,6 +20,12 @@ export interface ReadingAge {
   readonly isOld: boolean;
   /** Age of the reading on arrival, in microseconds. */
   readonly ageUs: number;
+}
+
+/** A reading together with its age on arrival. */
+export interface ArrivedReading extends NumericReading {
+  /** Set only if the reading is too old for some rules. */
+  readonly age?: ReadingAge | undefined;
 }
 
 /**
@@ -33,7 +46,12 @@ export function readingAgeOf(timeUs: number, envelope: EnvelopeTimes, seenUs: nu
   };
 }
 
-/** Whether the rule evaluates a reading of this age. */
+/** The earliest reading time for which `readingAgeOf` returns undefined. */
+export function liveFromUs(envelope: EnvelopeTimes, seenUs: number): number {
+  return isDelayedEnvelope(envelope) ? Infinity : Math.max(envelope.createdUs, seenUs) - LATE_AFTER_US;
+}
+
+/** Whether the rule evaluates a reading of this age. A rule that accepts a reading accepts all newer ones of its message. */
 export function acceptsAge(rule: DeviceRule, age: ReadingAge): boolean {
   if (rule.kind === 'absence') return !age.isHeld;
   if (rule.emits === 'trigger') {

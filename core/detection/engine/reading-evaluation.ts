@@ -77,3 +77,12 @@ export interface KindEvaluation<State> {
   /** Undefined if the reading produced no measure. */
   readonly measured?: MeasureResult | undefined;
 }
+
+/** The result of evaluating consecutive readings. `measured` is that of the last one. */
+export interface RangeEvaluation<State> extends KindEvaluation<State> {
+  readonly measured: MeasureResult;
+  /** Index of the first reading that was not evaluated. */
+  readonly next: number;
+  /** For a threshold rule with several metrics: the newest measure of each metric that was evaluated. */
+  readonly latest?: readonly Measure[] | undefined;
+}

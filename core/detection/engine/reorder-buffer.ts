@@ -1,10 +1,10 @@
 /**
- * Readings that wait for earlier ones. The watermark is `lateness_s` behind the newest reading; what it passes is evaluated in the
- * order of times, so that any order of arrival within it makes no difference. What comes behind it is too late.
- * A `lateness_s` above a minute says how old a reading may be when it comes; the watermark is no farther behind for that.
+ * Reorder buffer for rules with `lateness_s`. The watermark trails the newest reading by `lateness_s`. Readings that it
+ * passes are evaluated in time order, so their arrival order does not matter; readings that arrive behind it are late.
+ * A `lateness_s` above a minute is the maximum age of a reading on arrival; the watermark still trails by a minute.
  *
- *        evaluated           │    waiting       newest
- *      ──────────────────────┼──────────────────────▶ time of readings
+ *        evaluated           │    buffered      newest
+ *      ──────────────────────┼──────────────────────▶ reading time
  *                            watermark ◀ lateness_s ▶
  */
 import type { NumericReading } from './reading-evaluation.ts';

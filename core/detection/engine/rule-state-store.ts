@@ -1,10 +1,10 @@
 import type { CapStatus } from '../../alerts/alert.ts';
-import type { PendingAxes } from '../signal/align-axes.ts';
-import type { RuleState } from './evaluate.ts';
 import { withActivePeriodClosed } from '../late/late-evaluation.ts';
 import type { LateState } from '../late/late-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import type { PendingAxes } from '../signal/align-axes.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
+import type { RuleState } from './state.ts';
 
 /** A rule's state as it is checkpointed. Release 38b2dba ignores the three extra fields. */
 export type SavedRuleState = RuleState & {
@@ -34,16 +34,16 @@ export interface RuleRecord {
 }
 
 /** A rule that applies to a device, with its record for that device. */
-export interface Applying {
+export interface ApplicableRule {
   readonly rule: DeviceRule;
-  readonly kept: RuleRecord;
+  readonly record: RuleRecord;
 }
 
 /** Cached rules for the metrics of a device's last message. Valid while its zones, tags and the rules are unchanged. */
 interface CachedRules extends Pick<RuleTarget, 'zones' | 'tags'> {
   readonly rules: RuleIndex;
   readonly metrics: readonly string[];
-  readonly applicable: readonly Applying[];
+  readonly applicable: readonly ApplicableRule[];
 }
 
 interface DeviceRecords {
@@ -65,11 +65,11 @@ export class RuleStateStore {
   constructor(states: Iterable<readonly [key: string, state: SavedRuleState]>) {
     for (const [key, { axes, late, raisedAs, ...state }] of states) {
       const { rule, device } = splitStateKey(key);
-      const kept = this.getOrCreate(rule, device);
-      kept.state = state;
-      kept.axes = axes;
-      kept.raisedAs = raisedAs;
-      kept.late = late === undefined || state.raised ? late : withActivePeriodClosed(late, state);
+      const record = this.getOrCreate(rule, device);
+      record.state = state;
+      record.axes = axes;
+      record.raisedAs = raisedAs;
+      record.late = late === undefined || state.raised ? late : withActivePeriodClosed(late, state);
     }
   }
 
@@ -86,7 +86,7 @@ export class RuleStateStore {
    * The distinct rules that read any of these metrics. Cached per device, because consecutive messages usually have the
    * same metrics.
    */
-  applicableRules(target: RuleTarget, rules: RuleIndex, metrics: readonly string[]): readonly Applying[] {
+  applicableRules(target: RuleTarget, rules: RuleIndex, metrics: readonly string[]): readonly ApplicableRule[] {
     const { device, zones, tags } = target;
     const known = this.#deviceOf(device);
     const { cached } = known;
@@ -99,7 +99,7 @@ export class RuleStateStore {
       return cached.applicable;
     }
     const all = new Set(metrics.flatMap((metric) => rules.rulesFor(metric, target)));
-    const applicable = [...all].map((rule) => ({ rule, kept: recordOf(known, rule.id, device) }));
+    const applicable = [...all].map((rule) => ({ rule, record: recordOf(known, rule.id, device) }));
     known.cached = { rules, zones, tags, metrics, applicable };
     return applicable;
   }
@@ -108,17 +108,17 @@ export class RuleStateStore {
     for (const { byRule } of this.#byDevice.values()) yield* byRule.values();
   }
 
-  markChanged(kept: RuleRecord): void {
-    if (kept.isChanged) return;
-    kept.isChanged = true;
-    this.#changed.push(kept);
+  markChanged(record: RuleRecord): void {
+    if (record.isChanged) return;
+    record.isChanged = true;
+    this.#changed.push(record);
   }
 
   takeChanged(): ReadonlyMap<string, SavedRuleState> {
     const changed = new Map<string, SavedRuleState>();
-    for (const kept of this.#changed) {
-      kept.isChanged = false;
-      const { key, state, axes, late, raisedAs } = kept;
+    for (const record of this.#changed) {
+      record.isChanged = false;
+      const { key, state, axes, late, raisedAs } = record;
       if (state !== undefined)
         changed.set(
           key,
@@ -137,10 +137,10 @@ export class RuleStateStore {
 }
 
 function recordOf({ byRule }: DeviceRecords, rule: string, device: string): RuleRecord {
-  let kept = byRule.get(rule);
-  if (kept === undefined) {
+  let record = byRule.get(rule);
+  if (record === undefined) {
     const key = `${rule}|${device}`;
-    kept = {
+    record = {
       rule,
       device,
       key,
@@ -152,9 +152,9 @@ function recordOf({ byRule }: DeviceRecords, rule: string, device: string): Rule
       isChanged: false,
       timerUs: Infinity,
     };
-    byRule.set(rule, kept);
+    byRule.set(rule, record);
   }
-  return kept;
+  return record;
 }
 
 function isSameList(a: readonly string[], b: readonly string[]): boolean {

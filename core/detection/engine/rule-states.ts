@@ -1,47 +1,17 @@
 import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
-import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
 import { Downtime } from '../../telemetry/downtime.ts';
 import { TimerWheel } from '../../time/timer-wheel.ts';
-import { alignAxes, needsAlignment } from '../signal/align-axes.ts';
-import { DEVIATION_MEASURE } from '../kinds/deviation.ts';
-import {
-  resetAfterClockStep,
-  dueUs,
-  evaluateRule,
-  evaluateTimer,
-  initialState,
-  isSameState,
-  type RuleEvaluation,
-  type RuleState,
-  type EvaluationContext,
-} from './evaluate.ts';
-import {
-  RuleStateStore,
-  splitStateKey,
-  type Applying,
-  type RuleRecord,
-  type SavedRuleState,
-} from './rule-state-store.ts';
-import type { PastAlert } from '../late/excursions.ts';
-import { lateDueUs, LateEvaluation, raisesAlerts, withActivePeriodClosed } from '../late/late-evaluation.ts';
-import { clampNewestTimes, withoutRetainedReadings } from './clock-correction.ts';
-import type { ArrivedReading } from './arrived-reading.ts';
-import { acceptsAge } from './reading-age.ts';
-import { passQuietSamples } from './quiet-samples.ts';
-import { passQuietValues } from './quiet-values.ts';
-import { POSITION_METRIC, type RuleTransition } from './reading-evaluation.ts';
+import { raisesAlerts, withActivePeriodClosed } from '../late/late-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { withoutRetainedReadings } from './clock-correction.ts';
+import { evaluateMessage, type CausedTransition, type MessageContext } from './evaluate-message.ts';
+import { earliestDueUs, fireRecordTimer, restartRecord, type FoundPastAlert } from './evaluate-record.ts';
+import { resetAfterClockStep } from './evaluate-timer.ts';
+import { ReadingColumns } from './reading-columns.ts';
+import type { RuleTransition } from './reading-evaluation.ts';
 import { isInScope, type RuleIndex, type RuleTarget } from './rule-index.ts';
-import { hasDroppedSample, skipReasonOf } from './skip-reason.ts';
-
-export interface CausedTransition {
-  readonly rule: DeviceRule;
-  readonly transition: RuleTransition;
-  /** Rank of the causing reading in its message, by time and then by position. */
-  readonly index: number;
-  /** Ordinal among the transitions of one reading, rule and device. */
-  readonly place: number;
-}
+import { RuleStateStore, splitStateKey, type RuleRecord, type SavedRuleState } from './rule-state-store.ts';
+import { initialState, isSameState, type RuleState } from './state.ts';
 
 /** A transition caused by a timer, or by a change of the rule or of the device's zones or tags. */
 export interface TimedTransition {
@@ -53,24 +23,10 @@ export interface TimedTransition {
   readonly dueUs: number;
 }
 
-export interface FoundPastAlert extends PastAlert {
-  readonly rule: DeviceRule;
-  readonly device: string;
-}
-
 /** A rule and device whose timer has fired. */
 export interface ExpiredTimer {
   readonly rule: DeviceRule;
   readonly device: string;
-}
-
-export function inTimeOrder<T extends { readonly timeUs: number }>(readings: readonly T[]): readonly T[] {
-  let newestUs = -Infinity;
-  for (const { timeUs } of readings) {
-    if (timeUs < newestUs) return [...readings].sort((a, b) => a.timeUs - b.timeUs);
-    newestUs = timeUs;
-  }
-  return readings;
 }
 
 /** Holds the rule states of a set of devices, and applies readings, timers and rule changes to them. */
@@ -111,30 +67,37 @@ export class RuleStates {
   /**
    * Evaluates the readings of one message.
    *
-   * @param readings sorted by time, so that the metrics of one sample are adjacent
    * @param arrivedUs arrival time, Unix microseconds by the server's clock
-   * @param reachedUs latest plausible reading time, Unix microseconds by the device's clock
    */
   evaluate(
     target: RuleTarget,
     rules: RuleIndex,
-    readings: readonly ArrivedReading[],
+    readings: ReadingColumns,
     arrivedUs: number,
-    reachedUs = Infinity,
-    skips?: SkipRecorder,
+    { reachedUs = Infinity, ageOf = noAge, skips }: Partial<Pick<MessageContext, 'reachedUs' | 'ageOf' | 'skips'>> = {},
   ): readonly CausedTransition[] {
-    const context = { arrivedUs, reachedUs, areaOf: (zone: string) => rules.areaOf(zone) };
+    const context = {
+      arrivedUs,
+      reachedUs,
+      ageOf,
+      skips,
+      past: this.#past,
+      areaOf: (zone: string) => rules.areaOf(zone),
+    };
     let caused: readonly CausedTransition[] = NOTHING;
-    for (const applying of this.#store.applicableRules(target, rules, metricsOf(readings))) {
-      const own = this.#evaluateRule(applying, readings, context, skips);
-      if (own.length === 0) continue;
-      recordStatus(applying.kept, applying.rule, target, own);
-      caused = caused.length === 0 ? own : [...caused, ...own];
+    for (const { rule, record } of this.#store.applicableRules(target, rules, readings.presentMetrics())) {
+      const { axes, late } = record;
+      const before = record.state ?? initialState(rule, record.isRaisedWithoutState);
+      const { state, transitions } = evaluateMessage(rule, record, before, readings, context);
+      if (state !== before || record.axes !== axes || record.late !== late) this.#save(record, rule, state);
+      if (transitions === undefined) continue;
+      recordStatus(record, rule, target, transitions);
+      caused = [...caused, ...transitions];
     }
     if (caused.length < 2) return caused;
     // Transitions of the same reading follow the order of the metric's rules.
     const placeOf = ({ rule, index }: CausedTransition): number =>
-      rules.rulesFor(readings[index]?.metric ?? '', target).indexOf(rule);
+      rules.rulesFor(readings.metricAt(readings.ranks.indexOf(index)), target).indexOf(rule);
     return [...caused].sort((a, b) => a.index - b.index || placeOf(a) - placeOf(b));
   }
 
@@ -150,9 +113,9 @@ export class RuleStates {
       const record = this.#store.find(rule.id, device);
       if (record?.state === undefined) return [];
       const reset = resetAfterClockStep(rule, device, record.state, atUs, context);
-      const { state, transitions } = this.#restart(record, rule, record.state, reset);
+      const { state, transitions } = restartRecord(rule, record, record.state, reset, this.#past);
       if (state !== record.state) this.#save(record, rule, state);
-      return transitions.map((placed) => ({ rule, device, ...placed, dueUs: arrivedUs }));
+      return transitions.map((each) => ({ rule, device, ...each, dueUs: arrivedUs }));
     });
   }
 
@@ -183,12 +146,16 @@ export class RuleStates {
       const before = record?.state;
       const due = record === undefined || before === undefined ? undefined : this.#dueUs(record, rule, before, nowUs);
       if (record === undefined || before === undefined || due === undefined) return fired;
-      if (target === undefined || !isInScope(rule, target)) return [...fired, ...this.#withdraw(rule, device, nowUs)];
+      if (target === undefined || !isInScope(rule, target))
+        return [...fired, ...this.#cancelAndReset(rule, device, nowUs)];
       if (due >= nowUs) {
         this.#setTimer(record, due);
         return fired;
       }
-      const evaluation = this.#evaluateTimer(record, rule, before, due, nowUs, rules);
+      const evaluation = fireRecordTimer(rule, record, before, due, nowUs, {
+        areaOf: (zone) => rules.areaOf(zone),
+        past: this.#past,
+      });
       const { state, transitions } = evaluation;
       this.#save(record, rule, state);
       recordStatus(record, rule, target, transitions);
@@ -197,10 +164,10 @@ export class RuleStates {
         return fired;
       }
       // Due times must not decrease, and transitions with the same due time need distinct ordinals.
-      const placedUs = Math.max(evaluation.dueUs, fired.at(-1)?.dueUs ?? -Infinity);
-      const first = fired.filter((each) => each.dueUs === placedUs).length;
+      const dueUs = Math.max(evaluation.dueUs, fired.at(-1)?.dueUs ?? -Infinity);
+      const first = fired.filter((each) => each.dueUs === dueUs).length;
       for (const { transition, place } of transitions) {
-        fired.push({ rule, device, transition, place: first + place, dueUs: placedUs });
+        fired.push({ rule, device, transition, place: first + place, dueUs });
       }
     }
   }
@@ -209,16 +176,16 @@ export class RuleStates {
   applyRules(rules: RuleIndex, nowUs: number): readonly TimedTransition[] {
     if (rules === this.#rules) return [];
     this.#rules = rules;
-    const withdrawn: TimedTransition[] = [];
+    const cancelled: TimedTransition[] = [];
     for (const record of this.#store.all()) {
       const { device, state } = record;
       const rule = rules.find(record.rule);
       if (rule?.enabled === true) {
         if (state !== undefined) this.#setTimer(record, earliestDueUs(record, rule, state));
       } else if (rule === undefined) this.#setTimer(record, undefined);
-      else withdrawn.push(...this.#withdraw(rule, device, nowUs));
+      else cancelled.push(...this.#cancelAndReset(rule, device, nowUs));
     }
-    return withdrawn;
+    return cancelled;
   }
 
   /**
@@ -233,7 +200,7 @@ export class RuleStates {
       if (rule === undefined) return [];
       return isInScope(rule, target)
         ? this.#cancelOutdated(record, rule, target, nowUs)
-        : this.#withdraw(rule, target.device, nowUs);
+        : this.#cancelAndReset(rule, target.device, nowUs);
     });
   }
 
@@ -244,7 +211,7 @@ export class RuleStates {
 
   /** Cancels the alerts of a deleted or disabled device, and resets its states. */
   removeDevice(device: string, rules: RuleIndex, nowUs: number): readonly TimedTransition[] {
-    return rules.deviceRules.flatMap((rule) => this.#withdraw(rule, device, nowUs));
+    return rules.deviceRules.flatMap((rule) => this.#cancelAndReset(rule, device, nowUs));
   }
 
   /** Returns the states that have changed since the last call. */
@@ -255,136 +222,6 @@ export class RuleStates {
   /** Returns the past alerts found since the last call. They must not reach consumers of live alerts. */
   takePastAlerts(): readonly FoundPastAlert[] {
     return this.#past.splice(0);
-  }
-
-  /** Evaluates one rule over a message, and saves its state once. */
-  #evaluateRule(
-    { rule, kept: record }: Applying,
-    given: readonly ArrivedReading[],
-    context: EvaluationContext & { readonly reachedUs: number },
-    skips: SkipRecorder | undefined,
-  ): readonly CausedTransition[] {
-    const { reachedUs } = context;
-    const { axes, late } = record;
-    const known = record.state ?? initialState(rule, record.isRaisedWithoutState);
-    let caused: CausedTransition[] | undefined;
-    let state = known;
-    let beforeAhead: RuleState | undefined;
-    let readings = given;
-    let origins: readonly number[] | undefined;
-    let samples = axes === undefined ? passQuietSamples(rule, state, readings, reachedUs) : undefined;
-    let index = 0;
-    if (samples !== undefined) [state, index] = [samples.state, samples.readings];
-    record.axes = undefined;
-    if (index < readings.length && needsAlignment(rule)) {
-      const evaluatedUs =
-        (state.kind === 'deviation' ? state.metrics[DEVIATION_MEASURE]?.newestUs : undefined) ?? -Infinity;
-      ({
-        readings,
-        origins,
-        pending: record.axes,
-      } = alignAxes(rule, axes, given, { from: index, evaluatedUs, reachedUs, skips }));
-      samples = passQuietSamples(rule, state, readings, reachedUs);
-      [state, index] = [samples?.state ?? state, samples?.readings ?? 0];
-    }
-    while (index < readings.length) {
-      const isCatchingUp = record.late?.catchUp !== undefined;
-      const quiet = isCatchingUp ? undefined : passQuietValues(rule, state, readings, index, reachedUs);
-      if (quiet !== undefined) {
-        [state, index] = [quiet.state, quiet.next];
-        continue;
-      }
-      const reading = readings[index];
-      if (reading !== undefined && readsMetric(rule, reading)) {
-        const evaluation = this.#evaluateReading(record, rule, state, reading, context, skips);
-        for (const { transition, place } of evaluation.transitions) {
-          (caused ??= []).push({ rule, transition, index: origins?.[index] ?? index, place });
-        }
-        if (reading.timeUs > reachedUs) beforeAhead ??= state;
-        state = evaluation.state;
-      }
-      index += 1;
-    }
-    if (beforeAhead !== undefined && beforeAhead.kind !== 'absence' && state.kind !== 'absence') {
-      state = clampNewestTimes(state, reachedUs, beforeAhead);
-    }
-    if (state !== known || record.axes !== axes || record.late !== late) this.#save(record, rule, state);
-    return caused ?? NOTHING;
-  }
-
-  #evaluateReading(
-    record: RuleRecord,
-    rule: DeviceRule,
-    state: RuleState,
-    reading: ArrivedReading,
-    context: EvaluationContext,
-    skips: SkipRecorder | undefined,
-  ): RuleEvaluation {
-    const { age, metric } = reading;
-    if (age !== undefined && !acceptsAge(rule, age)) {
-      skips?.skip(rule.id, 'late', metric);
-      return { state, transitions: [] };
-    }
-    let evaluation: RuleEvaluation;
-    let isEvaluated: boolean;
-    if (raisesAlerts(rule) && (age?.isLate === true || (record.late?.catchUp ?? record.late?.backfill) !== undefined)) {
-      const step = new LateEvaluation(rule, record.device, state, record.late);
-      isEvaluated = step.evaluate(reading, context);
-      evaluation = this.#adopt(record, rule, step);
-    } else {
-      evaluation = this.#recordLiveAlerts(record, rule, state, evaluateRule(rule, state, reading, context));
-      isEvaluated = evaluation.state !== state;
-    }
-    const reason = isEvaluated ? undefined : skipReasonOf(rule, state, reading);
-    if (reason !== undefined) skips?.skip(rule.id, reason, metric);
-    else if (hasDroppedSample(state, evaluation.state)) skips?.skip(rule.id, 'missing_axis', metric);
-    return evaluation;
-  }
-
-  #evaluateTimer(
-    record: RuleRecord,
-    rule: DeviceRule,
-    state: RuleState,
-    atUs: number,
-    nowUs: number,
-    rules: RuleIndex,
-  ) {
-    const areaOf = (zone: string) => rules.areaOf(zone);
-    if (raisesAlerts(rule) && record.late !== undefined) {
-      const step = new LateEvaluation(rule, record.device, state, record.late);
-      const due = step.fireTimer(atUs, nowUs, areaOf);
-      return { ...this.#adopt(record, rule, step), dueUs: due };
-    }
-    const evaluation = evaluateTimer(rule, state, record.device, atUs, nowUs, areaOf);
-    return { ...this.#recordLiveAlerts(record, rule, state, evaluation), dueUs: evaluation.dueUs };
-  }
-
-  /** Records when live alerts were active, so that a backlog of the same period is not reported again. */
-  #recordLiveAlerts(
-    record: RuleRecord,
-    rule: DeviceRule,
-    before: RuleState,
-    evaluation: RuleEvaluation,
-  ): RuleEvaluation {
-    if (evaluation.transitions.length === 0 || !raisesAlerts(rule)) return evaluation;
-    const step = new LateEvaluation(rule, record.device, before, record.late);
-    step.apply(evaluation);
-    return this.#adopt(record, rule, step);
-  }
-
-  #adopt(record: RuleRecord, rule: DeviceRule, { state, transitions, late, past }: LateEvaluation): RuleEvaluation {
-    record.late = late;
-    for (const alert of past) this.#past.push({ rule, device: record.device, ...alert });
-    return { state, transitions };
-  }
-
-  #restart(record: RuleRecord, rule: DeviceRule, before: RuleState, evaluation: RuleEvaluation): RuleEvaluation {
-    record.axes = undefined;
-    if (!raisesAlerts(rule) || record.late === undefined) return evaluation;
-    const step = new LateEvaluation(rule, record.device, before, record.late);
-    step.apply(evaluation);
-    step.restart();
-    return this.#adopt(record, rule, step);
   }
 
   /** Ingest downtime postpones an absence deadline. A timer that fires too early is set again. */
@@ -412,7 +249,7 @@ export class RuleStates {
   }
 
   /** The rule no longer applies to the device: resets its state and cancels its alert. */
-  #withdraw(rule: DeviceRule, device: string, nowUs: number): readonly TimedTransition[] {
+  #cancelAndReset(rule: DeviceRule, device: string, nowUs: number): readonly TimedTransition[] {
     const record = this.#store.find(rule.id, device);
     if (record === undefined) return [];
     this.#setTimer(record, undefined);
@@ -455,6 +292,7 @@ export class RuleStates {
 }
 
 const NOTHING: readonly CausedTransition[] = [];
+const noAge = (): undefined => undefined;
 
 const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTarget): CapStatus =>
   leastSeriousStatus(rule.status, status);
@@ -474,19 +312,4 @@ function cancellation(rule: DeviceRule, device: string, nowUs: number): TimedTra
   const evidence = { rule_version: rule.version, readings: [] };
   const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence } as const;
   return { rule, device, transition, place: 0, dueUs: nowUs };
-}
-
-function earliestDueUs({ device, late }: RuleRecord, rule: DeviceRule, state: RuleState): number | undefined {
-  return late !== undefined && raisesAlerts(rule) ? lateDueUs(rule, device, state, late) : dueUs(rule, device, state);
-}
-
-/** Distinct metrics, in order of first appearance. */
-function metricsOf(readings: readonly ArrivedReading[]): readonly string[] {
-  const metrics: string[] = [];
-  for (const { metric } of readings) if (!metrics.includes(metric)) metrics.push(metric);
-  return metrics;
-}
-
-function readsMetric(rule: DeviceRule, { metric }: ArrivedReading): boolean {
-  return rule.kind === 'geofence' ? metric === POSITION_METRIC : rule.scope.metrics.includes(metric);
 }

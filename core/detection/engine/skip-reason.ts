@@ -1,10 +1,10 @@
 import type { SkipReason } from '../../sensor-health/skipped-readings.ts';
 import { DEVIATION_MEASURE } from '../kinds/deviation.ts';
-import type { RuleState } from './evaluate.ts';
 import { ownProperty } from '../kinds/hysteresis.ts';
-import type { NumericReading } from './reading-evaluation.ts';
-import type { DeviceRule } from '../rules/rule.ts';
 import { inRuleUnit } from '../rules/rule-unit.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import type { NumericReading } from './reading-evaluation.ts';
+import type { RuleState } from './state.ts';
 
 /** Whether a deviation rule discarded an incomplete sample in favour of a newer one. */
 export function hasDroppedSample(before: RuleState, after: RuleState): boolean {

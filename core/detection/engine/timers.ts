@@ -1,24 +1,25 @@
 /**
- * What time alone makes true for rules whose last readings hold until the next ones, `threshold` and `geofence`: a condition has
- * lasted long enough, or has been over for as long; an alert is to be told again, or a time in which nobody is told ends.
+ * Timer-driven transitions of `threshold` and `geofence` rules, whose last reading is assumed to hold until the next: a
+ * duration or clear delay has elapsed, a repeat is due, or a suppression has ended.
  *
- *      reading, at its own time    ├────── x ──────▶ the moment, told with this time
- *      its entry, by the log's     ├────── x ──────▶ due
+ *        reading time (device clock)   ├────── x ──────▶ event time of the timer
+ *        log entry (log clock)         ├────── x ──────▶ due time of the timer
  *
- * A moment is judged as if the last readings came again then.
+ * A timer is evaluated as if the last readings were repeated at its event time.
  */
+import { geofenceLimits } from '../kinds/geofence.ts';
 import {
-  hasAlarmed,
   applyMeasure,
+  hasAlarmed,
   ownProperty,
   type HysteresisState,
   type RetainedReading,
 } from '../kinds/hysteresis.ts';
 import { lastRepeatUs, nextActiveUs } from '../rules/next-active-time.ts';
-import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
 import type { DeviceRule, GeofenceRule, ThresholdRule } from '../rules/rule.ts';
 import { clearAfterS, decideAlert, type AlertState } from './alert-lifecycle.ts';
-import { geofenceLimits } from '../kinds/geofence.ts';
+import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
+import { isSameState, type ConditionRuleState } from './state.ts';
 
 export type TimerRule = ThresholdRule | GeofenceRule;
 type TimerState = HysteresisState & AlertState;
@@ -35,6 +36,12 @@ export interface RuleTimer {
  * other timers.
  */
 export const MAX_REORDER_DELAY_S = 60;
+
+/**
+ * Timers run this far behind the newest message, to allow for the delay between ingest accepting a message and
+ * appending it to the log.
+ */
+export const ARRIVAL_GRACE_US = 1_000_000;
 
 export function hasTimers(rule: DeviceRule): rule is TimerRule {
   return (
@@ -165,12 +172,31 @@ export function fireRuleTimer<State extends TimerState>(
     const measure = { metric: name, timeUs: atUs, value };
     const { raised, metrics } = applyMeasure(limits, state, measure, names);
     const readings = () => evidenceReadingsOf(device, name, lasting);
-    const { told, transition } = decideAlert(rule, device, state, { raised }, { measure, names, readings });
+    const { alert, transition } = decideAlert(rule, device, state, { raised }, { measure, names, readings });
     const next = { ...(ownProperty(metrics, name) ?? known), newestUs, lasting };
-    state = { ...state, ...EMPTY_ALERT_STATE, ...told, raised, metrics: { ...metrics, [name]: next } };
+    state = { ...state, ...EMPTY_ALERT_STATE, ...alert, raised, metrics: { ...metrics, [name]: next } };
     if (transition !== undefined) transitions.push(position === undefined ? transition : { ...transition, position });
   }
   return { state, transitions };
+}
+
+/** Fires the timers that would have fired between two buffered readings, had they arrived in time. */
+export function fireDueTimers(
+  rule: TimerRule,
+  device: string,
+  before: ConditionRuleState,
+  untilUs: number,
+): { readonly state: ConditionRuleState; readonly transitions: readonly RuleTransition[] } {
+  let state = before;
+  const transitions: RuleTransition[] = [];
+  for (;;) {
+    const timer = nextRuleTimer(rule, device, state, () => untilUs);
+    if (timer === undefined || timer.atUs >= untilUs) return { state, transitions };
+    const passed = fireRuleTimer(rule, device, state, timer.atUs);
+    if (passed.transitions.length === 0 && isSameState(passed.state, state)) return { state, transitions };
+    state = passed.state;
+    transitions.push(...passed.transitions);
+  }
 }
 
 const EMPTY_ALERT_STATE: AlertState = {

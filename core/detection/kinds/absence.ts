@@ -1,21 +1,20 @@
 /**
- * An absence rule counts how long no reading of its metrics has come from a device, by the clock of the platform.
+ * An absence rule measures how long a device has sent no reading of its metrics, by the server's clock.
  *
- *                 absent_s without a reading
- *        heard ───────────────────────────────▶ raised
- *          ▲                                      │
- *          └──────────────────────────────────────┘
- *                     the next reading
+ *                  absent_s without a reading
+ *        online ───────────────────────────────▶ raised
+ *          ▲                                       │
+ *          └───────────────────────────────────────┘
+ *                      the next reading
  *
- * A reading that comes at the very end of the time is in time: the alert is raised after it. A device that was never heard is not
- * missed.
+ * A reading that arrives exactly at the deadline is in time. A device that has never sent a reading raises no alert.
  */
 import type { Evidence } from '../../alerts/alert.ts';
+import type { AlertState } from '../engine/alert-lifecycle.ts';
+import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
 import { lastRepeatUs, nextActiveUs } from '../rules/next-active-time.ts';
-import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
-import type { AlertState } from '../engine/alert-lifecycle.ts';
 
 export interface AbsenceState {
   readonly kind: 'absence';

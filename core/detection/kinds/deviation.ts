@@ -1,20 +1,19 @@
 /**
- * A deviation rule compares how far a metric, or the magnitude of the vector of several, is from what it was with its limits:
- * see baseline.ts for the two measures and hysteresis.ts for the state machine.
+ * A deviation rule compares the deviation of a metric, or of the vector magnitude of several, from its baseline with the
+ * rule's limits. See signal/baseline.ts for the two measures and hysteresis.ts for the state machine.
  *
- *   readings of one time ──▶ without spikes ──▶ high-pass ──▶ magnitude ──▶ STA/LTA or z-score ──▶ hysteresis
+ *   one sample ──▶ spike removal ──▶ high-pass ──▶ magnitude ──▶ STA/LTA or z-score ──▶ hysteresis
  *
- * Several metrics make a sample when all of them have a reading of the same time: see align-axes.ts. A reading that is not newer than the newest
- * sample changes nothing, nor does a second one of a metric and time.
- *
- * A burst begins when the measure leaves the clear limit. Its onset is when a seismic phase arrived, better than when the
- * limit was reached.
+ * A sample is one reading of each metric at the same time: see signal/align-axes.ts. A reading that is not newer than
+ * the last sample is ignored.
  */
-import { baselineAt, largestAmplitude, magnitudeOf, measureDeviation, type Baseline } from '../signal/baseline.ts';
-import { conditionInput, type InputState } from '../signal/input-conditioning.ts';
-import { isNewerReading, applyMeasure, ownProperty, type HysteresisState } from './hysteresis.ts';
-import type { Burst, KindEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
+import { allOf, ReadingColumns, type ReadingRange } from '../engine/reading-columns.ts';
+import type { KindEvaluation, NumericReading, RangeEvaluation } from '../engine/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
+import { BaselineTracker, type Baseline } from '../signal/baseline.ts';
+import { BurstTracker, type BurstState } from '../signal/burst.ts';
+import { InputFilter, type InputState } from '../signal/input-conditioning.ts';
+import { Hysteresis, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
 
 export interface DeviationState extends HysteresisState {
   readonly kind: 'deviation';
@@ -23,7 +22,7 @@ export interface DeviationState extends HysteresisState {
   /** Input filter state, by metric. */
   readonly inputs: Readonly<Record<string, InputState>>;
   readonly baseline?: Baseline | undefined;
-  readonly burst?: (Burst & { readonly reported?: number | undefined }) | undefined;
+  readonly burst?: BurstState | undefined;
 }
 
 interface PartialSample {
@@ -34,17 +33,100 @@ interface PartialSample {
 /** Key of a deviation rule's single measure in `metrics`. */
 export const DEVIATION_MEASURE = 'deviation';
 /** Values are clamped to this, so that their squares stay finite and the state can be written as JSON. */
-export const MAX_VALUE = 1e100;
+const MAX_VALUE = 1e100;
 /** Readings of different axes that are further apart are not one sample. */
 export const MAX_AXIS_SKEW_US = 50_000;
 const MEASURES = [DEVIATION_MEASURE];
-/** Maximum time from an onset to the crossing of the limit, in short windows. */
-const MAX_ONSET_WINDOWS = 4;
-/** A trigger is updated when its peak has grown by this factor. */
-const UPDATE_GROWTH = 1.5;
 
-/** @param reachedUs an incomplete sample dated after this time is implausible, and is replaced by the reading */
+const clamp = (value: number): number => Math.max(-MAX_VALUE, Math.min(MAX_VALUE, value));
+
+/** The distinct metrics of a rule, in the order in which a sample lists them. */
+export function axesOf({ scope: { metrics } }: DeviationRule): readonly string[] {
+  return metrics.every((metric, index) => metrics.indexOf(metric) === index) ? metrics : [...new Set(metrics)];
+}
+
+/**
+ * Evaluates complete samples, each a reading of every axis in turn, up to and including the first that raises or clears
+ * the condition, updates a trigger, or reaches `stopUs`. Stops before a sample that is not newer than the previous one;
+ * undefined if that is the first.
+ */
 export function evaluateDeviation(
+  rule: DeviationRule,
+  before: DeviationState,
+  { readings, from, to, stopUs }: ReadingRange,
+): RangeEvaluation<DeviationState> | undefined {
+  const { metrics } = rule.scope;
+  const axes = axesOf(rule);
+  if (from % axes.length !== 0) return undefined;
+  const { timesUs, values, device } = readings;
+  const channels = metrics.map((metric) => ({
+    metric,
+    axis: axes.indexOf(metric),
+    filter: new InputFilter(rule.highpass_hz, ownProperty(before.inputs, metric)),
+  }));
+  const baseline = new BaselineTracker(rule, before.baseline);
+  const hysteresis = new Hysteresis(rule, before, MEASURES);
+  const tracker = hysteresis.trackerOf(DEVIATION_MEASURE);
+  const burst = new BurstTracker(rule, before.burst);
+  let next = from;
+  while (next < to) {
+    const timeUs = timesUs[next] ?? 0;
+    if (timeUs <= tracker.newestUs || timeUs === baseline.atUs) break;
+    baseline.rewindTo(timeUs);
+    const elapsedS = Number.isNaN(baseline.atUs) ? 0 : (timeUs - baseline.atUs) / 1e6;
+    // Peak to peak.
+    const maxStep = 2 * baseline.maxAmplitude;
+    let output = 0;
+    let energy = 0;
+    for (const { axis, filter } of channels) {
+      output = filter.add(clamp(values[next + axis] ?? 0), maxStep, elapsedS);
+      energy += output ** 2;
+    }
+    const amplitude = channels.length === 1 ? output : Math.sqrt(energy);
+    const deviation = baseline.add(amplitude, timeUs);
+    const hasChanged = hysteresis.add(tracker, timeUs, baseline.isSettled ? deviation : NaN);
+    if (!baseline.isSettled || (!hysteresis.raised && !Number.isNaN(tracker.withinSinceUs))) burst.end();
+    else burst.add(timeUs, Math.abs(amplitude), hysteresis.raised, hasChanged);
+    next += axes.length;
+    if (hasChanged || burst.hasGrown || timeUs >= stopUs) break;
+  }
+  if (next === from) return undefined;
+
+  const inputs: Record<string, InputState> = {};
+  for (const { metric, filter } of channels) inputs[metric] = filter.state;
+  const { newestUs: timeUs } = tracker;
+  const value = baseline.isSettled ? tracker.value : undefined;
+  const last = next - axes.length;
+  return {
+    state: {
+      kind: 'deviation',
+      raised: hysteresis.raised,
+      metrics: hysteresis.metrics,
+      inputs,
+      baseline: baseline.state,
+      burst: burst.state,
+    },
+    measured: {
+      measure: { metric: DEVIATION_MEASURE, timeUs, value },
+      names: MEASURES,
+      readings: () =>
+        channels.map(({ metric, axis }) => ({ device, metric, timeUs, value: clamp(values[last + axis] ?? 0) })),
+      computedValue: value,
+      burst: burst.latest,
+      isStronger: burst.hasGrown,
+    },
+    next,
+  };
+}
+
+const sample = new ReadingColumns();
+
+/**
+ * Collects single readings into a sample, and evaluates it once it is complete.
+ *
+ * @param reachedUs an incomplete sample dated after this time is implausible, and is replaced by the reading
+ */
+export function gatherDeviation(
   rule: DeviationRule,
   before: DeviationState,
   reading: NumericReading,
@@ -52,10 +134,11 @@ export function evaluateDeviation(
 ): KindEvaluation<DeviationState> {
   const gathered = gather(before, reading, reachedUs, skewUsOf(rule, before));
   if (gathered === undefined) return { state: before };
-  if (!rule.scope.metrics.every((metric) => Object.hasOwn(gathered.values, metric))) {
-    return { state: { ...before, gathered } };
-  }
-  return evaluateSample(rule, before, gathered, reading.device);
+  const axes = axesOf(rule);
+  if (!axes.every((metric) => Object.hasOwn(gathered.values, metric))) return { state: { ...before, gathered } };
+  sample.reset({ device: reading.device, metrics: axes, units: [], positions: [] });
+  for (const [axis, metric] of axes.entries()) sample.push(axis, gathered.timeUs, gathered.values[metric] ?? 0);
+  return evaluateDeviation(rule, before, allOf(sample)) ?? { state: before };
 }
 
 /** Readings from the reorder buffer are sorted but not aligned: those within half a sample interval form one sample. */
@@ -71,7 +154,7 @@ function gather(
   reachedUs: number,
   skewUs: number,
 ): PartialSample | undefined {
-  const value = Math.max(-MAX_VALUE, Math.min(MAX_VALUE, given));
+  const value = clamp(given);
   if (!isNewerReading(before, { metric: DEVIATION_MEASURE, timeUs }) || timeUs === before.baseline?.atUs)
     return undefined;
   const { gathered } = before;
@@ -84,77 +167,4 @@ function gather(
   }
   if (timeUs < gathered.timeUs || Object.hasOwn(gathered.values, metric)) return undefined;
   return { timeUs: gathered.timeUs, values: { ...gathered.values, [metric]: value } };
-}
-
-function evaluateSample(
-  rule: DeviationRule,
-  before: DeviationState,
-  { timeUs, values }: PartialSample,
-  device: string,
-): KindEvaluation<DeviationState> {
-  const { metrics } = rule.scope;
-  const known = baselineAt(before.baseline, timeUs);
-  const elapsedS = known === undefined ? 0 : (timeUs - known.atUs) / 1e6;
-  // Peak to peak.
-  const largestStep = 2 * largestAmplitude(rule, known);
-  const conditioning = { largestStep, highpass_hz: rule.highpass_hz };
-  const inputs: Record<string, InputState> = {};
-  const outputs = metrics.map((metric) => {
-    const { state, output } = conditionInput(
-      conditioning,
-      ownProperty(before.inputs, metric),
-      values[metric] ?? 0,
-      elapsedS,
-    );
-    inputs[metric] = state;
-    return output;
-  });
-  const amplitude = magnitudeOf(outputs.length, (axis) => outputs[axis] ?? 0);
-  const { baseline, value } = measureDeviation(rule, known, amplitude, timeUs);
-  const measure = { metric: DEVIATION_MEASURE, timeUs, value };
-  const judged = applyMeasure(rule, before, measure, MEASURES);
-  const burst = value === undefined ? undefined : nextBurst(rule, judged, before, timeUs, Math.abs(amplitude));
-  const isTold = judged.raised !== before.raised;
-  const isToldAgain = !isTold && judged.raised && rule.emits === 'trigger' && hasGrown(burst);
-  const state: DeviationState = {
-    kind: 'deviation',
-    ...judged,
-    inputs,
-    baseline,
-    burst: burst !== undefined && judged.raised && (isTold || isToldAgain) ? { ...burst, reported: burst.peak } : burst,
-  };
-  const told = burst ?? before.burst;
-  return {
-    state,
-    measured: {
-      measure,
-      names: MEASURES,
-      readings: () => metrics.map((metric) => ({ device, metric, timeUs, value: values[metric] ?? 0 })),
-      computedValue: value,
-      burst: told && { onsetUs: told.onsetUs, peak: told.peak },
-      isStronger: isToldAgain,
-    },
-  };
-}
-
-function nextBurst(
-  rule: DeviationRule,
-  judged: HysteresisState,
-  { burst }: DeviationState,
-  timeUs: number,
-  amplitude: number,
-): DeviationState['burst'] {
-  const isQuiet = ownProperty(judged.metrics, DEVIATION_MEASURE)?.withinSinceUs !== undefined;
-  if (isQuiet && !judged.raised) return undefined;
-  if (burst === undefined) return { onsetUs: timeUs, peak: amplitude };
-  const onsetUs = Math.min(burst.onsetUs, timeUs);
-  const grown = { ...burst, onsetUs, peak: Math.max(amplitude, burst.peak) };
-  if (judged.raised || rule.short_s === undefined) return grown;
-  // The measure may stay between the limits for a long time before an unrelated signal crosses the limit.
-  const earliestUs = timeUs - MAX_ONSET_WINDOWS * rule.short_s * 1e6;
-  return grown.onsetUs >= earliestUs ? grown : { ...grown, onsetUs: Math.round(earliestUs) };
-}
-
-function hasGrown(burst: DeviationState['burst']): boolean {
-  return burst?.reported !== undefined && burst.peak >= burst.reported * UPDATE_GROWTH;
 }

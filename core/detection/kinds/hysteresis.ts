@@ -1,15 +1,15 @@
 /**
- * State machine of what rises beyond a limit and comes back, for one rule and subject, over what the rule measures: each of
- * its metrics, or what it makes of them together.
+ * The state machine that raises and clears the condition of one rule and device, over the rule's measures: each of its
+ * metrics, or a value computed from all of them.
  *
- *                 a metric beyond the limit for duration_s
- *        quiet ─────────────────────────────────────────────▶ raised
- *          ▲                                                     │
- *          └─────────────────────────────────────────────────────┘
- *            the metric, and every one that was beyond the limit since, within the clear limit for clear_after_s
+ *                a measure is beyond the limit for duration_s
+ *        clear ───────────────────────────────────────────────▶ raised
+ *          ▲                                                      │
+ *          └──────────────────────────────────────────────────────┘
+ *            all measures that were beyond the limit are within the clear limit for clear_after_s
  *
- * Time is event time. Between clear limit and limit lies the hysteresis band: it keeps a raised alert raised and starts
- * nothing. A measure that is not known is as one in the band: nothing has held through it.
+ * Times are event times. A value in the hysteresis band between the two limits, like an unknown one, keeps the current
+ * state and restarts both durations.
  */
 import type { Position } from '../../geo/position.ts';
 
@@ -72,80 +72,138 @@ export function ownProperty<T>(byMetric: Readonly<Record<string, T>>, metric: st
   return Object.hasOwn(byMetric, metric) ? byMetric[metric] : undefined;
 }
 
-/**
- * Advances the state machine by one measure.
- *
- * @param measure must be newer than the metric's newest one
- * @param names all measures of the rule; other entries in the state cannot keep the alert raised
- */
-export function applyMeasure(
-  limits: HysteresisLimits,
-  state: HysteresisState,
-  measure: Measure,
-  names: readonly string[],
-): HysteresisState {
-  const { metric, timeUs } = measure;
-  const next = nextMetricState(limits, state, measure);
-  const metrics: Record<string, MetricState> = { ...state.metrics };
-  metrics[metric] = next;
-  if (!state.raised) return { raised: hasHeld(next.beyondSinceUs, timeUs, limits.duration_s), metrics };
-  const isQuiet = (since: MetricState): boolean => hasHeld(since.withinSinceUs, timeUs, limits.clear_after_s);
-  const isCleared =
-    isQuiet(next) &&
-    names.every((name) => {
-      const other = ownProperty(metrics, name);
-      return other === undefined || !hasAlarmed(other) || isQuiet(other);
-    });
-  return isCleared ? { raised: false, metrics: withoutAlarms(metrics) } : { raised: true, metrics };
-}
-
-/** Resets the `alarmed` flags for the next alert. */
-function withoutAlarms(metrics: HysteresisState['metrics']): HysteresisState['metrics'] {
-  const quiet: Record<string, MetricState> = {};
-  for (const name of Object.keys(metrics)) {
-    const state = metrics[name];
-    if (state !== undefined) quiet[name] = { ...state, alarmed: undefined };
-  }
-  return quiet;
-}
-
 export const hasAlarmed = (metric: MetricState | undefined): boolean =>
   metric !== undefined && (metric.alarmed === true || metric.beyondSinceUs !== undefined);
 
-function nextMetricState(
-  limits: HysteresisLimits,
-  { raised, metrics }: HysteresisState,
-  measure: Measure,
-): MetricState {
-  const { metric, timeUs, value } = measure;
-  const before = ownProperty(metrics, metric);
-  const alarmed = (raised && hasAlarmed(before)) || undefined;
-  // The stored start may be later than this measure, if it came from a reading dated in the future.
-  const since = (knownUs = timeUs): number => Math.min(knownUs, timeUs);
-  switch (value === undefined ? 'band' : limitSideOf(limits, value)) {
-    case 'beyond':
-      return { newestUs: timeUs, alarmed, beyondSinceUs: since(before?.beyondSinceUs) };
-    case 'within':
-      return { newestUs: timeUs, alarmed, withinSinceUs: since(before?.withinSinceUs) };
-    case 'band':
-      return { newestUs: timeUs, alarmed };
+/** The mutable form of a MetricState. NaN stands for an absent time, so that V8 stores the fields as doubles. */
+export class MetricTracker {
+  readonly metric: string;
+  newestUs = NaN;
+  beyondSinceUs = NaN;
+  withinSinceUs = NaN;
+  alarmed: boolean;
+  /** The newest measure, if `isChanged`. */
+  value = NaN;
+  isChanged = false;
+
+  constructor(metric: string, state: MetricState | undefined) {
+    this.metric = metric;
+    this.newestUs = state?.newestUs ?? -Infinity;
+    this.beyondSinceUs = state?.beyondSinceUs ?? NaN;
+    this.withinSinceUs = state?.withinSinceUs ?? NaN;
+    this.alarmed = state?.alarmed === true;
+  }
+
+  get hasAlarmed(): boolean {
+    return this.alarmed || !Number.isNaN(this.beyondSinceUs);
+  }
+
+  get state(): MetricState {
+    const { newestUs, beyondSinceUs, withinSinceUs } = this;
+    const alarmed = this.alarmed || undefined;
+    if (!Number.isNaN(beyondSinceUs)) return { newestUs, alarmed, beyondSinceUs };
+    return Number.isNaN(withinSinceUs) ? { newestUs, alarmed } : { newestUs, alarmed, withinSinceUs };
   }
 }
 
+/** Runs the state machine in place, from a stored state up to at most one change of `raised`. */
+export class Hysteresis {
+  raised: boolean;
+  readonly #before: HysteresisState;
+  readonly #trackers: MetricTracker[] = [];
+  readonly #limits: Limits;
+  readonly #durationUs: number = NaN;
+  readonly #clearAfterUs: number = NaN;
+
+  /** @param names all measures of the rule; other entries in the state cannot keep the alert raised */
+  constructor(limits: HysteresisLimits, before: HysteresisState, names: readonly string[]) {
+    this.raised = before.raised;
+    this.#before = before;
+    this.#limits = limitsOf(limits);
+    this.#durationUs = limits.duration_s * 1e6;
+    this.#clearAfterUs = limits.clear_after_s * 1e6;
+    if (before.raised) for (const name of names) this.trackerOf(name);
+  }
+
+  trackerOf(metric: string): MetricTracker {
+    for (const tracker of this.#trackers) if (tracker.metric === metric) return tracker;
+    const tracker = new MetricTracker(metric, ownProperty(this.#before.metrics, metric));
+    this.#trackers.push(tracker);
+    return tracker;
+  }
+
+  /**
+   * Applies one measure, and returns whether it has raised or cleared the condition.
+   *
+   * @param timeUs must be after the tracker's `newestUs`
+   * @param value NaN if the measure is unknown
+   */
+  add(tracker: MetricTracker, timeUs: number, value: number): boolean {
+    const side = limitSideOf(this.#limits, value);
+    tracker.alarmed = this.raised && tracker.hasAlarmed;
+    tracker.beyondSinceUs = side === 'beyond' ? earlier(tracker.beyondSinceUs, timeUs) : NaN;
+    tracker.withinSinceUs = side === 'within' ? earlier(tracker.withinSinceUs, timeUs) : NaN;
+    tracker.newestUs = timeUs;
+    tracker.value = value;
+    tracker.isChanged = true;
+    const hasChanged = this.raised
+      ? timeUs - tracker.withinSinceUs >= this.#clearAfterUs && this.#areAllClear(timeUs)
+      : timeUs - tracker.beyondSinceUs >= this.#durationUs;
+    if (hasChanged) this.raised = !this.raised;
+    return hasChanged;
+  }
+
+  get metrics(): HysteresisState['metrics'] {
+    const metrics: Record<string, MetricState> = { ...this.#before.metrics };
+    for (const tracker of this.#trackers) if (tracker.isChanged) metrics[tracker.metric] = tracker.state;
+    if (this.#before.raised && !this.raised) {
+      // The `alarmed` flags apply to one alert only.
+      for (const [name, state] of Object.entries(metrics)) metrics[name] = { ...state, alarmed: undefined };
+    }
+    return metrics;
+  }
+
+  /** The newest measure of each metric that `add` has seen. */
+  get latestMeasures(): readonly Measure[] {
+    return this.#trackers
+      .filter(({ isChanged }) => isChanged)
+      .map(({ metric, newestUs, value }) => ({ metric, timeUs: newestUs, value }));
+  }
+
+  #areAllClear(timeUs: number): boolean {
+    for (const tracker of this.#trackers) {
+      if (tracker.hasAlarmed && !(timeUs - tracker.withinSinceUs >= this.#clearAfterUs)) return false;
+    }
+    return true;
+  }
+}
+
+/** The start of a run that includes `timeUs`. The stored start is NaN, or later if a reading was dated in the future. */
+const earlier = (sinceUs: number, timeUs: number): number => (sinceUs < timeUs ? sinceUs : timeUs);
+
+/** Advances a stored state by one measure, which must be newer than the newest of its metric. */
+export function applyMeasure(
+  limits: HysteresisLimits,
+  state: HysteresisState,
+  { metric, timeUs, value = NaN }: Measure,
+  names: readonly string[],
+): HysteresisState {
+  const hysteresis = new Hysteresis(limits, state, names);
+  hysteresis.add(hysteresis.trackerOf(metric), timeUs, value);
+  return { raised: hysteresis.raised, metrics: hysteresis.metrics };
+}
+
+type Limits = Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit'>;
+
+/** Copies the limits into an object of one shape, which keeps `limitSideOf` monomorphic although rules vary in shape. */
+export const limitsOf = ({ when, limit, clear_limit }: Limits): Limits => ({ when, limit, clear_limit });
+
+/** Whether a value is beyond the limit, within the clear limit, or in the band between them, as NaN is. */
 export function limitSideOf(
-  { when, limit, clear_limit: clearLimit }: Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit'>,
+  { when, limit, clear_limit: clearLimit }: Limits,
   value: number,
 ): 'beyond' | 'band' | 'within' {
-  switch (when) {
-    case 'above':
-      return value > limit ? 'beyond' : value <= clearLimit ? 'within' : 'band';
-    case 'below':
-      return value < limit ? 'beyond' : value >= clearLimit ? 'within' : 'band';
-    case 'beyond':
-      return Math.abs(value) > limit ? 'beyond' : Math.abs(value) <= clearLimit ? 'within' : 'band';
-  }
-}
-
-function hasHeld(sinceUs: number | undefined, nowUs: number, durationS: number): boolean {
-  return sinceUs !== undefined && nowUs - sinceUs >= durationS * 1e6;
+  if (when === 'below') return value < limit ? 'beyond' : value >= clearLimit ? 'within' : 'band';
+  const size = when === 'above' ? value : Math.abs(value);
+  return size > limit ? 'beyond' : size <= clearLimit ? 'within' : 'band';
 }

@@ -1,22 +1,19 @@
 /**
- * A rate rule compares how much a metric changes in a second with its limits: see hysteresis.ts for the state machine.
+ * A rate rule compares a metric's change per second with its limits: see hysteresis.ts for the state machine.
  *
- * The change is that from an earlier reading, the reference, to the one evaluated. The reference is the newest of those kept
- * that is at least `over_s` older. While there is none, as in the first `over_s`, and when it is more than twice as old, as
- * after a gap, the rate is not known; such a reading raises nothing and clears nothing.
+ * The change is measured from a reference: the newest retained reading that is at least `over_s` older. The rate is
+ * unknown, and neither raises nor clears, while there is no reference or it is more than twice that old, as after a gap.
  *
- *       kept:      ▮  ·  ▮  ·  ▮  ·  ▮  ·  ▮       one in every eighth of over_s
+ *       retained:  ▮  ·  ▮  ·  ▮  ·  ▮  ·  ▮       one reading per eighth of over_s
  *                  └─ reference             └─ evaluated
  *                  ◀──── over_s … 2 over_s ────▶
  *
- * What a counter loses is a restart: how long that step took, and by how much it fell, count for nothing. Where most of the stretch
- * is such steps the rate is not known.
- *
- * A reading that is not newer than the newest of its metric changes nothing.
+ * A counter's decrease is a reset, whose duration and drop are excluded. The rate is unknown if resets take up most of
+ * the window. A reading that is not newer than the previous one of its metric is ignored.
  */
-import { isNewerReading, applyMeasure, ownProperty, type HysteresisState } from './hysteresis.ts';
 import type { KindEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
 import type { RateRule } from '../rules/rule.ts';
+import { applyMeasure, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
 
 /**
  * A reading's time (Unix microseconds) and value. For a counter, also the cumulative duration and drop of its resets.

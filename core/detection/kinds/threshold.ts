@@ -2,21 +2,43 @@
  * A threshold rule compares each reading's value with its limits: see hysteresis.ts for the state machine. A reading
  * that is not newer than the previous one of its metric is ignored.
  */
-import { isNewerReading, applyMeasure, type HysteresisState } from './hysteresis.ts';
-import type { KindEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
+import type { ReadingRange } from '../engine/reading-columns.ts';
+import type { RangeEvaluation } from '../engine/reading-evaluation.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
+import { Hysteresis, type HysteresisState, type MetricTracker } from './hysteresis.ts';
 
 export interface ThresholdState extends HysteresisState {
   readonly kind: 'threshold';
 }
 
+/**
+ * Evaluates readings up to and including the first that raises or clears the condition, or reaches `stopUs`. Stops
+ * before a reading that is not newer than the previous one of its metric; undefined if that is the first.
+ */
 export function evaluateThreshold(
   rule: ThresholdRule,
   before: ThresholdState,
-  reading: NumericReading,
-): KindEvaluation<ThresholdState> {
-  if (!isNewerReading(before, reading)) return { state: before };
-  const { raised, metrics } = applyMeasure(rule, before, reading, rule.scope.metrics);
-  const state: ThresholdState = { kind: 'threshold', raised, metrics };
-  return { state, measured: { measure: reading, names: rule.scope.metrics, readings: () => [reading] } };
+  { readings, from, to, stopUs }: ReadingRange,
+): RangeEvaluation<ThresholdState> | undefined {
+  const { metrics: names } = rule.scope;
+  const { metricIds, timesUs, values } = readings;
+  const hysteresis = new Hysteresis(rule, before, names);
+  const trackers: MetricTracker[] = [];
+  let next = from;
+  while (next < to) {
+    const tracker = (trackers[metricIds[next] ?? 0] ??= hysteresis.trackerOf(readings.metricAt(next)));
+    const timeUs = timesUs[next] ?? 0;
+    if (timeUs <= tracker.newestUs) break;
+    const hasChanged = hysteresis.add(tracker, timeUs, values[next] ?? 0);
+    next += 1;
+    if (hasChanged || timeUs >= stopUs) break;
+  }
+  if (next === from) return undefined;
+  const last = readings.at(next - 1);
+  return {
+    state: { kind: 'threshold', raised: hysteresis.raised, metrics: hysteresis.metrics },
+    measured: { measure: last, names, readings: () => [last] },
+    next,
+    latest: names.length === 1 ? undefined : hysteresis.latestMeasures,
+  };
 }

@@ -1,7 +1,7 @@
 /** Limit excursions found in late readings, and the periods that have already been reported. */
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
-import type { ConditionRule, RuleState } from '../engine/evaluate.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
+import type { ConditionRule, RuleState } from '../engine/state.ts';
 import { inRuleUnit } from '../rules/rule-unit.ts';
 
 /** An alert that late readings have raised and that has not been published. Times are by the device's clock. */

@@ -5,28 +5,24 @@
  *                                                                        └─ upload finished ───▶ live alert
  *   late, behind newer ones ─────▶ backfill state ────▶ raise withheld ──── cleared ───────────▶ past alert
  *
- * A raise is withheld for a few seconds because the next message of the same upload may end it, and an alert that is over must
- * not switch a siren. A live reading ends the wait. All times come from the log, so a replay decides the same.
+ * A raise is withheld for a few seconds because the next message of the same upload may end it, and an alert that has
+ * already ended must not sound a siren. A live reading ends the wait. All times come from the log, so replays agree.
  */
-import type { ArrivedReading } from '../engine/arrived-reading.ts';
+import { evaluateTimer, fireTimersUntil, nextDueUs } from '../engine/evaluate-timer.ts';
+import { evaluateAfterGap, evaluateRule, reorderDelayUs } from '../engine/evaluate.ts';
+import type { ArrivedReading } from '../engine/reading-age.ts';
+import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import { skipReasonOf } from '../engine/skip-reason.ts';
 import {
-  dueUs,
-  evaluateAfterGap,
-  evaluateRule,
-  evaluateTimer,
   initialState,
-  fireTimersUntil,
-  reorderDelayUs,
   type ConditionRule,
+  type EvaluationContext,
   type OrderedTransition,
   type RuleEvaluation,
   type RuleState,
-  type EvaluationContext,
-} from '../engine/evaluate.ts';
+} from '../engine/state.ts';
 import { isNewerReading, type MetricState } from '../kinds/hysteresis.ts';
-import type { RuleTransition } from '../engine/reading-evaluation.ts';
 import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
-import { skipReasonOf } from '../engine/skip-reason.ts';
 import {
   addReportedSpan,
   beginExcursion,
@@ -63,7 +59,7 @@ export function lateDueUs(rule: DeviceRule, device: string, state: RuleState, la
 /** Timers are paused during an upload: the next reading decides how long the previous value held. */
 function ruleDueUs(rule: DeviceRule, device: string, state: RuleState, catchUp: CatchUp | undefined): number {
   const isPaused = catchUp !== undefined && state.kind !== 'absence' && state.waiting === undefined;
-  return (isPaused ? undefined : dueUs(rule, device, state)) ?? Infinity;
+  return (isPaused ? undefined : nextDueUs(rule, device, state)) ?? Infinity;
 }
 
 /** Closes the active period of a restored state whose alert ended after the checkpoint. */

@@ -1,4 +1,4 @@
-import type { RuleState } from '../engine/evaluate.ts';
+import type { RuleState } from '../engine/state.ts';
 import type { Excursion, ReportedPeriods } from './excursions.ts';
 
 /** An upload in progress: late readings are arriving that are still the newest of their metric. */

@@ -1,25 +1,25 @@
 /**
- * Turns triggers of single devices into alerts that at least k of them agree on.
+ * Associates the triggers of single devices into events on which at least `k` of them agree.
  *
- *                     fits an event                   joins it: updated when that changes much
- *   trigger ──┬──────────────────────────────────▶ ┌────────┐  quiet for clear_after_s: cleared
+ *                     fits an event: joins it         updated when it has changed enough
+ *   trigger ──┬──────────────────────────────────▶ ┌────────┐  no trigger for clear_after_s: cleared
  *             │                                    │ event  │─────────────────────────────────▶
- *             └──▶ open ── k of them fit ─────────▶└────────┘  the others did not hear it: cancelled
- *                  one another: raised
+ *             └──▶ open ── k of them are ─────────▶└────────┘  too few stations triggered: cancelled
+ *                  consistent: raised
  *
- * Open triggers fit when each is within the window of the newest and, where there is a wave, when one origin explains them all.
- * Time is that of the devices; only what is kept and for how long goes by the platform's clock.
+ * Open triggers are consistent if each is within the coincidence window of the newest and, for a rule with a wave, one
+ * origin explains them all. Onsets are by the devices' clocks; only retention and quarantine use the server's.
  */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { quorumAround } from './adapt.ts';
 import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-areas.ts';
-import { shakingEndsUs } from './earthquake/estimate.ts';
 import { applyMotionReport } from './earthquake/apply-motion-report.ts';
+import { shakingEndsUs } from './earthquake/estimate.ts';
 import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
 import { joinEvents, MANY_MEMBERS, mergePendingMembers, updateTriggerPeak } from './join-event.ts';
 import { expireFalseTriggers, isQuarantined, withFalseTrigger, type FalseTriggers } from './quarantine.ts';
-import { eventCentreOf, buildQuorumTransition, triggeredFraction, type QuorumTransition } from './quorum-event.ts';
+import { buildQuorumTransition, eventCentreOf, triggeredFraction, type QuorumTransition } from './quorum-event.ts';
 import type { Association, QuorumState } from './quorum-state.ts';
 import { raiseEvent } from './raise-event.ts';
 import { independentVoters, type StationNetwork, type Trigger, type TriggerMessage } from './trigger.ts';

@@ -1,42 +1,40 @@
 /**
- * A deviation rule over several metrics needs one value of each per sample. Devices may send each axis in its own message, or
- * stamp the axes a little apart, so readings queue per axis until every axis has one, and are paired by nearest time.
+ * A deviation rule over several metrics needs one value of each per sample. Devices may send each axis in its own
+ * message, or stamp the axes a little apart, so readings queue per axis until every axis has one, and are paired by
+ * nearest time.
  */
 import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
 import { LATE_AFTER_US } from '../../telemetry/reading.ts';
-import type { ArrivedReading } from '../engine/arrived-reading.ts';
-import { MAX_AXIS_SKEW_US } from '../kinds/deviation.ts';
+import { acceptsAge, type ReadingAge } from '../engine/reading-age.ts';
+import { ReadingColumns } from '../engine/reading-columns.ts';
+import { axesOf, MAX_AXIS_SKEW_US } from '../kinds/deviation.ts';
 import { ownProperty } from '../kinds/hysteresis.ts';
-import { acceptsAge } from '../engine/reading-age.ts';
 import type { DeviationRule, DeviceRule } from '../rules/rule.ts';
 
-/** `origin` is the reading's rank in the current message; readings from earlier messages have none. */
-type Queued = readonly [timeUs: number, value: number, origin?: number];
-
-interface AxisQueue {
+interface PendingAxis {
   readonly unit?: string | undefined;
   /** Sorted by time. */
-  readonly samples: readonly Queued[];
+  readonly samples: readonly (readonly [timeUs: number, value: number])[];
 }
 
 /** Readings that are waiting for the other axes, by metric. */
-export type PendingAxes = Readonly<Record<string, AxisQueue>>;
+export type PendingAxes = Readonly<Record<string, PendingAxis>>;
 
-export interface Aligned {
-  /** Whole samples: the metrics in the order of the rule, all with the time of the earliest. */
-  readonly readings: readonly ArrivedReading[];
-  /** For each of those, the index in the pack of the reading that completed its sample. */
-  readonly origins: readonly number[];
+export interface AlignedSamples {
+  /**
+   * Complete samples, valid until the next call: the rule's axes in turn, all with the time of the earliest and the
+   * rank of the reading that completed the sample.
+   */
+  readonly readings: ReadingColumns;
   readonly pending: PendingAxes | undefined;
 }
 
 export interface AlignContext {
-  /** Index of the first reading to align. */
-  readonly from: number;
   /** Time of the newest sample that the rule has evaluated. */
   readonly evaluatedUs: number;
-  /** Queued readings after this time were ahead of their envelope, and give way. */
+  /** Latest plausible reading time. Queued readings after it were dated in the future, and are dropped. */
   readonly reachedUs: number;
+  readonly ageOf: (timeUs: number) => ReadingAge | undefined;
   readonly skips: SkipRecorder | undefined;
 }
 
@@ -48,116 +46,141 @@ export function needsAlignment(rule: DeviceRule): rule is DeviationRule {
   return rule.kind === 'deviation' && rule.scope.metrics.length > 1 && rule.lateness_s === 0;
 }
 
+const output = new ReadingColumns();
+/** One reusable buffer for each axis. */
+const buffers: ReadingColumns[] = [];
+
 export function alignAxes(
   rule: DeviationRule,
   before: PendingAxes | undefined,
-  readings: readonly ArrivedReading[],
+  message: ReadingColumns,
   context: AlignContext,
-): Aligned {
-  const axes = [...new Set(rule.scope.metrics)].map((metric) => enqueue(rule, metric, before, readings, context));
-  const device = readings[0]?.device ?? '';
-  const aligned: ArrivedReading[] = [];
-  const origins: number[] = [];
-  while (findSample(axes)) {
-    const timeUs = Math.min(...axes.map((axis) => axis.timeAt(0)));
-    const origin = Math.max(...axes.map((axis) => axis.head?.[2] ?? context.from));
-    for (const axis of axes) {
-      aligned.push({ device, metric: axis.metric, timeUs, value: axis.take(), unit: axis.unit });
-      origins.push(origin);
-    }
-  }
-  const pending = axes.flatMap((axis) => {
-    const samples = axis.takeRest();
-    if (axis.dropped > 0) context.skips?.skip(rule.id, 'missing_axis', axis.metric, axis.dropped);
-    return samples.length === 0 ? [] : [[axis.metric, { unit: axis.unit, samples }] as const];
+): AlignedSamples {
+  const metrics = axesOf(rule);
+  const queues = metrics.map((metric, axis) => {
+    const queue = new AxisQueue(metric, (buffers[axis] ??= new ReadingColumns()));
+    const pending = before && ownProperty(before, metric);
+    if (pending !== undefined) queue.restore(pending, message, context);
+    queue.enqueue(rule, message, context);
+    return queue;
   });
-  return { readings: aligned, origins, pending: pending.length === 0 ? undefined : Object.fromEntries(pending) };
-}
-
-/** Drops unmatched readings until the heads of all queues form one sample. Returns false if a queue is empty. */
-function findSample(axes: readonly Axis[]): boolean {
-  for (;;) {
-    const latestUs = Math.max(...axes.map((axis) => axis.timeAt(0)));
-    if (latestUs === Infinity) return false;
-    const orphan = axes.find((axis) => {
-      const behindUs = latestUs - axis.timeAt(0);
-      return behindUs > MAX_AXIS_SKEW_US || Math.abs(axis.timeAt(1) - latestUs) < behindUs;
-    });
-    if (orphan === undefined) return true;
-    orphan.drop();
+  output.reset({ device: message.device, metrics, units: queues.map(({ unit }) => unit), positions: [] });
+  pairSamples(queues);
+  let pending: Record<string, PendingAxis> | undefined;
+  for (const queue of queues) {
+    const { metric, unit } = queue;
+    const samples = queue.takeRest();
+    if (queue.dropped > 0) context.skips?.skip(rule.id, 'missing_axis', metric, queue.dropped);
+    if (samples.length > 0) (pending ??= {})[metric] = { unit, samples };
   }
+  return { readings: output, pending };
 }
 
-function enqueue(
-  rule: DeviationRule,
-  metric: string,
-  before: PendingAxes | undefined,
-  readings: readonly ArrivedReading[],
-  { from, evaluatedUs, reachedUs, skips }: AlignContext,
-): Axis {
-  const { samples: queued = [], unit: queuedUnit } = ownProperty(before ?? {}, metric) ?? {};
-  const horizonUs = Math.max(reachedUs, readings.at(-1)?.timeUs ?? 0) + MAX_AXIS_SKEW_US;
-  const samples = queued.filter(([timeUs]) => timeUs > evaluatedUs && timeUs <= horizonUs);
-  let unit = queuedUnit;
-  let added = 0;
-  for (let index = from; index < readings.length; index += 1) {
-    const reading = readings[index];
-    if (reading?.metric !== metric) continue;
-    const { timeUs, value, age } = reading;
-    const place = samples.findLastIndex(([queuedUs]) => queuedUs <= timeUs);
-    if (age !== undefined && !acceptsAge(rule, age)) skips?.skip(rule.id, 'late', metric);
-    else if (timeUs < evaluatedUs) skips?.skip(rule.id, 'out_of_order', metric);
-    else if (timeUs === evaluatedUs || samples[place]?.[0] === timeUs) skips?.skip(rule.id, 'same_time', metric);
-    else {
-      samples.splice(place + 1, 0, [timeUs, value, index]);
-      unit = reading.unit;
-      added += 1;
+/** Moves complete samples to `output` and drops unmatched readings, until a queue is empty. */
+function pairSamples(queues: readonly AxisQueue[]): void {
+  for (;;) {
+    let earliestUs = Infinity;
+    let latestUs = -Infinity;
+    let rank = 0;
+    for (const { readings, next } of queues) {
+      if (next === readings.length) return;
+      const timeUs = readings.timesUs[next] ?? 0;
+      if (timeUs < earliestUs) earliestUs = timeUs;
+      if (timeUs > latestUs) latestUs = timeUs;
+      rank = Math.max(rank, readings.ranks[next] ?? 0);
+    }
+    if (earliestUs < latestUs && dropUnmatched(queues, latestUs)) continue;
+    for (let axis = 0; axis < queues.length; axis += 1) {
+      const queue = queues[axis];
+      if (queue !== undefined) output.push(axis, earliestUs, queue.readings.values[queue.next++] ?? 0, rank);
     }
   }
-  return new Axis(metric, unit, samples, added);
 }
 
-class Axis {
+/** Drops the first head that is too far behind the latest, or whose successor is closer to it. */
+function dropUnmatched(queues: readonly AxisQueue[], latestUs: number): boolean {
+  for (const queue of queues) {
+    const behindUs = latestUs - queue.timeAt(0);
+    if (behindUs <= MAX_AXIS_SKEW_US && Math.abs(queue.timeAt(1) - latestUs) >= behindUs) continue;
+    queue.drop();
+    return true;
+  }
+  return false;
+}
+
+/** The readings of one axis in time order: those left from earlier messages, and those of the current one. */
+class AxisQueue {
   readonly metric: string;
-  readonly unit: string | undefined;
+  readonly readings: ReadingColumns;
+  unit: string | undefined = undefined;
+  /** Index of the head. */
+  next = 0;
   dropped = 0;
-  readonly #samples: readonly Queued[];
-  readonly #capacity: number;
-  #next = 0;
+  #added = 0;
 
-  /** @param added by the current pack */
-  constructor(metric: string, unit: string | undefined, samples: readonly Queued[], added: number) {
+  constructor(metric: string, buffer: ReadingColumns) {
     this.metric = metric;
+    this.readings = buffer;
+    buffer.length = 0;
+  }
+
+  restore({ unit, samples }: PendingAxis, message: ReadingColumns, { evaluatedUs, reachedUs }: AlignContext): void {
+    const horizonUs = Math.max(reachedUs, message.timesUs[message.length - 1] ?? 0) + MAX_AXIS_SKEW_US;
     this.unit = unit;
-    this.#samples = samples;
-    const { messages, minSamples, maxSamples } = MAX_LEAD;
-    this.#capacity = added === 0 ? maxSamples : Math.min(maxSamples, Math.max(minSamples, messages * added));
+    for (const [timeUs, value] of samples) {
+      if (timeUs > evaluatedUs && timeUs <= horizonUs) this.readings.push(0, timeUs, value, 0);
+    }
   }
 
-  get head(): Queued | undefined {
-    return this.#samples[this.#next];
+  enqueue(rule: DeviationRule, message: ReadingColumns, { evaluatedUs, ageOf, skips }: AlignContext): void {
+    const { metric, readings } = this;
+    const { length, metricIds, timesUs, values, ranks } = message;
+    const id = message.metrics.indexOf(metric);
+    const restored = readings.length;
+    // The message is sorted, so all readings after the first accepted one are recent enough too.
+    let isRecent = false;
+    let place = 0;
+    let previousUs = -Infinity;
+    for (let index = 0; index < length; index += 1) {
+      if (metricIds[index] !== id) continue;
+      const timeUs = timesUs[index] ?? 0;
+      if (!isRecent) {
+        const age = ageOf(timeUs);
+        isRecent = age === undefined || acceptsAge(rule, age);
+      }
+      while (place < restored && (readings.timesUs[place] ?? 0) < timeUs) place += 1;
+      const isQueued = timeUs === previousUs || (place < restored && readings.timesUs[place] === timeUs);
+      if (!isRecent) skips?.skip(rule.id, 'late', metric);
+      else if (timeUs < evaluatedUs) skips?.skip(rule.id, 'out_of_order', metric);
+      else if (timeUs === evaluatedUs || isQueued) skips?.skip(rule.id, 'same_time', metric);
+      else readings.push(0, (previousUs = timeUs), values[index] ?? 0, ranks[index] ?? 0);
+    }
+    this.#added = readings.length - restored;
+    if (this.#added > 0) this.unit = message.units[id] ?? undefined;
+    if (restored > 0) readings.sortByTime(true);
   }
 
-  /** Infinity beyond the end of the queue. */
+  /** Time of the reading `offset` places behind the head; Infinity beyond the end of the queue. */
   timeAt(offset: number): number {
-    return this.#samples[this.#next + offset]?.[0] ?? Infinity;
-  }
-
-  take(): number {
-    const value = this.head?.[1] ?? 0;
-    this.#next += 1;
-    return value;
+    const index = this.next + offset;
+    return index < this.readings.length ? (this.readings.timesUs[index] ?? 0) : Infinity;
   }
 
   drop(): void {
-    this.#next += 1;
+    this.next += 1;
     this.dropped += 1;
   }
 
-  /** What goes on waiting. */
-  takeRest(): readonly Queued[] {
-    const oldestUs = (this.#samples.at(-1)?.[0] ?? 0) - LATE_AFTER_US;
-    while (this.#samples.length - this.#next > this.#capacity || this.timeAt(0) < oldestUs) this.drop();
-    return this.#samples.slice(this.#next).map(([timeUs, value]) => [timeUs, value]);
+  /** Returns the readings that keep waiting, after dropping those that exceed the allowed lead or age. */
+  takeRest(): PendingAxis['samples'] {
+    const { length, timesUs, values } = this.readings;
+    const { messages, minSamples, maxSamples } = MAX_LEAD;
+    const capacity =
+      this.#added === 0 ? maxSamples : Math.min(maxSamples, Math.max(minSamples, messages * this.#added));
+    const oldestUs = (timesUs[length - 1] ?? 0) - LATE_AFTER_US;
+    while (length - this.next > capacity || this.timeAt(0) < oldestUs) this.drop();
+    const rest: [number, number][] = [];
+    for (let index = this.next; index < length; index += 1) rest.push([timesUs[index] ?? 0, values[index] ?? 0]);
+    return rest;
   }
 }

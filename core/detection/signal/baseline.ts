@@ -1,18 +1,19 @@
 /**
- * What a deviation rule compares with: moving averages that forget with a time constant, for samples that need not be evenly
- * spaced. Before a baseline is as old as its time constant it is an average of all that there was, and measures nothing; nor does
- * it before it has seen quiet, because what was going on when it began has no onset.
+ * The baseline of a deviation rule: exponential moving averages over samples that need not be evenly spaced. A baseline
+ * that is younger than its time constant is a plain average and yields no measure. It also yields none until the signal
+ * has been quiet once, because a signal that was present from the start has no onset.
  */
-import { limitSideOf } from '../kinds/hysteresis.ts';
+import { limitSideOf, limitsOf } from '../kinds/hysteresis.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 
+/** Checkpointed state of a baseline. */
 export interface Baseline {
   readonly measure: DeviationRule['measure'];
-  /** Of the first sample, Unix microseconds. */
+  /** Time of the first sample, Unix microseconds. */
   readonly sinceUs: number;
-  /** Of the newest. */
+  /** Time of the newest sample. */
   readonly atUs: number;
-  /** It is as old as its time constant, and the measure has been within the clear limit since. */
+  /** The baseline has reached the age of its time constant, and the measure has since been within the clear limit. */
   readonly settled?: boolean | undefined;
   /** `sta_lta`: mean energy of the short window. `z_score`: moving mean. */
   readonly level: number;
@@ -20,128 +21,129 @@ export interface Baseline {
   readonly spread: number;
 }
 
-export interface Measured {
-  readonly baseline: Baseline;
-  /** Undefined while the baseline is not settled. */
-  readonly value: number | undefined;
-}
+/** Maximum weight of one sample in a window, so that the first sample after a gap does not replace the average. */
+const MAX_WEIGHT = 1 / 8;
 
-/** One sample counts for no more of its window, so that the first one after a gap is not all of it. */
-const LARGEST_SHARE = 1 / 8;
+/** Updates a baseline in place, sample by sample. Numeric fields start as NaN so that V8 stores them as doubles. */
+export class BaselineTracker {
+  /** Time of the newest sample; NaN before the first. */
+  atUs = NaN;
+  /** Whether the result of `add` is a valid measure. */
+  isSettled = false;
+  #sinceUs = NaN;
+  #level = NaN;
+  #spread = NaN;
+  /** False if there is no baseline yet, or the stored one was computed for the other measure. */
+  #canContinue = false;
+  /** The weights are recomputed only when the sample interval changes. */
+  #stepUs = NaN;
+  #shortWeight = NaN;
+  #longWeight = NaN;
+  readonly #rule: DeviationRule;
+  readonly #isStaLta: boolean;
+  readonly #longUs: number = NaN;
+  readonly #noiseFloor: number = NaN;
+  readonly #limit: number = NaN;
+  /** Short window over spike duration; NaN for a rule without spike protection. */
+  readonly #spikeRatio: number = NaN;
 
-/** One that is changed in place, while many samples follow one another. */
-export type BaselineDraft = { -readonly [Member in keyof Baseline]: Baseline[Member] };
-
-/**
- * Of the vector of all axes; of one axis its value. Squares are finite, because values are limited: Math.hypot, which copes with any,
- * takes several times as long.
- */
-export function magnitudeOf(axes: number, valueOf: (axis: number) => number): number {
-  if (axes === 1) return valueOf(0);
-  let energy = 0;
-  for (let axis = 0; axis < axes; axis += 1) energy += valueOf(axis) ** 2;
-  return Math.sqrt(energy);
-}
-
-/** @param amplitude of the sample: its magnitude, or for `z_score` of one metric its value */
-export function measureDeviation(
-  rule: DeviationRule,
-  before: Baseline | undefined,
-  amplitude: number,
-  timeUs: number,
-): Measured {
-  const isNew = before === undefined || !canGoOn(rule, before, timeUs);
-  const baseline = isNew ? startBaseline(rule, amplitude, timeUs) : { ...before };
-  const value = takeSample(rule, baseline, amplitude, timeUs);
-  return { baseline, value };
-}
-
-/** Whether a sample of this time is the next one, and not the first after too long a gap. */
-export function canGoOn({ measure, long_s: longS }: DeviationRule, before: Baseline, timeUs: number): boolean {
-  return before.measure === measure && timeUs - before.atUs <= longS * 1e6;
-}
-
-/** Takes it into the baseline, and answers how far it is off; undefined while the baseline is not settled. */
-export function takeSample(
-  rule: DeviationRule,
-  baseline: BaselineDraft,
-  amplitude: number,
-  timeUs: number,
-): number | undefined {
-  const isOld = timeUs - baseline.sinceUs >= rule.long_s * 1e6;
-  const value =
-    rule.measure === 'sta_lta'
-      ? takeEnergy(rule, baseline, amplitude, timeUs)
-      : takeValue(rule, baseline, amplitude, timeUs);
-  if (baseline.settled !== true) {
-    if (!isOld || limitSideOf(rule, value) !== 'within') return undefined;
-    baseline.settled = true;
+  constructor(rule: DeviationRule, state: Baseline | undefined) {
+    this.#rule = rule;
+    this.#isStaLta = rule.measure === 'sta_lta';
+    this.#longUs = rule.long_s * 1e6;
+    this.#noiseFloor = rule.noise_floor;
+    this.#limit = rule.limit;
+    if (rule.short_s !== undefined && rule.spike_s !== 0) this.#spikeRatio = rule.short_s / rule.spike_s;
+    if (state === undefined) return;
+    this.atUs = state.atUs;
+    this.isSettled = state.settled === true;
+    this.#sinceUs = state.sinceUs;
+    this.#level = state.level;
+    this.#spread = state.spread;
+    this.#canContinue = state.measure === rule.measure;
   }
-  return finite(value);
+
+  /** Valid after the first `add`. */
+  get state(): Baseline {
+    const { measure } = this.#rule;
+    const [sinceUs, atUs, level, spread] = [this.#sinceUs, this.atUs, this.#level, this.#spread];
+    return this.isSettled
+      ? { measure, sinceUs, atUs, level, spread, settled: true }
+      : { measure, sinceUs, atUs, level, spread };
+  }
+
+  /**
+   * The amplitude at which samples would take `spike_s` to reach the limit. Larger ones are clipped to it. Infinite
+   * without spike protection, and before the first sample.
+   */
+  get maxAmplitude(): number {
+    const energy = this.#noiseEnergy * this.#limit * this.#spikeRatio;
+    return Number.isNaN(energy) ? Infinity : Math.sqrt(energy);
+  }
+
+  /** Moves the baseline back in time with its age unchanged, after a clock step or a sample dated in the future. */
+  rewindTo(timeUs: number): void {
+    if (!(this.atUs > timeUs)) return;
+    this.#sinceUs -= this.atUs - timeUs;
+    this.atUs = timeUs;
+  }
+
+  /**
+   * Adds a sample and returns its deviation, which is valid only if `isSettled` afterwards.
+   *
+   * @param amplitude the magnitude of the sample's vector, or the value itself for a single metric
+   */
+  add(amplitude: number, timeUs: number): number {
+    if (!this.#canContinue || timeUs - this.atUs > this.#longUs) this.#restart(amplitude, timeUs);
+    const stepUs = timeUs - this.atUs;
+    if (stepUs !== this.#stepUs) this.#setStep(stepUs);
+    // While the baseline is young, each sample weighs as much as each earlier one.
+    const longWeight = Math.max(this.#longWeight, Math.min(1 / 2, stepUs / (timeUs - this.#sinceUs + 1)));
+    const value = this.#isStaLta ? this.#addEnergy(amplitude, longWeight) : this.#addValue(amplitude, longWeight);
+    this.atUs = timeUs;
+    this.isSettled ||= timeUs - this.#sinceUs >= this.#longUs && limitSideOf(limitsOf(this.#rule), value) === 'within';
+    return finite(value);
+  }
+
+  get #noiseEnergy(): number {
+    return Math.max(this.#spread, this.#noiseFloor ** 2);
+  }
+
+  #restart(amplitude: number, timeUs: number): void {
+    this.#canContinue = true;
+    this.isSettled = false;
+    this.#sinceUs = this.atUs = timeUs;
+    this.#level = this.#isStaLta ? amplitude ** 2 : amplitude;
+    this.#spread = this.#isStaLta ? amplitude ** 2 : 0;
+  }
+
+  #setStep(stepUs: number): void {
+    const { short_s: shortS, long_s: longS } = this.#rule;
+    this.#stepUs = stepUs;
+    this.#shortWeight = Math.min(MAX_WEIGHT, 1 - Math.exp(-stepUs / 1e6 / (shortS ?? longS)));
+    this.#longWeight = Math.min(MAX_WEIGHT, 1 - Math.exp(-stepUs / 1e6 / longS));
+  }
+
+  /** STA/LTA (Allen 1978) with recursive averages, against the noise before this sample. */
+  #addEnergy(amplitude: number, longWeight: number): number {
+    const noise = this.#noiseEnergy;
+    const energy = Math.min(Math.min(Math.abs(amplitude), this.maxAmplitude) ** 2, Number.MAX_VALUE);
+    this.#level += this.#shortWeight * (energy - this.#level);
+    this.#spread += longWeight * (energy - this.#spread);
+    return this.#level / noise;
+  }
+
+  /** Z-score against the mean and variance before this sample. */
+  #addValue(amplitude: number, weight: number): number {
+    const difference = finite(amplitude - this.#level);
+    const value = difference / Math.max(Math.sqrt(this.#spread), this.#noiseFloor);
+    this.#level += weight * difference;
+    this.#spread = finite((1 - weight) * (this.#spread + weight * difference ** 2));
+    return value;
+  }
 }
 
-/** As old as before, where time has gone back: a clock was set, or a sample was ahead of its time. */
-export function baselineAt(baseline: Baseline | undefined, timeUs: number): Baseline | undefined {
-  if (baseline === undefined || baseline.atUs <= timeUs) return baseline;
-  return { ...baseline, atUs: timeUs, sinceUs: baseline.sinceUs - (baseline.atUs - timeUs) };
-}
-
-function startBaseline({ measure }: DeviationRule, amplitude: number, timeUs: number): BaselineDraft {
-  const energy = amplitude ** 2;
-  return measure === 'sta_lta'
-    ? { measure, sinceUs: timeUs, atUs: timeUs, level: energy, spread: energy }
-    : { measure, sinceUs: timeUs, atUs: timeUs, level: amplitude, spread: 0 };
-}
-
-/**
- * As much of each sample as it takes `spike_s` of such samples to reach the limit: an amplitude. Infinite where spikes are not
- * guarded against.
- */
-export function largestAmplitude(rule: DeviationRule, baseline: Baseline | undefined): number {
-  const { spike_s: spikeS, short_s: shortS } = rule;
-  if (baseline === undefined || shortS === undefined || spikeS === 0) return Infinity;
-  return Math.sqrt(noiseOf(rule, baseline) * rule.limit * (shortS / spikeS));
-}
-
-/** Mean energy of what is not the signal. */
-function noiseOf({ noise_floor: floor }: DeviationRule, { spread }: Baseline): number {
-  return Math.max(spread, floor ** 2);
-}
-
-/** STA/LTA, Allen (1978), with recursive averages. */
-function takeEnergy(rule: DeviationRule, baseline: BaselineDraft, amplitude: number, timeUs: number): number {
-  const shortS = rule.short_s ?? rule.long_s;
-  const noise = noiseOf(rule, baseline);
-  const energy = Math.min(Math.min(Math.abs(amplitude), largestAmplitude(rule, baseline)) ** 2, Number.MAX_VALUE);
-  const longShare = longShareOf(rule.long_s, baseline, timeUs);
-  baseline.level += shareOf(shortS, baseline, timeUs) * (energy - baseline.level);
-  baseline.spread += longShare * (energy - baseline.spread);
-  baseline.atUs = timeUs;
-  return baseline.level / noise;
-}
-
-/** Against the mean and the variance of what was before the sample. */
-function takeValue(rule: DeviationRule, baseline: BaselineDraft, amplitude: number, timeUs: number): number {
-  const difference = finite(amplitude - baseline.level);
-  const share = longShareOf(rule.long_s, baseline, timeUs);
-  const value = difference / Math.max(Math.sqrt(baseline.spread), rule.noise_floor);
-  baseline.level += share * difference;
-  baseline.spread = finite((1 - share) * (baseline.spread + share * difference ** 2));
-  baseline.atUs = timeUs;
-  return value;
-}
-
-function shareOf(windowS: number, { atUs }: Baseline, timeUs: number): number {
-  return Math.min(LARGEST_SHARE, 1 - Math.exp(-(timeUs - atUs) / 1e6 / windowS));
-}
-
-/** While the baseline is young, each sample counts as much as those before it. */
-function longShareOf(windowS: number, before: Baseline, timeUs: number): number {
-  const { sinceUs, atUs } = before;
-  return Math.max(shareOf(windowS, before, timeUs), Math.min(1 / 2, (timeUs - atUs) / (timeUs - sinceUs + 1)));
-}
-
-/** Can be written as JSON. */
+/** Clamps infinities, which JSON cannot represent. */
 function finite(value: number): number {
   return Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, value));
 }

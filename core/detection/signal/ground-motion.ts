@@ -4,16 +4,23 @@ import { monitorSamples, startMonitor, type AxisSamples, type MonitorState } fro
 import type { PickerSettings } from '../../seismology/motion-tracker.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { ArrivedReading } from '../engine/arrived-reading.ts';
+import type { CausedTransition } from '../engine/evaluate-message.ts';
+import { ReadingColumns } from '../engine/reading-columns.ts';
+import { isInScope, type RuleIndex, type RuleTarget } from '../engine/rule-index.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { isInScope, type RuleIndex, type RuleTarget } from '../engine/rule-index.ts';
-import type { CausedTransition } from '../engine/rule-states.ts';
 
 /** A motion report that is not attached to a transition of the same message. */
 export interface RuleMotionReport {
   readonly rule: DeviceRule;
   readonly motion: MotionReport;
+}
+
+/** A message's readings, of which only those from `fromUs` to `untilUs` are neither late nor dated in the future. */
+interface LiveReadings {
+  readonly readings: ReadingColumns;
+  readonly fromUs: number;
+  readonly untilUs: number;
 }
 
 interface MonitoredRule {
@@ -44,21 +51,19 @@ export class GroundMotionMonitors {
   }
 
   /**
-   * Monitors the readings of one pack. A report travels with the rule's first transition if there is one, so that
-   * association has the amplitude when it gets the trigger.
-   *
-   * @param reachedUs later readings are ahead of their envelope
+   * Feeds one message to the monitors. A report is attached to the rule's first transition if there is one, so that
+   * association has the amplitude when it receives the trigger.
    */
   observe(
     target: RuleTarget,
     rules: RuleIndex,
-    { readings, reachedUs }: { readonly readings: readonly ArrivedReading[]; readonly reachedUs: number },
+    live: LiveReadings,
     transitions: readonly CausedTransition[],
   ): { readonly caused: readonly CausedTransition[]; readonly reports: readonly RuleMotionReport[] } {
     let [caused, reports] = [transitions, NONE];
     for (const monitored of this.#monitoredBy(rules)) {
       const { rule, settings } = monitored;
-      const axes = isInScope(rule, target) ? axesOf(monitored, readings, reachedUs) : [];
+      const axes = isInScope(rule, target) ? accelerationOf(monitored, live) : [];
       if (axes.length === 0) continue;
       const raised = caused.findLast((each) => each.rule === rule && each.transition.kind === 'raised')?.transition;
       const monitor = this.#monitorOf(`${rule.id}|${target.device}`);
@@ -125,29 +130,30 @@ function monitoredOf(rule: DeviceRule): MonitoredRule {
 
 const metricsOf = ({ scope }: DeviceRule): readonly string[] => ('metrics' in scope ? scope.metrics : []);
 
-/** The live acceleration readings of each metric. Late readings never reach a monitor. */
-function axesOf(
-  { rule, unitlessScale }: MonitoredRule,
-  readings: readonly ArrivedReading[],
-  reachedUs: number,
-): readonly AxisSamples[] {
+/** One reusable buffer for each axis. */
+const buffers: ReadingColumns[] = [];
+
+/** The live readings of each of the rule's metrics, in m/s². Valid until the next call. */
+function accelerationOf({ rule, unitlessScale }: MonitoredRule, live: LiveReadings): readonly AxisSamples[] {
+  const { readings, fromUs, untilUs } = live;
+  const { length, metricIds, timesUs, values } = readings;
   const axes: AxisSamples[] = [];
   for (const metric of metricsOf(rule)) {
-    let count = 0;
-    for (const reading of readings) if (reading.metric === metric) count += 1;
-    if (count === 0) continue;
-    const samples = new Float64Array(2 * count);
-    let length = 0;
-    for (const { metric: name, timeUs, value, unit, age } of readings) {
-      if (name !== metric || age !== undefined || timeUs > reachedUs) continue;
-      const scale = unit === undefined ? unitlessScale : unit === ACCELERATION_UNIT ? 1 : undefined;
-      if (scale === undefined) continue;
-      samples[length] = timeUs;
-      samples[count + length] = Math.max(-MAX_ACCELERATION_M_S2, Math.min(MAX_ACCELERATION_M_S2, value * scale));
-      length += 1;
+    const id = readings.metrics.indexOf(metric);
+    if (id < 0) continue;
+    const unit = readings.units[id] ?? undefined;
+    const scale = unit === undefined ? unitlessScale : unit === ACCELERATION_UNIT ? 1 : undefined;
+    if (scale === undefined) continue;
+    const axis = (buffers[axes.length] ??= new ReadingColumns()).reset(readings);
+    for (let index = 0; index < length; index += 1) {
+      if (metricIds[index] !== id) continue;
+      const timeUs = timesUs[index] ?? 0;
+      if (timeUs < fromUs || timeUs > untilUs) continue;
+      const value = (values[index] ?? 0) * scale;
+      axis.push(id, timeUs, Math.max(-MAX_ACCELERATION_M_S2, Math.min(MAX_ACCELERATION_M_S2, value)));
     }
-    const timesUs = samples.subarray(0, length);
-    if (length > 0) axes.push({ metric, timesUs, values: samples.subarray(count, count + length) });
+    if (axis.length === 0) continue;
+    axes.push({ metric, timesUs: axis.timesUs.subarray(0, axis.length), values: axis.values.subarray(0, axis.length) });
   }
   return axes;
 }

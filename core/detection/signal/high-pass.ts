@@ -1,27 +1,37 @@
-/**
- * Two high-passes of first order behind each other, for samples that need not be evenly spaced: a step dies away, and so does
- * what is slower than the cut-off, by 12 dB an octave.
- */
+/** Checkpointed state of a high-pass filter: the last input, and the last outputs of its two stages. */
 export type HighPassState = readonly [input: number, once: number, twice: number];
 
-export type HighPassDraft = [input: number, once: number, twice: number];
+/** Two first-order high-pass filters in series (12 dB per octave), for samples that need not be evenly spaced. */
+export class HighPass {
+  readonly #timeConstantS: number = NaN;
+  #input = NaN;
+  #once = NaN;
+  #twice = NaN;
+  /** The decay factor is recomputed only when the sample interval changes. */
+  #elapsedS = NaN;
+  #decay = NaN;
 
-export const startHighPass = (input: number): HighPassDraft => [input, 0, 0];
+  constructor(cutOffHz: number, state: HighPassState) {
+    this.#timeConstantS = 1 / (2 * Math.PI * cutOffHz);
+    this.#input = state[0];
+    this.#once = state[1];
+    this.#twice = state[2];
+  }
 
-/**
- * Changes the state in place.
- *
- * @param elapsedS since the sample before
- * @returns the output
- */
-export function filterNext(cutOffHz: number, state: HighPassDraft, input: number, elapsedS: number): number {
-  const timeConstantS = 1 / (2 * Math.PI * cutOffHz);
-  const kept = timeConstantS / (timeConstantS + elapsedS);
-  const [before, onceBefore, twiceBefore] = state;
-  const once = kept * (onceBefore + input - before);
-  const twice = kept * (twiceBefore + once - onceBefore);
-  state[0] = input;
-  state[1] = once;
-  state[2] = twice;
-  return twice;
+  get state(): HighPassState {
+    return [this.#input, this.#once, this.#twice];
+  }
+
+  /** Filters one sample, taken `elapsedS` after the previous one, and returns the output. */
+  add(input: number, elapsedS: number): number {
+    if (elapsedS !== this.#elapsedS) {
+      this.#elapsedS = elapsedS;
+      this.#decay = this.#timeConstantS / (this.#timeConstantS + elapsedS);
+    }
+    const once = this.#decay * (this.#once + input - this.#input);
+    this.#twice = this.#decay * (this.#twice + once - this.#once);
+    this.#input = input;
+    this.#once = once;
+    return this.#twice;
+  }
 }

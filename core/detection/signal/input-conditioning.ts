@@ -1,67 +1,53 @@
-import { filterNext, startHighPass, type HighPassDraft, type HighPassState } from './high-pass.ts';
+import { HighPass, type HighPassState } from './high-pass.ts';
 
-/** What is known of one metric between two samples. */
+/** Checkpointed state of one metric's input filter. */
 export interface InputState {
-  /** The newest value that counts. */
+  /** The last accepted value. */
   readonly value: number;
-  /** The newest one was not believed. */
+  /** The last sample was rejected as a possible spike. */
   readonly doubted?: boolean | undefined;
+  /** State of the high-pass filter, if the rule has one. */
   readonly passed?: HighPassState | undefined;
 }
 
-/** The same, changed in place while many samples follow one another. */
-export interface InputDraft {
-  value: number;
-  doubted: boolean;
-  passed: HighPassDraft | undefined;
-}
-
-export interface Conditioning {
-  /** From one sample to the next that is believed at once. */
-  readonly largestStep: number;
-  readonly highpass_hz?: number | undefined;
-}
-
 /**
- * Takes out single samples that stand alone, and what is slow. A high-pass would turn such a spike into a swing that lasts,
- * hence a large step is believed when the next sample has it too; a median would do the same and hold everything up.
- *
- * @param elapsedS since the sample before
+ * Removes single-sample spikes from one metric, then applies the optional high-pass, which would turn a spike into a
+ * lasting oscillation. A large step is accepted once the next sample confirms it. A median filter would do the same,
+ * but delay every sample.
  */
-export function conditionInput(
-  conditioning: Conditioning,
-  before: InputState | undefined,
-  value: number,
-  elapsedS: number,
-): { readonly state: InputState; readonly output: number } {
-  const draft = before === undefined ? { value, doubted: false, passed: undefined } : draftInput(before);
-  const output = takeInput(conditioning, draft, value, elapsedS);
-  return { state: keepInput(draft), output };
-}
+export class InputFilter {
+  readonly #cutOffHz: number | undefined;
+  /** NaN before the first sample, which is therefore never rejected. */
+  #value = NaN;
+  #isRejected: boolean;
+  #highPass: HighPass | undefined;
 
-export function draftInput({ value, doubted = false, passed }: InputState): InputDraft {
-  return { value, doubted, passed: passed && [...passed] };
-}
-
-export function keepInput({ value, doubted, passed }: InputDraft): InputState {
-  if (!doubted) return passed === undefined ? { value } : { value, passed };
-  return passed === undefined ? { value, doubted } : { value, doubted, passed };
-}
-
-/** The same as conditionInput, of which it answers the output. */
-export function takeInput(
-  { largestStep, highpass_hz: cutOffHz }: Conditioning,
-  draft: InputDraft,
-  value: number,
-  elapsedS: number,
-): number {
-  draft.doubted = !draft.doubted && Math.abs(value - draft.value) > largestStep;
-  if (!draft.doubted) draft.value = value;
-  if (cutOffHz === undefined) {
-    draft.passed = undefined;
-    return draft.value;
+  constructor(cutOffHz: number | undefined, state: InputState | undefined) {
+    this.#cutOffHz = cutOffHz;
+    this.#value = state?.value ?? NaN;
+    this.#isRejected = state?.doubted === true;
+    this.#highPass = cutOffHz === undefined ? undefined : state?.passed && new HighPass(cutOffHz, state.passed);
   }
-  if (draft.passed !== undefined) return filterNext(cutOffHz, draft.passed, draft.value, elapsedS);
-  draft.passed = startHighPass(draft.value);
-  return 0;
+
+  get state(): InputState {
+    const value = this.#value;
+    const passed = this.#highPass?.state;
+    if (!this.#isRejected) return passed === undefined ? { value } : { value, passed };
+    return passed === undefined ? { value, doubted: true } : { value, doubted: true, passed };
+  }
+
+  /**
+   * Filters one sample and returns the output.
+   *
+   * @param maxStep largest change from the previous sample that is accepted without confirmation
+   * @param elapsedS time since the previous sample
+   */
+  add(value: number, maxStep: number, elapsedS: number): number {
+    this.#isRejected = !this.#isRejected && Math.abs(value - this.#value) > maxStep;
+    if (!this.#isRejected) this.#value = value;
+    if (this.#highPass !== undefined) return this.#highPass.add(this.#value, elapsedS);
+    if (this.#cutOffHz === undefined) return this.#value;
+    this.#highPass = new HighPass(this.#cutOffHz, [this.#value, 0, 0]);
+    return 0;
+  }
 }

@@ -1,6 +1,7 @@
 import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
 import { RuleStates } from '../../../core/detection/engine/rule-states.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
 
 export const DEVICE_COUNT = 10_000;
 /** Readings per device, one per second. */
@@ -39,6 +40,7 @@ export function measureRules(rules: number): { readonly perReadingUs: number; re
   const index = new RuleIndex(rulesOf(rules));
   const targets = targetsOf(rules);
   const states = new RuleStates();
+  const readings = new ReadingColumns();
   let transitions = 0;
   const startedAtMs = performance.now();
   for (let second = 0; second < READINGS; second += 1) {
@@ -46,7 +48,7 @@ export function measureRules(rules: number): { readonly perReadingUs: number; re
     for (const [number, target] of targets.entries()) {
       const value = 10 * Math.sin(second / 3 + number);
       const reading = { device: target.device, metric: 'acc_z', timeUs, value };
-      transitions += states.evaluate(target, index, [reading], timeUs).length;
+      transitions += states.evaluate(target, index, readings.load([reading]), timeUs).length;
     }
   }
   return { perReadingUs: ((performance.now() - startedAtMs) * 1000) / (DEVICE_COUNT * READINGS), transitions };

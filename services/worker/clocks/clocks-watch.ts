@@ -15,7 +15,7 @@ export class ClocksWatch {
     return this.#off;
   }
 
-  async look(): Promise<void> {
+  async refresh(): Promise<void> {
     this.#off = (await loadClockSkewSummary(this.#database, 1)).count;
   }
 }

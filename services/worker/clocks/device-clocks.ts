@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { addClockSample, estimateClockOffset, sampleClockOffset } from '../../../core/telemetry/clock-offset.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
+import { newestTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
 
 /** Clock samples of one device, aggregated since the last flush. */
 interface Interval {
@@ -25,8 +26,7 @@ export class DeviceClocks {
 
   observe(packs: readonly AdmittedPack[]): void {
     for (const pack of packs) {
-      let newestReadingUs = pack.created_us;
-      for (const timeUs of pack.time_us) if (timeUs > newestReadingUs) newestReadingUs = timeUs;
+      const newestReadingUs = newestTimeUs(pack);
       const sampleMs = sampleClockOffset({ createdUs: pack.created_us, receivedUs: pack.received_us, newestReadingUs });
       if (sampleMs !== undefined) this.#add(pack.device, { sampleMs, envelopes: 1, receivedUs: pack.received_us });
     }

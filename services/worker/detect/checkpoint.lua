@@ -1,14 +1,13 @@
 #!lua flags=allow-oom
--- Keeps where detection stands in a shard. Also while Redis is full: without it nothing is deleted from the log, and Redis
--- stays full.
+-- Saves detection's checkpoint of a shard. Runs even when Redis is out of memory, because the log cannot be trimmed
+-- without checkpoints.
 --
--- KEYS[1]  hash of the shard's checkpoint, KEYS[2] hash of the shard's lease, KEYS[3...] hashes that hold what was counted up to
---          the position
--- ARGV[1]  fencing token of the caller
--- ARGV[2]  field of the position, ARGV[3] position, then fields and values of changed states in turn; behind an
---          empty field and value those of the next hash. An empty value removes its field
+-- KEYS[1]  checkpoint hash, KEYS[2] lease hash, KEYS[3...] hashes of counters and sensor health up to the same position
+-- ARGV[1]  the caller's fencing token
+-- ARGV[2]  name of the position field, ARGV[3] the position, then field/value pairs of changed states. An empty pair
+--          switches to the next hash, and an empty value deletes its field
 --
--- Returns 1, or 0 when another worker has the shard or has got further: then nothing is kept.
+-- Returns 1, or 0 without saving if another worker owns the shard or is further ahead.
 
 local function parse(id)
   local ms, sequence = string.match(id, '^(%d+)%-(%d+)$')

@@ -27,10 +27,10 @@ export class LagReports {
   readonly #redis: Redis;
   readonly #report: RedisScript;
   readonly #positions: () => Iterable<DetectPosition>;
-  readonly #times: Pick<RuleTimes, 'look' | 'of'>;
+  readonly #times: Pick<RuleTimes, 'sample' | 'of'>;
   #maxLagMs = 0;
 
-  constructor(redis: Redis, positions: () => Iterable<DetectPosition>, times: Pick<RuleTimes, 'look' | 'of'>) {
+  constructor(redis: Redis, positions: () => Iterable<DetectPosition>, times: Pick<RuleTimes, 'sample' | 'of'>) {
     this.#redis = redis;
     this.#report = defineScript(redis, 'ttReportLag', 'report-lag.lua', import.meta.url);
     this.#positions = positions;
@@ -44,7 +44,7 @@ export class LagReports {
 
   async send(): Promise<void> {
     const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
-    this.#times.look();
+    this.#times.sample();
     const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
     const lags = await Promise.all(batchShards(this.#redis, positions).map((part) => this.#reportBatch(part)));
     this.#maxLagMs = Math.max(0, ...lags.flat());

@@ -1,8 +1,6 @@
 #!lua flags=no-writes
--- The time of the node on which a shard lies: the clock that gives entries of its log their ids.
+-- Returns {seconds, microseconds} of the node that holds a shard, whose clock assigns the ids of its log entries.
 --
 -- KEYS[1] any key of the shard
---
--- Returns {seconds, microseconds}.
 
 return redis.call('TIME')

@@ -1,7 +1,7 @@
 import type { PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { alertIdOf } from '../../../core/alerts/alert.ts';
-import type { FoundPastAlert } from '../../../core/detection/engine/rule-states.ts';
+import type { FoundPastAlert } from '../../../core/detection/engine/evaluate-record.ts';
 import { toAlertTransition } from './shard-detector.ts';
 
 /** The id depends only on the readings, so an excursion that is found twice yields the same alert. */

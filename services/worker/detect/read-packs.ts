@@ -17,16 +17,16 @@ const parse = ({ id, fields }: StreamEntry): LoggedPack => ({ id, pack: parseLog
  */
 export function* readPacks(
   entries: readonly StreamEntry[],
-  registry: Pick<RegistryView, 'expect'>,
+  registry: Pick<RegistryView, 'prefetch'>,
 ): Generator<LoggedPack> {
   for (const [index, entry] of entries.entries()) {
     const logged = parse(entry);
-    if (logged.pack === undefined || registry.expect(logged.pack.device) === 'cached') {
+    if (logged.pack === undefined || registry.prefetch(logged.pack.device) === 'cached') {
       yield logged;
       continue;
     }
     const rest = entries.slice(index + 1).map(parse);
-    for (const { pack } of rest) if (pack !== undefined) registry.expect(pack.device);
+    for (const { pack } of rest) if (pack !== undefined) registry.prefetch(pack.device);
     yield* [logged, ...rest];
     return;
   }

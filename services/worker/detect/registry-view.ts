@@ -56,7 +56,7 @@ export class RegistryView {
   /**
    * Starts loading a device. Concurrent prefetches share one Redis call. A failure surfaces in the later `device` call.
    */
-  expect(id: string): 'cached' | 'loading' {
+  prefetch(id: string): 'cached' | 'loading' {
     const found = this.#devices.find(id);
     if (!(found instanceof Promise)) return 'cached';
     found.catch(() => undefined);

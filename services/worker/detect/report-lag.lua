@@ -1,11 +1,11 @@
 #!lua flags=allow-oom
--- Says how far behind detection is in each of some shards: how old the oldest entry is that rules have not seen.
+-- Reports the detection lag of several shards: the age of the oldest entry that has not been evaluated.
 --
--- KEYS     of each shard its readings stream, and the report, by contracts/redis/detection-lag.ts
--- ARGV[1]  milliseconds for which the reports hold
--- ARGV     then of each shard the id of the last entry that rules have seen, and the rest of the report while a later one waits
+-- KEYS     for each shard, its readings stream and its report key (see contracts/redis/detection-lag.ts)
+-- ARGV[1]  TTL of the reports in milliseconds
+-- ARGV     then for each shard, the id of the last evaluated entry, and the rest of the report if there is a backlog
 --
--- Returns the milliseconds of each shard.
+-- Returns the lag of each shard in milliseconds.
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)

@@ -44,7 +44,7 @@ export class RuleTimes {
   }
 
   /** Updates the utilisation. Call once before reading the shards with `of`. */
-  look(nowMs = performance.now()): void {
+  sample(nowMs = performance.now()): void {
     const passedMs = nowMs - this.#sampledAtMs;
     if (passedMs <= 0) return;
     const decay = Math.exp(-passedMs / UTILISATION_WINDOW_MS);

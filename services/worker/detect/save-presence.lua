@@ -1,12 +1,10 @@
 #!lua flags=allow-oom
--- Keeps who was heard in a shard. Also while Redis is full: a pass that fails here is not followed by its checkpoint, without
--- which nothing is deleted from the log, and Redis stays full.
+-- Saves a shard's device presence. Runs even when Redis is out of memory: a failure here would prevent the checkpoint,
+-- without which the log cannot be trimmed.
 --
--- KEYS[1]  hash of who was heard
--- KEYS[2]  its version, by which a reader sees that it has not changed
--- ARGV     fields and values in turn
---
--- Returns nothing.
+-- KEYS[1]  presence hash
+-- KEYS[2]  version of the hash, which lets readers skip it while it is unchanged
+-- ARGV     field/value pairs
 
 for i = 1, #ARGV, 2 do
   redis.call('HSET', KEYS[1], ARGV[i], ARGV[i + 1])

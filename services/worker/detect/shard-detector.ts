@@ -2,12 +2,7 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
 import { formatPresence, presenceField } from '../../../contracts/redis/presence.ts';
-import {
-  nonNumericMetricsOf,
-  numericReadingsOf,
-  positionReadingsOf,
-  switchesOf,
-} from '../../../contracts/redis/pack-readings.ts';
+import { loadPackReadings, nonNumericMetricsOf, switchesOf } from '../../../contracts/redis/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { leastSeriousStatus } from '../../../core/alerts/alert.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
@@ -19,7 +14,7 @@ import {
 } from '../../../core/detection/engine/detector.ts';
 import type { RuleMotionReport } from '../../../core/detection/signal/ground-motion.ts';
 import { withoutRetainedReadings } from '../../../core/detection/engine/clock-correction.ts';
-import type { Presence, LocatedDevice } from '../../../core/detection/quorum/presence.ts';
+import type { LocatedDevice, Presence } from '../../../core/detection/quorum/presence.ts';
 import {
   motionMessageOf,
   triggerMessageOf,
@@ -27,21 +22,18 @@ import {
 } from '../../../core/detection/quorum/trigger-messages.ts';
 import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
-import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/evaluate.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
 import type { SavedRuleState } from '../../../core/detection/engine/rule-state-store.ts';
 import type { RuleIndex, RuleTarget } from '../../../core/detection/engine/rule-index.ts';
-import {
-  inTimeOrder,
-  RuleStates,
-  type CausedTransition,
-  type TimedTransition,
-} from '../../../core/detection/engine/rule-states.ts';
+import { RuleStates, type TimedTransition } from '../../../core/detection/engine/rule-states.ts';
+import type { CausedTransition } from '../../../core/detection/engine/evaluate-message.ts';
 import type { SenderClock } from '../../../core/detection/engine/sender-clock.ts';
 import type { SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
 import { SensorMonitors } from '../../../core/sensor-health/sensor-monitors.ts';
 import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { causeAt } from '../alerts/cause-at.ts';
 import type { TriggerRequest } from '../triggers/trigger-log.ts';
+import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
 
 /** Cause indexes reserved for the transitions of one rule and device at one reading. */
 const CAUSES_PER_READING = 4096;
@@ -82,6 +74,7 @@ export function isEnabledDevice(device: DeviceRecord | undefined): device is Dev
 /** Evaluates the readings of one shard in log order. Holds the state of every rule and device of the shard. */
 export class ShardDetector {
   readonly #detector: Detector;
+  readonly #readings = new ReadingColumns();
   readonly #presence: Map<string, Presence>;
   readonly #changedPresence = new Set<string>();
   /** Active alerts for which this detector has not produced a transition since the takeover. */
@@ -131,29 +124,28 @@ export class ShardDetector {
     nowUs: number,
   ): DetectionOutput {
     const target = targetOf(device);
-    const readings = inTimeOrder(numericReadingsOf(pack));
-    const positions = inTimeOrder(positionReadingsOf(pack));
     const arrived: ArrivedPack = {
       arrivedUs: causeAt(entryId, 0).entryMs * 1000,
       receivedUs: pack.received_us,
       seenUs: Math.max(pack.received_us, nowUs),
       createdUs: pack.created_us,
       clock: clockOf(pack),
-      readings: positions.length === 0 ? readings : [...readings, ...positions],
-      nonNumeric: readings.length === pack.value.length ? undefined : nonNumericMetricsOf(pack),
+      readings: loadPackReadings(pack, this.#readings),
+      nonNumeric: nonNumericMetricsOf(pack),
       switches: switchesOf(pack),
       isMobile: device.class === 'mobile',
     };
     const { timed, caused, reports } = this.#detector.receive(target, rules, arrived);
     this.#recordPresence(device, arrived, rules);
     if (timed.length + caused.length + reports.length === 0) return NO_OUTPUT;
-    const transitionsWithCause = caused.map(({ rule, transition, index, place }) => {
-      // Positions rank after all readings, so that they do not shift the ranks that existing causes use.
-      const rank = index < readings.length ? index : pack.metric.length + index - readings.length;
-      return { rule, transition, device, cause: causeAt(entryId, rank * CAUSES_PER_READING + place) };
-    });
+    const withCauses = caused.map(({ rule, transition, index, place }) => ({
+      rule,
+      transition,
+      device,
+      cause: causeAt(entryId, index * CAUSES_PER_READING + place),
+    }));
     const { transitions, triggers } = this.#output(
-      [...timed.map((each) => ({ ...each, device, cause: this.#timerCause(each) })), ...transitionsWithCause],
+      [...timed.map((each) => ({ ...each, device, cause: this.#timerCause(each) })), ...withCauses],
       pack.received_us,
     );
     return { transitions, triggers: [...triggers, ...motionRequests(entryId, device, reports, pack.received_us)] };
@@ -186,12 +178,12 @@ export class ShardDetector {
       const device = await deviceOf(step.value);
       step = passing.next(isEnabledDevice(device) ? targetOf(device) : undefined);
     }
-    const transitionsWithCause: TransitionWithCause[] = [];
+    const withCauses: TransitionWithCause[] = [];
     for (const each of step.value) {
       const device = (await deviceOf(each.device)) ?? unknownDevice(each.device);
-      transitionsWithCause.push({ ...each, device, cause: this.#timerCause(each) });
+      withCauses.push({ ...each, device, cause: this.#timerCause(each) });
     }
-    return this.#output(transitionsWithCause, undefined);
+    return this.#output(withCauses, undefined);
   }
 
   /** Cancels the alerts of devices that have been disabled or deleted. Call after a registry change. */
@@ -200,12 +192,12 @@ export class ShardDetector {
     const found = await Promise.all(
       states.raisedDevices.map(async (id) => ({ id, device: (await deviceOf(id)) ?? unknownDevice(id) })),
     );
-    const transitionsWithCause = found.flatMap(({ id, device }) =>
+    const withCauses = found.flatMap(({ id, device }) =>
       isEnabledDevice(device)
         ? []
         : states.removeDevice(id, rules, logUs).map((each) => ({ ...each, device, cause: this.#timerCause(each) })),
     );
-    return this.#output(transitionsWithCause, undefined);
+    return this.#output(withCauses, undefined);
   }
 
   #output(caused: readonly TransitionWithCause[], receivedUs: number | undefined): DetectionOutput {

@@ -7,6 +7,7 @@ import {
   type IngestCounts,
 } from '../../../contracts/redis/ingest-counts.ts';
 import { updateLastSeen, type LastSeen } from '../../../core/telemetry/last-seen.ts';
+import { countReadings, newestTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
 
 /**
  * A message that waited longer is counted as if it had arrived this long ago, because older quarter-hours are closed.
@@ -41,12 +42,12 @@ export class ShardIntake {
    * @param periodUs the device's learned reporting interval
    */
   count(pack: AdmittedPack, zones: readonly string[], nowMs: number, periodUs: number | undefined): void {
-    const { device, received_us: receivedUs, time_us: times } = pack;
-    let newestUs = -Infinity;
-    for (const timeUs of times) if (timeUs > newestUs) newestUs = timeUs;
+    const { device, received_us: receivedUs } = pack;
+    const newestUs = newestTimeUs(pack);
+    const readings = countReadings(pack);
     this.#contacts.set(
       device,
-      updateLastSeen(this.#contacts.get(device), { receivedUs, newestUs, readings: times.length, periodUs }),
+      updateLastSeen(this.#contacts.get(device), { receivedUs, newestUs, readings, periodUs }),
     );
     this.#changedContacts.add(device);
 
@@ -58,7 +59,7 @@ export class ShardIntake {
       fromS,
       zones,
       packs: (before?.packs ?? 0) + 1,
-      readings: (before?.readings ?? 0) + times.length,
+      readings: (before?.readings ?? 0) + readings,
     });
     this.#changedStatistics.add(field);
   }

@@ -1,17 +1,17 @@
 #!lua flags=allow-oom
--- Appends a trigger, unless it is of a cause that is not newer than the last one of its rule and device: a replay of the log.
--- Also while Redis is full, as append-transition.lua.
+-- Appends a trigger, unless its cause is not newer than the last one of its rule and device, as in a replay of the log.
+-- Like append-transition.lua, it runs even when Redis is out of memory.
 --
--- KEYS[1] stream of triggers
--- KEYS[2] hash of causes
+-- KEYS[1] trigger stream
+-- KEYS[2] hash of the last causes
 -- KEYS[3] hash of the highest fencing tokens
--- ARGV[1] field of the cause in the hash, <rule>|<device>
--- ARGV[2] milliseconds, ARGV[3] sequence of the log entry that caused it, ARGV[4] index of the reading in it
--- ARGV[5] the trigger, a JSON object
--- ARGV[6] lease under which the caller speaks, ARGV[7] its fencing token
+-- ARGV[1] field in the hash of causes, <rule>|<device>
+-- ARGV[2] milliseconds and ARGV[3] sequence of the causing log entry, ARGV[4] index of the cause within it
+-- ARGV[5] the trigger as JSON
+-- ARGV[6] the caller's lease, ARGV[7] its fencing token
 --
--- Returns {"appended", <id>}; or does nothing and returns {"fenced"} when somebody with a newer token has the lease, and
--- {"known"} when the cause is not newer.
+-- Returns {"appended", <id>}, or without appending, {"fenced"} if the lease has a newer token and {"known"} if the cause
+-- is not newer.
 
 local highest = tonumber(redis.call('HGET', KEYS[3], ARGV[6]) or '0')
 if tonumber(ARGV[7]) < highest then

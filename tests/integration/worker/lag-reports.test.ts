@@ -44,7 +44,7 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   for (const ms of [40, 40]) times.record(0, 'much', ms);
   times.record(0, 'once', 40);
   times.record(0, 'little', 0.4);
-  times.look(performance.now() + 500);
+  times.sample(performance.now() + 500);
   const reports = new LagReports(redis, () => places, times);
   await reports.send();
   const { packUs, busy } = parseDetectionLag((await redis.get(redisKeys.detectLag(0))) ?? '');

@@ -4,6 +4,7 @@ import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../contr
 import { RuleIndex } from '../../../../core/detection/engine/rule-index.ts';
 import { RuleStates } from '../../../../core/detection/engine/rule-states.ts';
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
+import { columnsOf } from '../../../support/reading-columns.ts';
 
 const RULES = new RuleIndex([
   ruleSchema.parse({
@@ -16,7 +17,7 @@ function fieldsAfter(value: number): { readonly fields: Record<string, string>; 
   const states = new RuleStates();
   states.applyRules(RULES, 0);
   const reading = { device: 'dev-1', metric: 'x', timeUs: 1000, value };
-  states.evaluate({ device: 'dev-1', zones: [], tags: [] }, RULES, [reading], 5000);
+  states.evaluate({ device: 'dev-1', zones: [], tags: [] }, RULES, columnsOf([reading]), 5000);
   return { fields: formatDetectCheckpoint({ position: '1-0', states: states.takeChanged() }), states };
 }
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeAdmittedPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { pickReadings } from '../../../../core/telemetry/chunk/pack-columns.ts';
-import { numericReadingsOf, positionReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
+import { ruleReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
 
 const metric = (name: string) => parseMetricName(name) ?? assert.fail(name);
 const ORIGIN = { device: 'dev-1', key: 'k', nonce: 7, createdUs: 1, receivedUs: 2 };
@@ -18,6 +18,7 @@ const READINGS = [
 ];
 const TEXT = encodeAdmittedPack(ORIGIN, READINGS);
 const PACK = parseAdmittedPack(TEXT) ?? assert.fail(TEXT);
+const numericOf = (pack: typeof PACK) => ruleReadingsOf(pack).filter(({ position }) => position === undefined);
 
 test('a pack lies in the log as columns', () => {
   assert.deepEqual(JSON.parse(TEXT), {
@@ -38,7 +39,7 @@ test('a pack lies in the log as columns', () => {
 
 test('rules see numbers, and true and false as 1 and 0; texts and sums are nothing to compare', () => {
   assert.deepEqual(
-    numericReadingsOf(PACK).map(({ device, metric: name, timeUs, value }) => [device, name, timeUs, value]),
+    numericOf(PACK).map(({ device, metric: name, timeUs, value }) => [device, name, timeUs, value]),
     [
       ['dev-1', 'level', 10, 4.5],
       ['dev-1', 'open', 10, 1],
@@ -48,14 +49,16 @@ test('rules see numbers, and true and false as 1 and 0; texts and sums are nothi
     ],
   );
   assert.deepEqual(
-    numericReadingsOf(PACK).map((reading) => ('unit' in reading ? reading.unit : 'none')),
+    numericOf(PACK).map(({ unit = 'none' }) => unit),
     ['m', 'none', 'none', 'lat', 'lon'],
   );
-  assert.deepEqual(numericReadingsOf({ ...PACK, time_us: [], metrics: [] }), [], 'columns that do not fit');
-  assert.deepEqual(numericReadingsOf({ ...PACK, metrics: [] }), []);
-  assert.deepEqual(numericReadingsOf({ ...PACK, time_us: [] }), []);
+  assert.deepEqual(ruleReadingsOf({ ...PACK, time_us: [], metrics: [] }), [], 'columns that do not fit');
+  assert.deepEqual(ruleReadingsOf({ ...PACK, metrics: [] }), []);
+  assert.deepEqual(ruleReadingsOf({ ...PACK, time_us: [] }), []);
   assert.deepEqual(
-    positionReadingsOf(PACK).map(({ device, timeUs, value, position }) => [device, timeUs, value, position]),
+    ruleReadingsOf(PACK)
+      .slice(5)
+      .map(({ device, timeUs, value, position }) => [device, timeUs, value, position]),
     [['dev-1', 12, 0, { lat: 47.5, lon: 19.25 }]],
   );
 });

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { SensorMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
 import { readNetworkFolder } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
+import { columnsOf } from '../../../support/reading-columns.ts';
 
 /** That of the shipped rules for sparse networks. */
 const ROLE = { isMobile: false, clockToleranceS: 1.25 };
@@ -23,7 +24,13 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
         for await (const { device, arrivedUs, readings } of recordedPacks(path)) {
           const monitor = monitors.of(device);
           const sentUs = readings.at(-1)?.timeUs ?? 0;
-          if (!monitor.observe({ createdUs: Math.floor(sentUs / 1e6) * 1e6, receivedUs: arrivedUs, readings }))
+          if (
+            !monitor.observe({
+              createdUs: Math.floor(sentUs / 1e6) * 1e6,
+              receivedUs: arrivedUs,
+              readings: columnsOf(readings),
+            })
+          )
             continue;
           monitor.assess(ROLE);
           for (const { kind } of monitor.state.problems) {

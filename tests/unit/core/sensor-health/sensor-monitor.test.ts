@@ -4,6 +4,7 @@ import { formatSensorState, parseSensorStates } from '../../../../contracts/redi
 import { explainProblem } from '../../../../core/sensor-health/explain-problem.ts';
 import { noiseOf } from '../../../../core/sensor-health/motion-health.ts';
 import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
+import { columnsOf } from '../../../support/reading-columns.ts';
 
 const START_S = 1_790_000_000;
 const VOTER = { isMobile: false, clockToleranceS: 0.3 };
@@ -48,7 +49,8 @@ function send(signal: Signal, seconds: number, sending: Sending = {}) {
       })),
     );
     const createdUs = Math.floor(START_S + second + aheadS) * 1e6;
-    if (!monitor.observe({ createdUs, receivedUs: (START_S + second + delayS) * 1e6, readings })) continue;
+    if (!monitor.observe({ createdUs, receivedUs: (START_S + second + delayS) * 1e6, readings: columnsOf(readings) }))
+      continue;
     monitor.assess({ ...VOTER, isMobile });
     for (const { kind } of monitor.state.problems) firstSeen[kind] ??= second;
   }
@@ -126,7 +128,7 @@ function learnedS(gapsS: readonly number[], hasSwitch = false): number {
       createdUs: timeUs,
       receivedUs: timeUs,
       switches: hasSwitch ? ['a'] : undefined,
-      readings: [{ metric: 'a', timeUs, value: 1 }],
+      readings: columnsOf([{ metric: 'a', timeUs, value: 1 }]),
     });
   }
   return Math.round((monitor.intervalUs ?? NaN) / 1e6);
@@ -156,7 +158,12 @@ function overdueAfter(values: readonly (number | undefined)[], isInterrupted = f
       { metric: 'battery', timeUs, value: 90 },
       ...(value === undefined ? [] : [{ metric: 'probe', timeUs, value }]),
     ];
-    if (monitor.observe({ createdUs: timeUs, receivedUs: timeUs, readings }, (metric) => metric === 'probe')) {
+    if (
+      monitor.observe(
+        { createdUs: timeUs, receivedUs: timeUs, readings: columnsOf(readings) },
+        (metric) => metric === 'probe',
+      )
+    ) {
       monitor.assess({ isMobile: false, clockToleranceS: undefined });
     }
   }

@@ -8,6 +8,7 @@ import {
   type ReceivedPack,
 } from '../../../../core/telemetry/last-seen.ts';
 import { Downtime } from '../../../../core/telemetry/downtime.ts';
+import { columnsOf } from '../../../support/reading-columns.ts';
 
 const SECOND_US = 1e6;
 const START_US = 1_790_000_000 * SECOND_US;
@@ -18,7 +19,7 @@ const monitors = new WeakMap<LastSeen, SensorMonitor>();
 function meet(before: LastSeen | undefined, pack: Omit<ReceivedPack, 'periodUs'>): LastSeen {
   const { receivedUs, newestUs: timeUs } = pack;
   const monitor = (before && monitors.get(before)) ?? new SensorMonitor();
-  monitor.observe({ createdUs: receivedUs, receivedUs, readings: [{ metric: 'x', timeUs, value: 1 }] });
+  monitor.observe({ createdUs: receivedUs, receivedUs, readings: columnsOf([{ metric: 'x', timeUs, value: 1 }]) });
   const contact = meetWith(before, { ...pack, periodUs: monitor.intervalUs });
   monitors.set(contact, monitor);
   return contact;

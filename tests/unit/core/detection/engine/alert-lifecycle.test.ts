@@ -63,25 +63,25 @@ test('people are told again when it is time, counted from when they were told la
   const rule = ruleWith({ repeat_every_s: 30 });
   const before = { raised: true, toldUs: 100e6 };
   assert.equal(tell(rule, before, 129.999999).transition, undefined);
-  assert.deepEqual(tell(rule, before, 129.999999).told.toldUs, 100e6);
+  assert.deepEqual(tell(rule, before, 129.999999).alert.toldUs, 100e6);
   const again = tell(rule, before, 130);
-  assert.deepEqual([again.transition?.kind, again.told.toldUs], ['updated', 130e6]);
+  assert.deepEqual([again.transition?.kind, again.alert.toldUs], ['updated', 130e6]);
   assert.equal(tell(ruleWith(), before, 1000).transition, undefined, 'a rule that tells once');
   const unknown = tell(rule, { raised: true }, 130);
-  assert.deepEqual([unknown.transition, unknown.told.toldUs], [undefined, 130e6], 'it counts from now on');
+  assert.deepEqual([unknown.transition, unknown.alert.toldUs], [undefined, 130e6], 'it counts from now on');
 });
 
 test('what nobody may be told is held, and told once somebody may; what was told before stays known', () => {
   const rule = ruleWith({ repeat_every_s: 30, mutes: [mute(100, 200)] });
   const held = tell(rule, { raised: false }, 100);
-  assert.deepEqual(held, { told: { held: true, raises: undefined, levels: undefined, untoldUs: 100e6 } });
+  assert.deepEqual(held, { alert: { held: true, raises: undefined, levels: undefined, untoldUs: 100e6 } });
   assert.equal(tell(rule, { raised: true, held: true }, 199).transition, undefined);
   assert.equal(tell(rule, { raised: true, held: true }, 200).transition?.kind, 'raised');
   assert.equal(tell(rule, { raised: true, held: true }, 200, false).transition, undefined, 'nobody knew of it');
   const told = { raised: true, toldUs: 90e6, toldSeverity: 'Moderate' } as const;
   const due = tell(rule, told, 130);
-  assert.deepEqual([due.transition, due.told.toldUs, due.told.untoldUs], [undefined, 90e6, 130e6]);
-  assert.equal(tell(rule, told, 110).told.untoldUs, undefined, 'there was no news');
+  assert.deepEqual([due.transition, due.alert.toldUs, due.alert.untoldUs], [undefined, 90e6, 130e6]);
+  assert.equal(tell(rule, told, 110).alert.untoldUs, undefined, 'there was no news');
   assert.equal(tell(rule, told, 130, false).transition?.kind, 'cleared', 'an end is told at all times');
 });
 
@@ -97,14 +97,14 @@ test('an alert that comes and goes clears only after as long a quiet', () => {
 test('the times at which it came are kept as far as they count', () => {
   const rule = ruleWith({ flapping: { raises: 2, within_s: 100 } });
   const raisesAfter = (raises: readonly number[] | undefined, timeS: number, wasRaised = false) =>
-    tell(rule, { raised: wasRaised, raises }, timeS).told.raises;
+    tell(rule, { raised: wasRaised, raises }, timeS).alert.raises;
   assert.deepEqual(raisesAfter(undefined, 10), [10e6]);
   assert.deepEqual(raisesAfter([10e6], 110), [10e6, 110e6]);
   assert.deepEqual(raisesAfter([10e6], 110.000001), [110_000_001]);
   assert.deepEqual(raisesAfter([10e6, 20e6], 30), [20e6, 30e6]);
   assert.deepEqual(raisesAfter([10e6], 500, true), [10e6], 'it has not come anew');
-  assert.deepEqual(tell(rule, { raised: true, raises: [10e6] }, 500, false).told.raises, [10e6]);
-  assert.equal(tell(ruleWith(), { raised: false }, 10).told.raises, undefined);
+  assert.deepEqual(tell(rule, { raised: true, raises: [10e6] }, 500, false).alert.raises, [10e6]);
+  assert.equal(tell(ruleWith(), { raised: false }, 10).alert.raises, undefined);
 });
 
 test('evidence has the limit of a value, the zone of a fence, and what was made of readings', () => {

@@ -4,6 +4,7 @@ import { Detector, triggerActivityOf, type ArrivedPack } from '../../../../../co
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
+import { columnsOf } from '../../../../support/reading-columns.ts';
 
 const us = (timeS: number): number => 1_700_000_000e6 + timeS * 1e6;
 const TARGET = { device: 'dev-1', zones: ['hill'], tags: [] };
@@ -22,7 +23,7 @@ function packAt(timeS: number, readings: readonly Sent[], changes: Partial<Arriv
   const times = { arrivedUs: us(timeS), receivedUs: us(timeS), seenUs: us(timeS), createdUs: us(timeS) };
   return {
     ...times,
-    readings: readings.map(([atS, value, metric = 'x']) => ({ device: 'dev-1', metric, timeUs: us(atS), value })),
+    readings: columnsOf(readings.map(([atS, value, metric = 'x']) => ({ metric, timeUs: us(atS), value }))),
     ...changes,
   };
 }

@@ -1,17 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { evaluateTimer, nextDueUs } from '../../../../../core/detection/engine/evaluate-timer.ts';
+import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
+import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import {
-  dueUs,
-  evaluateRule,
-  evaluateTimer,
-  initialState,
-  type RuleState,
-} from '../../../../../core/detection/engine/evaluate.ts';
-import {
+  bufferReading,
   flushBuffer,
   flushDueUs,
-  bufferReading,
   type ReorderBuffer,
 } from '../../../../../core/detection/engine/reorder-buffer.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
@@ -56,7 +52,7 @@ function replay(rule: DeviceRule, readings: readonly NumericReading[], restart: 
   }
   const nowUs = arrivedUs + 1000e6;
   for (;;) {
-    const due = dueUs(rule, 'dev-1', state);
+    const due = nextDueUs(rule, 'dev-1', state);
     if (due === undefined || due >= nowUs) break;
     const result = evaluateTimer(rule, state, 'dev-1', due, nowUs, () => undefined);
     assert.notDeepEqual(result.state, state, 'what was due has changed something');
@@ -133,10 +129,10 @@ test('a reading waits for one that is so much newer, and what comes at the water
   const first = take({}, at(100));
   assert.deepEqual(first, {
     readings: [],
-    left: { waiting: [{ metric: 'x', timeUs: 100e6, value: 1 }], watermarkUs: 90e6, arrivedUs: 101e6 },
+    buffer: { waiting: [{ metric: 'x', timeUs: 100e6, value: 1 }], watermarkUs: 90e6, arrivedUs: 101e6 },
     delayUs: 1e6,
   });
-  const before = first.left;
+  const before = first.buffer;
   assert.deepEqual(waiting(take(before, at(90))), ['', undefined, undefined]);
   assert.deepEqual(waiting(take(before, at(90.5))), ['', 'x90.5,x100', 90e6]);
   assert.deepEqual(waiting(take(before, at(100))), ['', undefined, undefined], 'the same again');
@@ -150,13 +146,13 @@ test('one that is ahead of its envelope makes nothing late that comes behind tha
   const ahead = bufferReading({}, at(200), 10e6, { arrivedUs: 101e6, reachedUs: 105e6 });
   assert.deepEqual([waiting(ahead), ahead.buffer?.reachedUs], [['', 'x200', 95e6], 105e6]);
   const gone = flushBuffer(ahead.buffer ?? {}, 'dev-1');
-  assert.deepEqual(gone, { readings: [at(200)], left: { watermarkUs: 105e6 }, delayUs: -99e6 });
+  assert.deepEqual(gone, { readings: [at(200)], buffer: { watermarkUs: 105e6 }, delayUs: -99e6 });
 });
 
 test('what waits is let go when nothing has come for as long', () => {
   const { buffer: left = {} } = take({}, at(100));
   assert.equal(flushDueUs(left, 10e6), 111e6);
   assert.equal(flushDueUs({}, 10e6), undefined);
-  assert.deepEqual(flushBuffer(left, 'dev-1'), { readings: [at(100)], left: { watermarkUs: 100e6 }, delayUs: 1e6 });
-  assert.deepEqual(flushBuffer({}, 'dev-1'), { readings: [], left: undefined, delayUs: 0 });
+  assert.deepEqual(flushBuffer(left, 'dev-1'), { readings: [at(100)], buffer: { watermarkUs: 100e6 }, delayUs: 1e6 });
+  assert.deepEqual(flushBuffer({}, 'dev-1'), { readings: [], buffer: undefined, delayUs: 0 });
 });

@@ -11,6 +11,7 @@ import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine
 import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
+import { columnsOf } from '../../../../support/reading-columns.ts';
 
 type Members = Record<string, unknown>;
 
@@ -56,7 +57,10 @@ class Course {
   /** One pack, which is signed and arrives at this second. */
   send(timeS: number, ...readings: readonly NumericReading[]): this {
     const times = { arrivedUs: us(timeS), receivedUs: us(timeS), seenUs: us(timeS), createdUs: us(timeS) };
-    const { timed, caused } = this.#detector.receive(this.target, this.#rules, { ...times, readings });
+    const { timed, caused } = this.#detector.receive(this.target, this.#rules, {
+      ...times,
+      readings: columnsOf(readings),
+    });
     this.transitions.push(...[...timed, ...caused].map(({ transition }) => transition));
     return this;
   }

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
-import { inTimeOrder, RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { POSITION_METRIC } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
+import { columnsOf } from '../../../../support/reading-columns.ts';
 
 const us = (timeS: number): number => 1_700_000_000e6 + timeS * 1e6;
 const TARGET = { device: 'dev-1', zones: [], tags: ['roof'] };
@@ -20,7 +21,7 @@ const OFF = new RuleIndex([high({ version: 2, enabled: false })]);
 
 function send(states: RuleStates, timeS: number, value: number, rules = RULES): readonly string[] {
   const reading = { device: 'dev-1', metric: 'x', timeUs: us(timeS), value };
-  return states.evaluate(TARGET, rules, [reading], us(timeS)).map(({ transition: { kind } }) => kind);
+  return states.evaluate(TARGET, rules, columnsOf([reading]), us(timeS)).map(({ transition: { kind } }) => kind);
 }
 
 const kindsOf = (told: readonly { readonly transition: { readonly kind: string } }[]) =>
@@ -31,8 +32,9 @@ const pass = (states: RuleStates, timeS: number, rules = RULES) =>
   states.takeExpiredTimers(rules, us(timeS)).flatMap((due) => states.fireTimers(due, TARGET, rules, us(timeS)));
 
 test('readings are put in the order of their times, and those of one time stay as they are', () => {
-  const readings = [{ timeUs: 2 }, { timeUs: 1, a: 1 }, { timeUs: 1, a: 2 }];
-  assert.deepEqual(inTimeOrder(readings), [readings[1], readings[2], readings[0]]);
+  const { values, ranks } = columnsOf([2, 1, 1].map((timeUs, value) => ({ metric: 'x', timeUs, value })));
+  assert.deepEqual([...values.subarray(0, 3)], [1, 2, 0]);
+  assert.deepEqual([...ranks.subarray(0, 3)], [0, 1, 2]);
 });
 
 test('time has something to do while a condition lasts, and when rules have changed', () => {
@@ -131,7 +133,12 @@ test('states are given away as they change, and another one goes on from them', 
 test('what one pack causes is told in the order of its readings', () => {
   const ruleOf = (metric: string) => high({ id: metric, scope: { metrics: [metric] }, duration_s: 0 });
   const readings = ['b', 'a', 'c'].map((metric) => ({ device: 'dev-1', metric, timeUs: us(0), value: 11 }));
-  const told = new RuleStates().evaluate(TARGET, new RuleIndex(['a', 'b', 'c'].map(ruleOf)), readings, us(0));
+  const told = new RuleStates().evaluate(
+    TARGET,
+    new RuleIndex(['a', 'b', 'c'].map(ruleOf)),
+    columnsOf(readings),
+    us(0),
+  );
   assert.deepEqual(
     told.map(({ rule, index }) => [rule.id, index]),
     [
@@ -150,12 +157,7 @@ test('a device that stays in a zone is told of with where it is', () => {
   const rules = new RuleIndex([fence], new Map([['harbour', HARBOUR]]));
   const states = new RuleStates();
   const position = { lat: 47.5, lon: 19.5 };
-  states.evaluate(
-    TARGET,
-    rules,
-    [{ device: 'dev-1', metric: POSITION_METRIC, timeUs: us(0), value: 0, position }],
-    us(0),
-  );
+  states.evaluate(TARGET, rules, columnsOf([{ metric: POSITION_METRIC, timeUs: us(0), value: 0, position }]), us(0));
   assert.deepEqual(
     pass(states, 61, rules).map(({ transition }) => [transition.kind, transition.position]),
     [['raised', position]],
@@ -180,7 +182,7 @@ test('what a pack causes is told in the order of its readings, and of one readin
     timeUs: us(0),
     value,
   }));
-  const caused = new RuleStates().evaluate(TARGET, rules, readings, us(0));
+  const caused = new RuleStates().evaluate(TARGET, rules, columnsOf(readings), us(0));
   assert.deepEqual(
     caused.map(({ rule }) => rule.id),
     ['first', 'second', 'third'],
@@ -236,7 +238,7 @@ test('an active alert without a state goes on through new rules and a clock that
 test('a rule that has only ignored readings of a device has nothing to cancel', () => {
   const states = new RuleStates();
   const reading = { device: 'dev-1', metric: 'x', timeUs: us(0), value: 11, unit: 'Pa' };
-  states.evaluate(TARGET, new RuleIndex([high({ unit: 'm' })]), [reading], us(0));
+  states.evaluate(TARGET, new RuleIndex([high({ unit: 'm' })]), columnsOf([reading]), us(0));
   assert.deepEqual(states.applyRules(OFF, us(1)), []);
 });
 
@@ -247,7 +249,7 @@ test('a position that waits is evaluated when the clock is set back', () => {
   });
   const [states, rules] = [new RuleStates(), new RuleIndex([fence], new Map([['harbour', HARBOUR]]))];
   const reading = { device: 'dev-1', metric: POSITION_METRIC, timeUs: us(20), value: 0, position: { lat: 0, lon: 0 } };
-  states.evaluate(TARGET, rules, [reading], us(0));
+  states.evaluate(TARGET, rules, columnsOf([reading]), us(0));
   assert.deepEqual(kindsOf(states.resetAfterClockStep('dev-1', rules, us(1), us(1))), ['raised']);
 });
 

@@ -30,7 +30,7 @@ test('a reading waits until one has come that is so much newer', () => {
   assert.deepEqual([second.waiting?.length, second.watermarkUs, second.arrivedUs], [2, 99, 1005]);
   assert.deepEqual(take(second, reading(110), 1003), {
     times: [100],
-    left: { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1005 },
+    buffer: { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1005 },
     delayUs: 895,
   });
   assert.deepEqual(take(second, reading(130)).times, [100, 109]);
@@ -63,11 +63,11 @@ test('what waits is let go in order when nothing has come for as long', () => {
   assert.equal(flushDueUs(before, LATENESS_US + 0.4), 1010);
   assert.deepEqual(flushBuffer(before, 'dev-1'), {
     readings: [reading(109), reading(110)],
-    left: { watermarkUs: 110 },
+    buffer: { watermarkUs: 110 },
     delayUs: 890,
   });
   assert.equal(flushDueUs({ watermarkUs: 100 }, LATENESS_US), undefined);
-  assert.deepEqual(flushBuffer({ watermarkUs: 100 }, 'dev-1'), { readings: [], left: undefined, delayUs: 0 });
+  assert.deepEqual(flushBuffer({ watermarkUs: 100 }, 'dev-1'), { readings: [], buffer: undefined, delayUs: 0 });
 });
 
 test('a reading that waits keeps its unit and its position', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatTrigger, parseTrigger } from '../../../../../contracts/redis/trigger.ts';
-import type { RuleState } from '../../../../../core/detection/engine/evaluate.ts';
+import type { RuleState } from '../../../../../core/detection/engine/state.ts';
 import { buildQuorumTransition, severityOfPeaks } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { triggerOf } from '../../../../../core/detection/quorum/trigger-messages.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';

@@ -7,11 +7,12 @@ import { DetectionRun, type RunPack } from '../../../../../core/detection/engine
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
-import { inTimeOrder, RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 import { readNetworkFolder } from '../../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
+import { columnsOf } from '../../../../support/reading-columns.ts';
 
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const START_US = 1_790_000_000e6;
@@ -54,7 +55,7 @@ function trigger(layout: Layout, { rule = {}, restarts = false } = {}) {
     const atUs = START_US + (second + 1) * 1e6;
     for (const readings of layout(measure(second))) {
       const times = { arrivedUs: atUs, receivedUs: atUs, seenUs: atUs, createdUs: atUs };
-      const { caused } = detector.receive(TARGET, rules, { ...times, readings: inTimeOrder(readings) });
+      const { caused } = detector.receive(TARGET, rules, { ...times, readings: columnsOf(readings) });
       found.push(...caused.map(({ transition: { kind, atUs: foundUs, burst } }) => ({ kind, foundUs, burst })));
       if (!restarts) continue;
       Object.assign(hash, formatDetectCheckpoint({ position: '0', states: detector.states.takeChanged() }));

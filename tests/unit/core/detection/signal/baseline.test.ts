@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  baselineAt,
-  largestAmplitude,
-  measureDeviation,
-  type Baseline,
-} from '../../../../../core/detection/signal/baseline.ts';
+import { BaselineTracker, type Baseline } from '../../../../../core/detection/signal/baseline.ts';
 import { deviceRuleSchema, type DeviationRule } from '../../../../../core/detection/rules/rule.ts';
 
 function ruleWith(changes: Record<string, unknown>): DeviationRule {
@@ -24,6 +19,21 @@ const ratio = (changes: Record<string, unknown> = {}) => ruleWith({ measure: 'st
 /** Old enough to be compared with. */
 const MEANS: Baseline = { measure: 'z_score', sinceUs: 0, atUs: 1000e6, settled: true, level: 20, spread: 4 };
 const ENERGIES: Baseline = { ...MEANS, measure: 'sta_lta', level: 4, spread: 4 };
+
+function measureDeviation(rule: DeviationRule, before: Baseline | undefined, amplitude: number, timeUs: number) {
+  const tracker = new BaselineTracker(rule, before);
+  const value = tracker.add(amplitude, timeUs);
+  return { baseline: tracker.state, value: tracker.isSettled ? value : undefined };
+}
+
+function baselineAt(before: Baseline | undefined, timeUs: number): Baseline {
+  const tracker = new BaselineTracker(score(), before);
+  tracker.rewindTo(timeUs);
+  return tracker.state;
+}
+
+const largestAmplitude = (rule: DeviationRule, state: Baseline | undefined): number =>
+  new BaselineTracker(rule, state).maxAmplitude;
 
 const rounded = (value: number | undefined) => Math.round((value ?? NaN) * 1e6) / 1e6;
 
@@ -85,8 +95,8 @@ test('after a gap longer than the window, or for another measure, it begins anew
 });
 
 test('a baseline is as old as before when time goes back', () => {
-  assert.equal(baselineAt(undefined, 5), undefined);
-  assert.equal(baselineAt(MEANS, 1000e6), MEANS);
+  assert.equal(baselineAt(undefined, 5).atUs, NaN);
+  assert.deepEqual(baselineAt(MEANS, 1000e6), MEANS);
   assert.deepEqual(baselineAt(MEANS, 990e6), { ...MEANS, atUs: 990e6, sinceUs: -10e6 });
 });
 

@@ -1,7 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { filterNext, startHighPass } from '../../../../../core/detection/signal/high-pass.ts';
-import { conditionInput, type InputState } from '../../../../../core/detection/signal/input-conditioning.ts';
+import { HighPass } from '../../../../../core/detection/signal/high-pass.ts';
+import { InputFilter, type InputState } from '../../../../../core/detection/signal/input-conditioning.ts';
+
+/** Restores a filter from its state for each sample. */
+function conditionInput(
+  { largestStep, highpass_hz: cutOffHz }: { largestStep: number; highpass_hz?: number },
+  before: InputState | undefined,
+  value: number,
+  elapsedS: number,
+) {
+  const filter = new InputFilter(cutOffHz, before);
+  const output = filter.add(value, largestStep, elapsedS);
+  return { state: filter.state, output };
+}
 
 function outputsOf(largestStep: number, values: readonly number[]): readonly number[] {
   let state: InputState | undefined;
@@ -22,14 +34,14 @@ test('a step is believed at once up to the largest one, up and down, and beyond 
 
 test('a step dies away in a high-pass of second order, by its time constant', () => {
   const cutOffHz = 1 / (2 * Math.PI);
-  const state = startHighPass(3);
-  assert.deepEqual(state, [3, 0, 0]);
-  assert.equal(filterNext(cutOffHz, state, 4, 1), 0.25);
-  assert.deepEqual(state, [4, 0.5, 0.25]);
-  filterNext(cutOffHz, state, 4, 1);
-  assert.deepEqual(state, [4, 0.25, 0]);
-  filterNext(cutOffHz, state, 4, 3);
-  assert.deepEqual(state, [4, 0.0625, -0.046875]);
+  const filter = new HighPass(cutOffHz, [3, 0, 0]);
+  assert.deepEqual(filter.state, [3, 0, 0]);
+  assert.equal(filter.add(4, 1), 0.25);
+  assert.deepEqual(filter.state, [4, 0.5, 0.25]);
+  filter.add(4, 1);
+  assert.deepEqual(filter.state, [4, 0.25, 0]);
+  filter.add(4, 3);
+  assert.deepEqual(filter.state, [4, 0.0625, -0.046875]);
 });
 
 test('what is conditioned goes through the high-pass without the spike', () => {

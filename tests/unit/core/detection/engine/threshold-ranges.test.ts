@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { evaluateRule, initialState, type RuleState } from '../../../../../core/detection/engine/evaluate.ts';
-import { passQuietValues } from '../../../../../core/detection/engine/quiet-values.ts';
+import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
+import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine/rule-index.ts';
 import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
+import { columnsOf, firstRangeLength } from '../../../../support/reading-columns.ts';
 
 const TARGET: RuleTarget = { device: 'dev-1', zones: [], tags: [] };
 
@@ -17,7 +18,10 @@ const rules = fc
       duration_s: fc.constantFrom(0, 2),
       clear_after_s: fc.constantFrom(0, 2),
       unit: fc.constantFrom('Cel', 'K'),
-      lateness_s: fc.constantFrom(0, 1),
+      lateness_s: fc.constantFrom(0, 0, 1),
+      repeat_every_s: fc.constant(2),
+      flapping: fc.constant({ raises: 2, within_s: 5 }),
+      mutes: fc.constant([{ until: new Date(1e12 + 20_000).toISOString() }]),
       metrics: fc.constantFrom(['x', 'y'], ['x', 'y', 'x']),
     },
     { requiredKeys: ['when', 'metrics'] },
@@ -49,7 +53,7 @@ const samples = fc.array(
   { minLength: 40, maxLength: 150 },
 );
 
-test('quiet values that are taken together come to the same as one reading after the other', () => {
+test('values that are evaluated in ranges give the same result as single readings', () => {
   let [packs, together] = [0, 0];
   fc.assert(
     fc.property(rules, samples, fc.integer({ min: 1, max: 60 }), (rule, measured, perPack) => {
@@ -64,11 +68,18 @@ test('quiet values that are taken together come to the same as one reading after
       let state: RuleState = initialState(rule, false);
       const expected: unknown[] = [];
       for (let from = 0; from < readings.length; from += perPack) {
-        const pack = readings.slice(from, from + perPack);
+        const pack = readings.slice(from, from + perPack).sort((a, b) => a.timeUs - b.timeUs);
         const arrivedUs = (pack.at(-1)?.timeUs ?? 0) + 1e6;
         packs += 1;
-        if ((passQuietValues(rule, state, pack, 0, Infinity)?.next ?? 0) > 1) together += 1;
-        for (const { transition } of states.evaluate(TARGET, index, pack, arrivedUs)) found.push(transition);
+        if (
+          firstRangeLength(
+            rule,
+            state,
+            pack.filter(({ metric }) => metric !== 'z'),
+          ) > 1
+        )
+          together += 1;
+        for (const { transition } of states.evaluate(TARGET, index, columnsOf(pack), arrivedUs)) found.push(transition);
         for (const reading of pack) {
           if (reading.metric === 'z') continue;
           const evaluation = evaluateRule(rule, state, reading, { arrivedUs, areaOf: () => undefined });
@@ -82,5 +93,5 @@ test('quiet values that are taken together come to the same as one reading after
     }),
     { numRuns: 200, seed: 26 },
   );
-  assert.ok(together > packs / 20, `only ${together} of ${packs} packs had quiet values`);
+  assert.ok(together > packs / 20, `only ${together} of ${packs} messages began with a range`);
 });

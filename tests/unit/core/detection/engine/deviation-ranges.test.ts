@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { evaluateRule, initialState, type RuleState } from '../../../../../core/detection/engine/evaluate.ts';
-import { passQuietSamples } from '../../../../../core/detection/engine/quiet-samples.ts';
+import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
+import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine/rule-index.ts';
 import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
+import { columnsOf, firstRangeLength } from '../../../../support/reading-columns.ts';
 
 const TARGET: RuleTarget = { device: 'dev-1', zones: [], tags: [] };
 const SECOND_US = 1e6;
@@ -66,11 +67,12 @@ function readingsOf(measured: typeof samples extends fc.Arbitrary<infer Samples>
   });
 }
 
-test('quiet samples that are taken together come to the same as one reading after the other', () => {
+test('samples that are evaluated in ranges give the same result as single readings', () => {
   let [packs, together] = [0, 0];
   fc.assert(
     fc.property(rules, samples, fc.integer({ min: 1, max: 200 }), (rule, measured, perPack) => {
-      const readings = readingsOf(measured);
+      // Ends with a complete sample: an incomplete one waits in `axes` for messages, and in `gathered` for readings.
+      const readings = readingsOf([...measured, { waitMs: 32, values: [0, 0], strength: 0.01, axes: ['x', 'y'] }]);
       const index = new RuleIndex([rule]);
       const states = new RuleStates();
       const found: unknown[] = [];
@@ -81,8 +83,8 @@ test('quiet samples that are taken together come to the same as one reading afte
         const arrivedUs = (pack.at(-1)?.timeUs ?? 0) + SECOND_US;
         const before = expectedState;
         packs += 1;
-        if ((passQuietSamples(rule, before, pack, Infinity)?.readings ?? 0) > 0) together += 1;
-        for (const { transition } of states.evaluate(TARGET, index, pack, arrivedUs)) found.push(transition);
+        if (pack[0]?.metric === 'x' && firstRangeLength(rule, before, pack) > 2) together += 1;
+        for (const { transition } of states.evaluate(TARGET, index, columnsOf(pack), arrivedUs)) found.push(transition);
         for (const reading of pack) {
           const evaluation = evaluateRule(rule, expectedState, reading, { arrivedUs, areaOf: () => undefined });
           expectedState = evaluation.state;
@@ -93,29 +95,9 @@ test('quiet samples that are taken together come to the same as one reading afte
       const kept = states.takeChanged().get('shaking|dev-1') ?? initialState(rule, false);
       assert.deepEqual(JSON.parse(JSON.stringify(kept)), JSON.parse(JSON.stringify(expectedState)));
     }),
-    { numRuns: 80 },
+    { numRuns: 80, seed: 41 },
   );
-  assert.ok(together > packs / 50, `only ${together} of ${packs} packs had quiet samples`);
-});
-
-test('what is ahead of its envelope, or old, is left to be evaluated by itself', () => {
-  const rule = shakingRule({});
-  const [first, ...others] = Array.from({ length: 200 }, (_, index) => {
-    const timeUs = 1e15 + Math.floor(index / 2) * 32_000;
-    return { device: TARGET.device, metric: index % 2 === 0 ? 'x' : 'y', timeUs, value: 0.01 * (index % 3) };
-  });
-  assert.ok(first !== undefined);
-  const states = new RuleStates();
-  states.evaluate(TARGET, new RuleIndex([rule]), [first, ...others.slice(0, 99)], 1e15);
-  const before = states.takeChanged().get('shaking|dev-1');
-  assert.ok(before !== undefined);
-  const next = others.slice(99);
-  const reachedUs = next[9]?.timeUs ?? 0;
-  assert.equal(passQuietSamples(rule, before, next, Infinity)?.readings, 100);
-  assert.equal(passQuietSamples(rule, before, next, reachedUs)?.readings, 10);
-  const age = { isHeld: false, isLate: true, wasOld: false, isOld: false, ageUs: 0 };
-  const aged = next.map((reading, index) => (index === 5 ? { ...reading, age } : reading));
-  assert.equal(passQuietSamples(rule, before, aged, Infinity)?.readings, 4);
+  assert.ok(together > packs / 50, `only ${together} of ${packs} messages began with a range`);
 });
 
 /** Both axes, ten times a second. */
@@ -129,6 +111,22 @@ function measure(fromS: number, untilS: number, amplitude = 0.01, unit = 'm/s'):
     ];
   });
 }
+
+test('a range takes a whole message, at rest and during shaking, and ends only for a transition', () => {
+  const rule = shakingRule({ spike_s: 0, clear_after_s: 60, emits: 'trigger' });
+  const [states, rules] = [new RuleStates(), new RuleIndex([rule])];
+  const send = (readings: readonly NumericReading[]): RuleState => {
+    states.evaluate(TARGET, rules, columnsOf(readings), 0);
+    return states.takeChanged().get('shaking|dev-1') ?? assert.fail('no state');
+  };
+  const quiet = send(measure(0, 4));
+  assert.equal(firstRangeLength(rule, quiet, measure(4, 9)), 100);
+  assert.equal(firstRangeLength(rule, quiet, [...measure(4, 5), ...measure(5, 6, 1)]), 22);
+  const shaking = send(measure(4, 5, 1));
+  assert.equal(shaking.raised, true);
+  assert.equal(firstRangeLength(rule, shaking, measure(5, 10, 1)), 100);
+  assert.equal(firstRangeLength(rule, shaking, [...measure(5, 6, 1), ...measure(6, 7, 5)]), 22);
+});
 
 const only = (name: string, readings: readonly NumericReading[]) => readings.filter(({ metric }) => metric === name);
 const LEVELS = { levels: [{ severity: 'Severe', limit: 20, clear_limit: 10 }] };
@@ -168,7 +166,7 @@ for (const { name, packs, before = {}, after = before } of afterQuiet) {
     for (const [index, pack] of [measure(0, 4), ...packs].entries()) {
       const rule = shakingRule(index === 0 ? before : after);
       assert.ok(rule.kind === 'deviation');
-      states.evaluate(TARGET, new RuleIndex([rule]), pack, 0);
+      states.evaluate(TARGET, new RuleIndex([rule]), columnsOf(pack), 0);
       for (const reading of pack.filter(({ metric }) => rule.scope.metrics.includes(metric))) {
         expected = evaluateRule(rule, expected, reading, { arrivedUs: 0, areaOf: () => undefined }).state;
       }

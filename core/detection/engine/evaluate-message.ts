@@ -1,0 +1,137 @@
+import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
+import { converterBetween } from '../../telemetry/unit-conversion.ts';
+import { DEVIATION_MEASURE } from '../kinds/deviation.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import { alignAxes, needsAlignment } from '../signal/align-axes.ts';
+import { clampNewestTimes } from './clock-correction.ts';
+import { evaluateRecordReading, recordLiveAlerts, type FoundPastAlert } from './evaluate-record.ts';
+import { evaluateRange } from './evaluate.ts';
+import { acceptsAge, type ReadingAge } from './reading-age.ts';
+import { ReadingColumns } from './reading-columns.ts';
+import { POSITION_METRIC, type RuleTransition } from './reading-evaluation.ts';
+import type { RuleRecord } from './rule-state-store.ts';
+import type { EvaluationContext, RuleState } from './state.ts';
+
+export interface CausedTransition {
+  readonly rule: DeviceRule;
+  readonly transition: RuleTransition;
+  /** Rank of the causing reading in its message, by time and then by position. */
+  readonly index: number;
+  /** Ordinal among the transitions of one reading, rule and device. */
+  readonly place: number;
+}
+
+export interface MessageContext extends EvaluationContext {
+  readonly reachedUs: number;
+  /** Returns undefined for a time that is recent enough for every rule. */
+  readonly ageOf: (timeUs: number) => ReadingAge | undefined;
+  readonly skips: SkipRecorder | undefined;
+  /** Receives the past alerts that late readings reveal. */
+  readonly past: FoundPastAlert[];
+}
+
+/**
+ * Evaluates one rule over one message. Live readings are evaluated in ranges; a reading that is late, out of order or
+ * has to be buffered is evaluated on its own. Updates the record's pending axes and late-reading state.
+ */
+export function evaluateMessage(
+  rule: DeviceRule,
+  record: RuleRecord,
+  before: RuleState,
+  message: ReadingColumns,
+  context: MessageContext,
+): { readonly state: RuleState; readonly transitions: readonly CausedTransition[] | undefined } {
+  const { reachedUs, ageOf, skips, past } = context;
+  const isAligned = needsAlignment(rule);
+  let given: ReadingColumns;
+  if (isAligned) {
+    const evaluatedUs =
+      (before.kind === 'deviation' ? before.metrics[DEVIATION_MEASURE]?.newestUs : undefined) ?? -Infinity;
+    const aligned = alignAxes(rule, record.axes, message, { evaluatedUs, reachedUs, ageOf, skips });
+    given = aligned.readings;
+    record.axes = aligned.pending;
+  } else {
+    given = selectReadings(rule, message);
+    record.axes = undefined;
+  }
+  const converted = convertReadings(rule, given);
+  const input = converted && { given, converted };
+  const { length, timesUs, ranks } = given;
+  // Readings from this index on are dated after their envelope.
+  let aheadFrom = length;
+  while (aheadFrom > 0 && (timesUs[aheadFrom - 1] ?? 0) > reachedUs) aheadFrom -= 1;
+
+  let state = before;
+  let beforeAhead: RuleState | undefined;
+  let transitions: CausedTransition[] | undefined;
+  for (let next = 0; next < length;) {
+    if (next === aheadFrom) beforeAhead = state;
+    // Alignment has already dropped the readings that are too old.
+    const age = isAligned ? undefined : ageOf(timesUs[next] ?? 0);
+    if (age !== undefined && !acceptsAge(rule, age)) {
+      skips?.skip(rule.id, 'late', given.metricAt(next));
+      next += 1;
+      continue;
+    }
+    const isLive = input !== undefined && age?.isLate !== true && record.late?.catchUp === undefined;
+    const range = isLive
+      ? evaluateRange(rule, state, input, next, next < aheadFrom ? aheadFrom : length, context)
+      : undefined;
+    const evaluation =
+      range === undefined
+        ? evaluateRecordReading(
+            rule,
+            record,
+            state,
+            age === undefined ? given.at(next) : { ...given.at(next), age },
+            context,
+          )
+        : recordLiveAlerts(rule, record, state, range, past);
+    state = evaluation.state;
+    next = range?.next ?? next + 1;
+    for (const { transition, place } of evaluation.transitions) {
+      (transitions ??= []).push({ rule, transition, index: ranks[next - 1] ?? 0, place });
+    }
+  }
+  if (beforeAhead !== undefined && beforeAhead.kind !== 'absence' && state.kind !== 'absence') {
+    state = clampNewestTimes(state, reachedUs, beforeAhead);
+  }
+  return { state, transitions };
+}
+
+const POSITIONS = [POSITION_METRIC];
+const selected = new ReadingColumns();
+const scaled = new ReadingColumns();
+
+/** The readings of the rule's metrics. Valid until the next call. */
+function selectReadings(rule: DeviceRule, message: ReadingColumns): ReadingColumns {
+  const wanted = rule.kind === 'geofence' ? POSITIONS : rule.scope.metrics;
+  const isWanted = message.metrics.map((metric) => wanted.includes(metric));
+  if (!isWanted.includes(false)) return message;
+  const { length, metricIds, timesUs, values, ranks } = message;
+  selected.reset(message);
+  for (let index = 0; index < length; index += 1) {
+    const id = metricIds[index] ?? 0;
+    if (isWanted[id] === true) selected.push(id, timesUs[index] ?? 0, values[index] ?? 0, ranks[index] ?? 0);
+  }
+  return selected;
+}
+
+/** The readings in the rule's unit, valid until the next call. Undefined if one of them cannot be converted. */
+function convertReadings(rule: DeviceRule, given: ReadingColumns): ReadingColumns | undefined {
+  const to = ruleUnitOf(rule);
+  if (to === undefined) return given;
+  const { length, metricIds, timesUs, values } = given;
+  const converters = given.units.map((unit) => ((unit ?? to) === to ? null : converterBetween(unit ?? to, to)));
+  if (converters.every((converter) => converter === null)) return given;
+  scaled.reset(given);
+  for (let index = 0; index < length; index += 1) {
+    const id = metricIds[index] ?? 0;
+    const converter = converters[id];
+    if (converter === undefined) return undefined;
+    const value = values[index] ?? 0;
+    scaled.push(id, timesUs[index] ?? 0, converter === null ? value : converter.convert(value));
+  }
+  return scaled;
+}

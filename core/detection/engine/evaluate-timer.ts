@@ -1,0 +1,112 @@
+/**
+ * Advances a rule's state without a reading: by a timer, or because the device's clock was set back.
+ */
+import { absenceDueUs, fireAbsenceTimer } from '../kinds/absence.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import { resetOrdering } from './clock-correction.ts';
+import { evaluateReleased, reorderDelayUs } from './evaluate.ts';
+import { flushBuffer, flushDueUs } from './reorder-buffer.ts';
+import {
+  asOnlyTransition,
+  withOrdinal,
+  type ConditionRule,
+  type ConditionRuleState,
+  type EvaluationContext,
+  type RuleEvaluation,
+  type RuleState,
+} from './state.ts';
+import {
+  ARRIVAL_GRACE_US,
+  fireDueTimers,
+  fireRuleTimer,
+  hasTimers,
+  nextRuleTimer,
+  type QuietUntil,
+  type RuleTimer,
+  type TimerRule,
+} from './timers.ts';
+
+/** When the state's next timer is due, Unix microseconds by the server's clock. */
+export function nextDueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
+  if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
+  if (state.kind === 'absence') return undefined;
+  const flushUs = flushDueUs(state, reorderDelayUs(rule));
+  const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : undefined;
+  return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
+}
+
+/** The result of a timer, with the time at which it was due (Unix microseconds by the server's clock). */
+interface TimerEvaluation extends RuleEvaluation {
+  readonly dueUs: number;
+}
+
+/**
+ * Fires the state's next timer.
+ *
+ * @param atUs when the timer was due
+ * @param nowUs time up to which no further reading has arrived
+ */
+export function evaluateTimer(
+  rule: DeviceRule,
+  before: RuleState,
+  device: string,
+  atUs: number,
+  nowUs: number,
+  areaOf: EvaluationContext['areaOf'],
+): TimerEvaluation {
+  if (rule.kind === 'absence') {
+    if (before.kind !== 'absence') return { state: before, transitions: [], dueUs: atUs };
+    const { state, transition } = fireAbsenceTimer(rule, device, before, atUs, nowUs);
+    return { state, transitions: asOnlyTransition(transition), dueUs: transition?.atUs ?? atUs };
+  }
+  if (before.kind === 'absence') return { state: before, transitions: [], dueUs: atUs };
+  const flushUs = flushDueUs(before, reorderDelayUs(rule)) ?? Infinity;
+  if (hasTimers(rule)) {
+    const untilUs = Math.min(nowUs, flushUs);
+    const timer = nextTimerOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + untilUs - countsUs);
+    if (timer !== undefined && timer.dueUs <= flushUs) {
+      const { state, transitions } = fireRuleTimer(rule, device, before, timer.atUs);
+      return { state, transitions: transitions.map(withOrdinal), dueUs: timer.dueUs };
+    }
+  }
+  return { ...evaluateReleased(rule, before, flushBuffer(before, device), { arrivedUs: atUs, areaOf }), dueUs: atUs };
+}
+
+/** Fires the timers that fall due before `untilUs` (device clock), assuming that the last readings still hold. */
+export function fireTimersUntil(
+  rule: ConditionRule,
+  device: string,
+  before: RuleState,
+  untilUs: number,
+): RuleEvaluation {
+  if (before.kind !== rule.kind || !hasTimers(rule)) return { state: before, transitions: [] };
+  const { state, transitions } = fireDueTimers(rule, device, before, untilUs);
+  return { state, transitions: transitions.map(withOrdinal) };
+}
+
+/** Handles a device clock that was set back: flushes the reorder buffer, then resets ordering and durations. */
+export function resetAfterClockStep(
+  rule: DeviceRule,
+  device: string,
+  before: RuleState,
+  atUs: number,
+  context: EvaluationContext,
+): RuleEvaluation {
+  if (before.kind === 'absence' || rule.kind === 'absence') return { state: before, transitions: [] };
+  const { state, transitions } = evaluateReleased(rule, before, flushBuffer(before, device), context);
+  return { state: resetOrdering(state, atUs, context.arrivedUs), transitions };
+}
+
+/** The next timer, unless a buffered reading precedes it. */
+function nextTimerOf(
+  rule: TimerRule,
+  device: string,
+  state: ConditionRuleState,
+  reached?: QuietUntil,
+): RuleTimer | undefined {
+  if (state.unit !== ruleUnitOf(rule)) return undefined;
+  const untilUs = (state.waiting?.[0]?.timeUs ?? Infinity) - ARRIVAL_GRACE_US;
+  const timer = nextRuleTimer(rule, device, state, reached && ((last) => Math.min(reached(last), untilUs)));
+  return timer !== undefined && timer.atUs < untilUs ? timer : undefined;
+}

@@ -1,0 +1,17 @@
+import { ReadingColumns } from '../../core/detection/engine/reading-columns.ts';
+import type { NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
+import type { DeviceRule } from '../../core/detection/rules/rule.ts';
+import type { RuleState } from '../../core/detection/engine/state.ts';
+import { evaluateRange } from '../../core/detection/engine/evaluate.ts';
+
+/** Readings in the form that rules and monitors take. The device defaults to `dev-1`. */
+export function columnsOf(readings: readonly (Omit<NumericReading, 'device'> & { device?: string })[]): ReadingColumns {
+  return new ReadingColumns().load(readings.map((reading) => ({ device: 'dev-1', ...reading })));
+}
+
+/** How many readings from the start of a message one call of `evaluateRange` takes. */
+export function firstRangeLength(rule: DeviceRule, state: RuleState, readings: readonly NumericReading[]): number {
+  const given = columnsOf(readings);
+  const context = { arrivedUs: 0, areaOf: () => undefined };
+  return evaluateRange(rule, state, { given, converted: given }, 0, given.length, context)?.next ?? 0;
+}
