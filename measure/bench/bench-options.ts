@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import type { Bench } from './bench.ts';
 import { collectPlace, namedPlaceSchema, type NamedPlace } from './detection/places.ts';
@@ -13,6 +13,7 @@ export interface BenchOptions {
   readonly place?: readonly NamedPlace[] | undefined;
   readonly only?: string | undefined;
   readonly rows?: number | undefined;
+  readonly seconds?: number | undefined;
 }
 
 const ROWS = ['100000', '1000000', '10000000', '100000000'];
@@ -26,7 +27,17 @@ const flagsSchema = z.object({
   place: z.array(namedPlaceSchema).optional(),
   only: z.string().optional(),
   rows: z.coerce.number().optional(),
+  seconds: z.number().optional(),
 });
+
+/** Requests are signed in advance, so a longer load would take too much memory. */
+const SECONDS = { min: 5, max: 300 };
+
+function parseSeconds(text: string): number {
+  const seconds = Number(text);
+  if (Number.isInteger(seconds) && seconds >= SECONDS.min && seconds <= SECONDS.max) return seconds;
+  throw new InvalidArgumentError(`Give a whole number from ${SECONDS.min} to ${SECONDS.max}.`);
+}
 
 export function parseBenchOptions(argv: readonly string[], benches: readonly Bench[]): BenchOptions {
   const command = new Command('npm run bench --')
@@ -37,7 +48,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     .addOption(
       new Option('--no-durable', 'skip the syncs that no device waits for, to compare CPU costs on a slow disk'),
     )
-    .addOption(new Option('--data <folder>', 'recordings, for detection-real, detection-degraded and detection-live'))
+    .addOption(new Option('--data <folder>', 'folder of recordings, for the benches that replay them'))
     .addOption(new Option('--rules <file>', 'rules for the detection benches (default: deploy/rules/earthquake.json)'))
     .addOption(
       new Option(
@@ -51,6 +62,11 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     )
     .addOption(
       new Option('--rows <count>', 'maximum stored readings for the growth bench (default: 10 million)').choices(ROWS),
+    )
+    .addOption(
+      new Option('--seconds <count>', 'how long the waveforms bench sustains each load (default: 60)').argParser(
+        parseSeconds,
+      ),
     )
     .addHelpText(
       'after',

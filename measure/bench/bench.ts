@@ -20,6 +20,8 @@ export interface BenchContext {
   readonly only?: string | undefined;
   /** Maximum number of stored readings, for the growth bench. */
   readonly rows?: number | undefined;
+  /** How long a load must be sustained, for the waveforms bench. */
+  readonly seconds?: number | undefined;
 }
 
 export interface BenchReport {

@@ -20,6 +20,7 @@ import { persistBench } from './persist/persist-bench.ts';
 import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
 import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
+import { waveformsBench } from './waveforms/waveforms-bench.ts';
 
 export const BENCHES: readonly Bench[] = [
   ingestBench,
@@ -37,6 +38,7 @@ export const BENCHES: readonly Bench[] = [
   fanOutBench,
   unitCostBench,
   pathBench,
+  waveformsBench,
   growthBench,
   consoleBench,
   apiBench,

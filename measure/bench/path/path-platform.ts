@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Pool } from 'pg';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { BenchContext } from '../bench.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
@@ -9,7 +10,7 @@ import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../
 import { openPrivateRedis, type PrivateRedis } from '../private-redis.ts';
 import { startPrivateService } from '../private-service.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import { readProcessTimes, type MachineTimes } from './process-times.ts';
+import { readProcessTimes, type MachineTimes, type ProcessName } from './process-times.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
 
 const RULES = 'deploy/rules/earthquake-dense.json';
@@ -17,7 +18,9 @@ const RULES = 'deploy/rules/earthquake-dense.json';
 /** The full pipeline, from ingest to the database. */
 export interface PathPlatform {
   readonly redis: PrivateRedis;
+  readonly database: Pool;
   readonly ingestPort: number;
+  readonly pids: Readonly<Record<Exclude<ProcessName, 'load'>, number>>;
   /** Cumulative CPU times, in milliseconds. */
   readonly times: () => MachineTimes;
   readonly countStored: () => Promise<number>;
@@ -26,7 +29,7 @@ export interface PathPlatform {
 /** Starts the pipeline, runs `use`, then stops everything. */
 export async function withPathPlatform<T>(
   sensors: readonly PlacedSensor[],
-  { folder, guard, stop, durable }: BenchContext,
+  { folder, guard, stop, durable, rules = RULES }: BenchContext,
   use: (platform: PathPlatform) => Promise<T>,
 ): Promise<T> {
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
@@ -35,7 +38,7 @@ export async function withPathPlatform<T>(
   const database = connectBenchDatabase(stores.databaseUrl);
   try {
     const devices = sensors.map(({ device }) => device);
-    const version = await registerFleet(database, devices, readRules(RULES), stop);
+    const version = await registerFleet(database, devices, readRules(rules), stop);
     await using worker = await startPrivateService({ name: 'worker', stores, folder, guard });
     await worker.untilReady();
     await untilProjected(redis.client, version, stop);
@@ -48,11 +51,16 @@ export async function withPathPlatform<T>(
     };
     return await use({
       redis,
+      database,
+      pids,
       ingestPort: ingest.port,
       times: () => readProcessTimes(pids),
       countStored: async () => {
-        const stored = await database.query<{ rows: string }>('SELECT count(*)::text AS rows FROM readings');
-        return Number(stored.rows[0]?.rows);
+        const stored = await database.query<{ readings: string }>(
+          `SELECT (SELECT count(*) FROM readings)
+             + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM chunks) AS readings`,
+        );
+        return Number(stored.rows[0]?.readings);
       },
     });
   } finally {

@@ -5,13 +5,14 @@ import type { HttpReply } from '../load/reply-reader.ts';
 import { encodeRequest } from '../load/sign-requests.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
 
-export interface SensorEvents {
-  /** Returns the pack body for one second of the run. */
-  readonly contentOf: (sensor: PlacedSensor, second: number) => Buffer;
+type BytesOf = (sensor: PlacedSensor, second: number) => Buffer;
+
+/** For one second of the run, `contentOf` returns the pack body to sign, or `requestOf` a pre-signed request. */
+export type SensorEvents = ({ readonly contentOf: BytesOf } | { readonly requestOf: BytesOf }) & {
   readonly acknowledged: (sensor: PlacedSensor, sentAtMs: number) => void;
   /** The pack will be retried; status 0 is a broken connection. */
   readonly rejected: (status: number) => void;
-}
+};
 
 const ACCEPTED = 202;
 /** Replay detected: an earlier attempt was admitted, but its response was lost. */
@@ -94,7 +95,9 @@ export class LoadSensor {
   #next(): Buffer | 'later' {
     const [second] = this.#waiting;
     if (second === undefined || performance.now() < this.#notBeforeMs) return 'later';
-    this.#inFlight ??= this.#sign(this.#events.contentOf(this.placed, second));
+    const [events, { placed }] = [this.#events, this];
+    this.#inFlight ??=
+      'requestOf' in events ? events.requestOf(placed, second) : this.#sign(events.contentOf(placed, second));
     return this.#inFlight;
   }
 

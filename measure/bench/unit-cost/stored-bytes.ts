@@ -38,7 +38,7 @@ export interface DatabaseBytes {
 }
 
 const GROUPS = {
-  readings: ['readings'],
+  readings: ['readings', 'chunks'],
   rollups: ['readings_minute', 'readings_hour'],
   registry: ['devices', 'device_keys', 'api_keys', 'metrics', 'device_clocks'],
 } as const;

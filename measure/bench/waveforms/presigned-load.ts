@@ -1,0 +1,165 @@
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
+import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
+import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
+import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
+import { encodeRequest } from '../load/sign-requests.ts';
+import type { PlacedSensor } from '../path/sensor-networks.ts';
+import { LoadSensor } from '../path/sensor.ts';
+import { WaveformMessages } from './waveform-messages.ts';
+
+const TICK_MS = 2;
+/** The start is chosen before signing, with this much more time than signing took before. */
+const SIGNING_MARGIN = { factor: 1.2, ms: 100 };
+/** Long enough for a deferred message to be retried several times. */
+const SETTLED_WITHIN_MS = 30_000;
+
+/** Consecutive seconds in each of which the first `sensors` sensors send one message. */
+export interface LoadPhase {
+  readonly sensors: number;
+  readonly seconds: number;
+  /** Whether an earthquake hits every network at the start of this phase. */
+  readonly isShaking?: boolean;
+}
+
+interface Message {
+  readonly sensor: number;
+  /** Milliseconds after the start of the schedule. */
+  readonly dueMs: number;
+  /** Seconds since the earthquake's origin; -1 on quiet ground. */
+  readonly quakeS: number;
+}
+
+interface SignedMessage extends Message {
+  /** The HTTP request up to `records`. A string, because a buffer for each message would cost more to collect. */
+  readonly head: string;
+  readonly records: Buffer;
+}
+
+/**
+ * Open-loop load of accelerometers with a connection each. The generator shares the cores with the platform, so a whole
+ * schedule is signed before it starts.
+ */
+export class PresignedLoad implements Disposable {
+  /** Messages acknowledged so far. */
+  accepted = 0;
+  /** Retried messages by HTTP status; 0 is a broken connection. */
+  readonly retried = new Map<number, number>();
+  readonly #bodies = new WaveformMessages();
+  readonly #sensors: readonly LoadSensor[];
+  readonly #signers: readonly HttpSignatureSigner[];
+  readonly #host: string;
+  readonly #stop: AbortSignal;
+  #schedule: readonly SignedMessage[] = [];
+  #startMs = 0;
+  #next = 0;
+  #signingMs = 0.1;
+
+  constructor(port: number, placed: readonly PlacedSensor[], stop: AbortSignal) {
+    this.#host = `127.0.0.1:${port}`;
+    this.#stop = stop;
+    this.#signers = placed.map(({ device }) => new HttpSignatureSigner(device));
+    const events = {
+      requestOf: (_: PlacedSensor, index: number) => this.#requestOf(index),
+      acknowledged: () => void (this.accepted += 1),
+      rejected: (status: number) => void this.retried.set(status, (this.retried.get(status) ?? 0) + 1),
+    };
+    this.#sensors = placed.map(
+      (sensor, index) => new LoadSensor(sensor, { port, localAddress: localAddressOf(index) }, events),
+    );
+  }
+
+  /** Messages that are due but not acknowledged. */
+  get waiting(): number {
+    return this.#sensors.reduce((sum, sensor) => sum + sensor.waiting, 0);
+  }
+
+  /** Signs the phases, and returns when the first is due. Then call `play` for their seconds, without a pause. */
+  async prepare(phases: readonly LoadPhase[]): Promise<void> {
+    const messages = this.#plan(phases);
+    // The first message holds the samples of the second before it, which must not overlap with an earlier schedule.
+    const earliestMs = this.#startMs + (this.#schedule[this.#next - 1]?.dueMs ?? 0) + 1000;
+    do {
+      const sinceMs = Date.now();
+      const neededMs = SIGNING_MARGIN.factor * this.#signingMs * messages.length + SIGNING_MARGIN.ms;
+      this.#startMs = Math.ceil(Math.max(sinceMs + neededMs, earliestMs));
+      const schedule: SignedMessage[] = [];
+      for (const message of messages) {
+        if (schedule.push(this.#sign(message)) % 1000 !== 0) continue;
+        await nextTurn(undefined, { signal: this.#stop });
+        if (Date.now() > this.#startMs) break;
+      }
+      this.#signingMs = (Date.now() - sinceMs) / schedule.length;
+      this.#schedule = schedule;
+    } while (Date.now() > this.#startMs);
+    this.#next = 0;
+    await delay(this.#startMs - Date.now(), undefined, { signal: this.#stop });
+  }
+
+  /** Sends the messages due before this second of the schedule, each at its time. */
+  async play(untilS: number): Promise<void> {
+    for (let nowMs = 0; nowMs < untilS * 1000;) {
+      await delay(TICK_MS);
+      this.#stop.throwIfAborted();
+      nowMs = Math.min(Date.now() - this.#startMs, untilS * 1000);
+      for (let due = this.#schedule[this.#next]; due !== undefined && due.dueMs < nowMs;) {
+        this.#sensors[due.sensor]?.measure(this.#next);
+        this.#next += 1;
+        due = this.#schedule[this.#next];
+      }
+    }
+  }
+
+  /** Waits until every message that was due is acknowledged. */
+  async settle(): Promise<void> {
+    const deadlineMs = performance.now() + SETTLED_WITHIN_MS;
+    while (this.waiting > 0) {
+      if (performance.now() > deadlineMs) {
+        const statuses = [...this.retried.keys()].join(', ');
+        throw new Error(`${this.waiting} messages are not acknowledged; retried after status ${statuses}`);
+      }
+      await delay(20, undefined, { signal: this.#stop });
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const sensor of this.#sensors) sensor.close();
+  }
+
+  #plan(phases: readonly LoadPhase[]): Message[] {
+    const messages: Message[] = [];
+    let fromS = 0;
+    for (const { sensors, seconds, isShaking = false } of phases) {
+      for (const [sensor, { placed }] of this.#sensors.slice(0, sensors).entries()) {
+        const [wrapS, phaseMs] = [Math.floor(placed.phaseS), Math.floor((placed.phaseS % 1) * 1000)];
+        for (let second = 0; second < seconds; second += 1) {
+          messages.push({ sensor, dueMs: (fromS + second) * 1000 + phaseMs, quakeS: isShaking ? second - wrapS : -1 });
+        }
+      }
+      fromS += seconds;
+    }
+    return messages.sort((a, b) => a.dueMs - b.dueMs);
+  }
+
+  #sign({ sensor, dueMs, quakeS }: Message): SignedMessage {
+    const [signer, device] = [this.#signers[sensor], this.#sensors[sensor]?.placed.device];
+    if (signer === undefined || device === undefined) throw new Error(`there is no sensor ${sensor}`);
+    const atMs = this.#startMs + dueMs;
+    const { prefix, records } = this.#bodies.bodyOf(device.id, sensor, atMs * 1000, quakeS);
+    const createdS = Math.floor(atMs / 1000);
+    const envelope = signer.signContent(join(prefix, records), createdS, firstNonceAfterBoot(createdS) + (atMs % 1000));
+    const head = encodeRequest({ ...envelope, content: Buffer.from(prefix) }, this.#host).toString('latin1');
+    return { sensor, dueMs, quakeS, head, records };
+  }
+
+  #requestOf(index: number): Buffer {
+    const message = this.#schedule[index];
+    if (message === undefined) throw new Error(`the schedule has no message ${index}`);
+    return join(message.head, message.records);
+  }
+}
+
+function join(head: string, rest: Buffer): Buffer {
+  const joined = Buffer.allocUnsafe(head.length + rest.length);
+  rest.copy(joined, joined.write(head, 'latin1'));
+  return joined;
+}

@@ -1,0 +1,151 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
+import { describePendingWork } from '../../chaos/audit/backlog.ts';
+import type { BenchContext } from '../bench.ts';
+import { median } from '../median.ts';
+import type { Lag, LagMonitor } from '../path/lag-watch.ts';
+import type { Bottleneck } from '../path/load-step.ts';
+import type { PathPlatform } from '../path/path-platform.ts';
+import { mapProcesses, PROCESSES, type ProcessTimes } from '../path/process-times.ts';
+import { MAX_NETWORKS, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
+import { readResidentBytes } from '../process-cost.ts';
+import type { LoadPhase, PresignedLoad } from './presigned-load.ts';
+
+export interface LoadContext extends Pick<BenchContext, 'progress' | 'stop'> {
+  readonly platform: PathPlatform;
+  readonly load: PresignedLoad;
+  readonly lags: LagMonitor;
+}
+
+/** Resident bytes by service. */
+export type Memory = Readonly<Record<'ingest' | 'worker' | 'redis', number>>;
+
+export interface HeldLoad {
+  readonly sensors: number;
+  /** Less than planned if the backlog grew too long to go on. */
+  readonly seconds: number;
+  readonly messagesPerS: number;
+  readonly usPerMessage: ProcessTimes;
+  /** CPU cores used by other programs. */
+  readonly coresElsewhere: number;
+  /** Maximum lags. */
+  readonly detectLagS: number;
+  readonly storeLagS: number;
+  /** Median memory in each quarter of the time. */
+  readonly memory: readonly Memory[];
+  /** Undefined if the load was sustained. */
+  readonly behind: Bottleneck | undefined;
+}
+
+export const MAX_SENSORS = MAX_NETWORKS * SITES_PER_NETWORK;
+/** A stage is behind if its backlog, in seconds of load, stays above this for the last `END_MS`. */
+const MAX_BACKLOG_S = { admission: 0.5, detection: 0.5, storing: 1.5 };
+const END_MS = 2000;
+/** A load is given up early at this multiple of the maximum backlog. */
+const HOPELESS = 3;
+/** A probe is overloaded if the pipeline takes longer than `drainS` to finish after its last message. */
+const PROBE = { seconds: 3, drainS: 0.8, growth: 1.5 };
+/** Share of the probed capacity to try first, and of each load that was too high to try next. */
+const BACK_OFF = { first: 0.95, next: 0.85, attempts: 5 };
+const DRAINED_WITHIN_MS = 120_000;
+
+/** Waits until every message that was due is acknowledged, evaluated and stored. */
+export async function drain({ platform, load, stop }: LoadContext): Promise<void> {
+  await load.settle();
+  const deadlineMs = performance.now() + DRAINED_WITHIN_MS;
+  for (;;) {
+    const pending = await describePendingWork(platform.redis.client, DEFAULT_SHARD_COUNT);
+    if (pending === undefined) return;
+    if (performance.now() > deadlineMs) throw new Error(`the pipeline does not drain: ${pending}`);
+    await delay(100, undefined, { signal: stop });
+  }
+}
+
+/** Sends a short load, and returns the seconds from its end until the pipeline has drained. */
+export async function runBriefly(context: LoadContext, phase: LoadPhase): Promise<number> {
+  await context.load.prepare([phase]);
+  await context.load.play(phase.seconds);
+  const endMs = performance.now();
+  await drain(context);
+  return (performance.now() - endMs) / 1000;
+}
+
+/** Raises a short load until it leaves a backlog, and estimates the capacity from the time that takes to clear. */
+export async function probeCapacity(context: LoadContext, firstSensors: number): Promise<number> {
+  let [sensors, capacity] = [firstSensors, 0];
+  for (;;) {
+    // A sensor's first message costs more: its key is imported and its metrics are registered.
+    await runBriefly(context, { sensors, seconds: 1 });
+    const drainS = await runBriefly(context, { sensors, seconds: PROBE.seconds });
+    context.progress(`  ${sensors} sensors for ${PROBE.seconds} s: drained ${drainS.toFixed(1)} s later`);
+    if (drainS > PROBE.drainS) return Math.max(capacity, (sensors * PROBE.seconds) / (PROBE.seconds + drainS / 2));
+    if (sensors === MAX_SENSORS) return sensors;
+    [sensors, capacity] = [Math.min(MAX_SENSORS, wholeNetworks(sensors * PROBE.growth)), sensors];
+  }
+}
+
+/**
+ * Lowers the load from the probed capacity until it is sustained. The caller plays the `following` phases at once.
+ * If no load is sustained, the result is the last attempt.
+ */
+export async function findSustainedLoad(
+  context: LoadContext,
+  { capacity, seconds }: { readonly capacity: number; readonly seconds: number },
+  following: (sensors: number) => readonly LoadPhase[] = () => [],
+): Promise<HeldLoad> {
+  let sensors = wholeNetworks(capacity * BACK_OFF.first);
+  for (let attempt = 1; ; attempt += 1) {
+    await context.load.prepare([{ sensors, seconds }, ...following(sensors)]);
+    const held = await hold(context, sensors, seconds);
+    const lags = `detection ${held.detectLagS.toFixed(2)} s and storing ${held.storeLagS.toFixed(1)} s behind at most`;
+    const verdict = held.behind === undefined ? 'sustained' : `too much for ${held.behind}`;
+    context.progress(`  ${sensors} sensors for ${held.seconds} s: ${lags}; ${verdict}`);
+    if (held.behind === undefined || attempt === BACK_OFF.attempts) return held;
+    await drain(context);
+    sensors = wholeNetworks(sensors * BACK_OFF.next);
+  }
+}
+
+export function wholeNetworks(sensors: number): number {
+  return Math.max(1, Math.floor(sensors / SITES_PER_NETWORK)) * SITES_PER_NETWORK;
+}
+
+async function hold({ platform, load, lags }: LoadContext, sensors: number, seconds: number): Promise<HeldLoad> {
+  const [sinceMs, before, accepted] = [performance.now(), platform.times(), load.accepted];
+  const findBehind = (tolerance: number): Bottleneck | undefined => {
+    const end = lags.since(performance.now() - END_MS);
+    const minOf = (lagOf: (lag: Lag) => number): number => Math.min(...end.map(lagOf));
+    if (load.waiting / sensors > tolerance * MAX_BACKLOG_S.admission) return 'admission';
+    if (minOf(({ detectS }) => detectS) > tolerance * MAX_BACKLOG_S.detection) return 'detection';
+    return minOf(({ storeS }) => storeS) > tolerance * MAX_BACKLOG_S.storing ? 'storing' : undefined;
+  };
+  const memory: Memory[] = [];
+  let behind: Bottleneck | undefined;
+  while (memory.length < seconds && behind === undefined) {
+    await load.play(memory.length + 1);
+    memory.push(mapServices((name) => readResidentBytes(platform.pids[name])));
+    behind = findBehind(memory.length === seconds ? 1 : HOPELESS);
+  }
+  const [tookMs, after, messages] = [performance.now() - sinceMs, platform.times(), load.accepted - accepted];
+  const usedMs = mapProcesses((name) => after.byProcess[name] - before.byProcess[name]);
+  const ownMs = PROCESSES.reduce((sum, name) => sum + usedMs[name], 0);
+  const seen = lags.since(sinceMs);
+  return {
+    sensors,
+    seconds: memory.length,
+    messagesPerS: (messages * 1000) / tookMs,
+    usPerMessage: mapProcesses((name) => (usedMs[name] * 1000) / messages),
+    coresElsewhere: Math.max(0, after.all - before.all - ownMs) / tookMs,
+    detectLagS: Math.max(0, ...seen.map(({ detectS }) => detectS)),
+    storeLagS: Math.max(0, ...seen.map(({ storeS }) => storeS)),
+    memory: [0, 1, 2, 3].map((quarter) => {
+      const part = memory.slice((quarter * memory.length) / 4, Math.ceil(((quarter + 1) * memory.length) / 4));
+      return mapServices((name) => median(part.map((sample) => sample[name])));
+    }),
+    behind,
+  };
+}
+
+function mapServices(compute: (name: keyof Memory) => number): Memory {
+  return { ingest: compute('ingest'), worker: compute('worker'), redis: compute('redis') };
+}

@@ -1,0 +1,125 @@
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { readNetworkFolder } from '../detection/network-folder.ts';
+import { SHIPPED_RULES } from '../detection/replay-recording.ts';
+import { LagMonitor } from '../path/lag-watch.ts';
+import { withPathPlatform } from '../path/path-platform.ts';
+import { MAX_NETWORKS, placeSensors, type PlacedSensor } from '../path/sensor-networks.ts';
+import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
+import { measureAllShaking, planShaking } from './all-shaking.ts';
+import { measureHistoryCost } from './history-cost.ts';
+import { PresignedLoad } from './presigned-load.ts';
+import { measureRecordedSize } from './recorded-size.ts';
+import { measureRuleCost } from './rule-cost.ts';
+import { drain, findSustainedLoad, probeCapacity, runBriefly, type LoadContext } from './sustained-load.ts';
+import { SAMPLES_PER_MESSAGE } from './waveform-messages.ts';
+import { reportWaveforms, type StoredSamples } from './waveforms-report.ts';
+
+const DEFAULT_SECONDS = 60;
+/** Allows for JIT compilation. */
+const WARM_UP = { sensors: 100, seconds: 3 };
+const FIRST_PROBE_SENSORS = { rows: 200, chunks: 600 };
+const HISTORY_SENSORS = 10;
+/** Ingest reads the switch once a second. */
+const SWITCH_MS = { poll: 1200, deadline: 10_000 };
+
+async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
+  const { progress, data, seconds = DEFAULT_SECONDS } = context;
+  const recordings = data === undefined ? undefined : readNetworkFolder(findOpenEew(data)).quakes;
+  const sensors = placeSensors(MAX_NETWORKS);
+  progress('cost of the rules for a quiet and a shaking message');
+  const ruleCost = measureRuleCost();
+  progress(`registering ${sensors.length} accelerometers`);
+
+  const measured = await withLoad(sensors, context, async (parts) => {
+    const { database } = parts.platform;
+    progress('chunks on');
+    await switchChunks(parts, true);
+    await runBriefly(parts, WARM_UP);
+    const capacity = await probeCapacity(parts, FIRST_PROBE_SENSORS.chunks);
+    const chunks = await findSustainedLoad(parts, { capacity, seconds }, (count) => planShaking(count, seconds));
+    const endUs = Date.now() * 1000;
+    const shaking = chunks.behind === undefined ? await measureAllShaking(parts, chunks) : undefined;
+    const chunkStorage = await measureStorage(parts, 0);
+
+    progress('reading a minute out of a short and a long history');
+    const devices = sensors.slice(0, HISTORY_SENSORS).map(({ device }) => device.id);
+    const period = { fromUs: endUs - (chunks.seconds - 1) * 1e6, seconds: chunks.seconds - 2 };
+    const history = shaking && (await measureHistoryCost(database, devices, period));
+    await database.query('TRUNCATE readings, chunks');
+
+    progress('chunks off');
+    const acceptedBefore = parts.load.accepted;
+    await switchChunks(parts, false);
+    await runBriefly(parts, WARM_UP);
+    const rows = await findSustainedLoad(parts, {
+      capacity: await probeCapacity(parts, FIRST_PROBE_SENSORS.rows),
+      seconds,
+    });
+    const rowStorage = await measureStorage(parts, acceptedBefore);
+    await database.query('TRUNCATE readings, chunks');
+
+    if (recordings !== undefined) progress('storing the recordings');
+    const recordedBytesPerSample = recordings && (await measureRecordedSize(parts, recordings, sensors));
+    const { retried } = parts.load;
+    return { chunks, shaking, chunkStorage, history, rows, rowStorage, recordedBytesPerSample, retried };
+  });
+  return reportWaveforms({ ...measured, ruleCost, durable: context.durable === true });
+}
+
+/** Accepts the folder of the recordings, or one that has it as `openeew`. */
+function findOpenEew(data: string): string {
+  return existsSync(join(data, 'openeew')) ? join(data, 'openeew') : data;
+}
+
+async function withLoad<T>(
+  sensors: readonly PlacedSensor[],
+  context: BenchContext,
+  use: (parts: LoadContext) => Promise<T>,
+): Promise<T> {
+  const { progress, stop, rules = SHIPPED_RULES } = context;
+  const folder = join(context.folder, 'waveforms');
+  await mkdir(folder);
+  return await withPathPlatform(sensors, { ...context, folder, rules }, async (platform) => {
+    using load = new PresignedLoad(platform.ingestPort, sensors, stop);
+    const lags = new LagMonitor(platform.redis.client);
+    const ended = new AbortController();
+    const monitoring = lags.run(ended.signal);
+    try {
+      return await use({ platform, load, lags, progress, stop });
+    } finally {
+      ended.abort();
+      await monitoring;
+    }
+  });
+}
+
+async function switchChunks({ platform, stop }: LoadContext, enabled: boolean): Promise<void> {
+  await platform.database.query('UPDATE chunk_storage SET enabled = $1', [enabled]);
+  const deadlineMs = performance.now() + SWITCH_MS.deadline;
+  while ((await platform.redis.client.exists(redisKeys.chunksEnabled)) !== Number(enabled)) {
+    if (performance.now() > deadlineMs) throw new Error('the worker does not pass the chunk setting on to ingest');
+    await delay(100, undefined, { signal: stop });
+  }
+  await delay(SWITCH_MS.poll, undefined, { signal: stop });
+}
+
+/** @param acceptedBefore messages acknowledged before the tables were last emptied */
+async function measureStorage(parts: LoadContext, acceptedBefore: number): Promise<StoredSamples> {
+  await drain(parts);
+  return {
+    acknowledged: (parts.load.accepted - acceptedBefore) * SAMPLES_PER_MESSAGE,
+    stored: await parts.platform.countStored(),
+    bytes: (await readDatabaseBytes(parts.platform.database)).readings,
+  };
+}
+
+export const waveformsBench: Bench = {
+  name: 'waveforms',
+  description: 'throughput, storage size and detection lag of 100 Hz accelerometers, with chunks on and off',
+  run: runWaveformsBench,
+};

@@ -1,0 +1,126 @@
+import type { BenchReport } from '../bench.ts';
+import { formatCpuCost } from '../cost-by-part.ts';
+import type { AllShaking } from './all-shaking.ts';
+import type { HistoryCost } from './history-cost.ts';
+import type { RuleCost } from './rule-cost.ts';
+import type { HeldLoad, Memory } from './sustained-load.ts';
+import { SAMPLES_PER_MESSAGE } from './waveform-messages.ts';
+
+export interface StoredSamples {
+  readonly acknowledged: number;
+  readonly stored: number;
+  /** Tables and indexes. */
+  readonly bytes: number;
+}
+
+export interface MeasuredWaveforms {
+  readonly chunks: HeldLoad;
+  readonly chunkStorage: StoredSamples;
+  readonly rows: HeldLoad;
+  readonly rowStorage: StoredSamples;
+  /** Undefined if no load was sustained. */
+  readonly shaking: AllShaking | undefined;
+  readonly history: HistoryCost | undefined;
+  /** Undefined without recordings. */
+  readonly recordedBytesPerSample: number | undefined;
+  readonly ruleCost: RuleCost;
+  /** Retried messages by HTTP status; 0 is a broken connection. */
+  readonly retried: ReadonlyMap<number, number>;
+  readonly durable: boolean;
+}
+
+const MIN_RATIO_TO_ROWS = 4;
+const MAXIMA = [
+  ['bytes_per_sample', 1.8],
+  ['bytes_per_sample_recorded', 3.2],
+  ['shaking_cost_ratio', 3],
+  ['all_shaking_detect_lag_s', 0.5],
+  ['memory_growth_ratio', 1.1],
+  ['history_read_ratio', 1.5],
+  ['lost', 0],
+] as const;
+/** Status with which ingest sheds load while the capacity is probed. */
+const OVERLOADED_STATUS = 503;
+
+export function reportWaveforms(measured: MeasuredWaveforms): BenchReport {
+  const fields = fieldsOf(measured);
+  const { chunks, rows, shaking, retried } = measured;
+  return {
+    fields,
+    lines: [
+      `${fields.samples_per_s} samples/s in ${fields.messages_per_s} messages/s for ${fields.seconds} s: ${fields.ratio_to_rows} times the ${fields.rows_messages_per_s} messages/s with chunks off`,
+      `bytes per sample with index: ${fields.bytes_per_sample}; ${fields.rows_bytes_per_sample} with chunks off; ${fields.bytes_per_sample_recorded ?? 'not measured'} for the recordings (--data)`,
+      `CPU µs per message: ${formatCpuCost(fields.cpu_us_per_message)}`,
+      `the same with chunks off: ${formatCpuCost(fields.rows_cpu_us_per_message)}`,
+      `rules take ${fields.rule_us_per_message.quiet} µs for a quiet message, and ${fields.shaking_cost_ratio} times that for a shaking one`,
+      `${fields.all_shaking_sensors ?? '-'} sensors shaking at once: detection ${fields.all_shaking_detect_lag_s ?? '-'} s behind at most`,
+      `memory in MB: ${formatCpuCost(fields.memory_mb)}; ${fields.memory_growth_ratio} times as much as a quarter of the time before`,
+      `reading a minute takes ${fields.history_read_ms ?? '-'} ms, and ${fields.history_read_ratio ?? '-'} times that with ten times the history`,
+      `${fields.lost} samples lost; other programs used ${fields.cores_elsewhere} cores with chunks on, ${fields.rows_cores_elsewhere} with chunks off`,
+    ],
+    problems: [
+      ...(chunks.behind === undefined ? [] : [`with chunks on, ${chunks.behind} sustained none of the loads`]),
+      ...(rows.behind === undefined ? [] : [`with chunks off, ${rows.behind} sustained none of the loads`]),
+      ...(fields.ratio_to_rows >= MIN_RATIO_TO_ROWS
+        ? []
+        : [`ratio_to_rows is ${fields.ratio_to_rows}, below ${MIN_RATIO_TO_ROWS}`]),
+      ...MAXIMA.flatMap(([name, maximum]) =>
+        (fields[name] ?? 0) <= maximum ? [] : [`${name} is ${fields[name]}, above ${maximum}`],
+      ),
+      ...(shaking?.triggered === shaking?.sensors
+        ? []
+        : [`${shaking?.triggered} of ${shaking?.sensors} shaking sensors triggered`]),
+      ...[...retried]
+        .filter(([status]) => status !== OVERLOADED_STATUS)
+        .map(([status, count]) => `${count} messages got ${status === 0 ? 'a broken connection' : `status ${status}`}`),
+    ],
+  };
+}
+
+function fieldsOf(measured: MeasuredWaveforms) {
+  const { chunks, chunkStorage, rows, rowStorage, shaking, history, ruleCost, recordedBytesPerSample } = measured;
+  const [earlier, last] = chunks.memory.slice(-2);
+  // Redis is left out: it keeps stored messages for 30 s, so it grows for half of the run by design.
+  const servicesBytes = (memory: Memory | undefined): number => (memory?.ingest ?? NaN) + (memory?.worker ?? NaN);
+  return {
+    bytes_per_sample: round(chunkStorage.bytes / chunkStorage.stored, 2),
+    bytes_per_sample_recorded: recordedBytesPerSample === undefined ? null : round(recordedBytesPerSample, 2),
+    ratio_to_rows: round(chunks.messagesPerS / rows.messagesPerS, 2),
+    samples_per_s: Math.round(chunks.messagesPerS * SAMPLES_PER_MESSAGE),
+    messages_per_s: Math.round(chunks.messagesPerS),
+    shaking_cost_ratio: round(ruleCost.ratio, 2),
+    all_shaking_detect_lag_s: shaking === undefined ? null : round(shaking.detectLagS, 2),
+    // A sample stored twice counts too.
+    lost: [chunkStorage, rowStorage].reduce(
+      (sum, { acknowledged, stored }) => sum + Math.abs(acknowledged - stored),
+      0,
+    ),
+    seconds: chunks.seconds,
+    durable: measured.durable,
+    detect_lag_s: round(chunks.detectLagS, 2),
+    store_lag_s: round(chunks.storeLagS, 2),
+    all_shaking_sensors: shaking?.sensors ?? null,
+    rule_us_per_message: { quiet: Math.round(ruleCost.quietUs), shaking: Math.round(ruleCost.shakingUs) },
+    memory_mb: Object.fromEntries(Object.entries(last ?? {}).map(([name, bytes]) => [name, Math.round(bytes / 1e6)])),
+    memory_growth_ratio: round(servicesBytes(last) / servicesBytes(earlier), 2),
+    history_read_ms: history === undefined ? null : round(history.shortMs, 1),
+    history_read_ratio: history === undefined ? null : round(history.longMs / history.shortMs, 2),
+    cpu_us_per_message: cpuCostOf(chunks),
+    cores_elsewhere: round(chunks.coresElsewhere, 2),
+    rows_bytes_per_sample: Math.round(rowStorage.bytes / rowStorage.stored),
+    rows_samples_per_s: Math.round(rows.messagesPerS * SAMPLES_PER_MESSAGE),
+    rows_messages_per_s: Math.round(rows.messagesPerS),
+    rows_cpu_us_per_message: cpuCostOf(rows),
+    rows_cores_elsewhere: round(rows.coresElsewhere, 2),
+  };
+}
+
+function cpuCostOf({ usPerMessage: { load, ...services } }: HeldLoad): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries({ ...services, generator: load }).map(([name, us]) => [name, Math.round(us)]),
+  );
+}
+
+function round(value: number, digits: number): number {
+  return Number(value.toFixed(digits));
+}
