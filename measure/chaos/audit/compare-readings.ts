@@ -12,18 +12,20 @@ export interface ReadingAuditResult {
   readonly oldestLostUs: number | null;
   /** Total mismatch between rollup counts and stored readings, over the entire database. */
   readonly duplicated: number;
+  /** Rows of the table `chunks`, over the entire database. */
+  readonly chunks: number;
 }
 
 const BATCH_SIZE = 20_000;
 
 const COMPARE = `
-  SELECT count(*)::int AS acknowledged, count(stored.time)::int AS stored,
+  SELECT (SELECT count(*)::int FROM chunks) AS chunks, count(*)::int AS acknowledged, count(stored.time)::int AS stored,
          count(*) FILTER (WHERE stored.time IS NULL)::int AS lost,
          count(*) FILTER (WHERE stored.value IS DISTINCT FROM acknowledged.value AND stored.time IS NOT NULL)::int AS altered,
          (extract(epoch FROM min(acknowledged.time) FILTER (WHERE stored.time IS NULL)) * 1000000)::float8 AS "oldestLostUs"
     FROM acknowledged
     LEFT JOIN (SELECT device_id AS device, metrics.name AS metric, readings.time, readings.value
-                 FROM readings JOIN metrics USING (device_id, metric_id)) AS stored
+                 FROM all_readings AS readings JOIN metrics USING (device_id, metric_id)) AS stored
       ON stored.device = acknowledged.device AND stored.metric = acknowledged.metric AND stored.time = acknowledged.time`;
 
 /** Checks both rollups, so an error that affects both counts twice. */
@@ -34,7 +36,7 @@ const MISCOUNTED = ['minute', 'hour']
     FROM readings_${unit} AS rolled
     FULL JOIN (SELECT device_id, metric_id, date_bin('1 ${unit}', time, timestamptz 'epoch') AS time,
                       count(*) AS readings
-                 FROM readings GROUP BY 1, 2, 3) AS counted
+                 FROM all_readings GROUP BY 1, 2, 3) AS counted
       USING (device_id, metric_id, time)`,
   )
   .join(' UNION ALL ');

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import { MIN_CHUNK_SAMPLES } from '../../../core/telemetry/chunk/chunk.ts';
 import { DeviceClock } from '../../../firmware-sim/device/device-clock.ts';
 import { Outbox } from '../../../firmware-sim/device/outbox.ts';
 import { createSigner } from '../../../firmware-sim/envelope/create-signer.ts';
@@ -22,7 +23,8 @@ const LARGE_DEVICES = 8;
 const LARGE_READINGS = 300;
 const PACKS_PER_S = 160;
 const PROBES_PER_S = 8;
-const SAMPLES = 2;
+/** Samples per pack. Each pack picks one at random, so that every device has both rows and chunks. */
+const SAMPLES = { rows: 2, chunk: MIN_CHUNK_SAMPLES };
 /** Tolerance for a correct clock: one set from a server response is off by the response's latency. */
 const CLOCK_TOLERANCE_US = 30e6;
 const PROBE_METRICS = [PROBE_METRIC];
@@ -212,7 +214,8 @@ export class ChaosLoad implements Disposable {
   }
 
   #measure({ id, clock }: LoadDevice): Pack {
-    const timesUs = Array.from({ length: SAMPLES }, () => this.#timeUs(clock));
+    const length = Math.random() < 0.5 ? SAMPLES.rows : SAMPLES.chunk;
+    const timesUs = Array.from({ length }, () => this.#timeUs(clock));
     return {
       deviceId: id,
       unit: ACCELERATION_UNIT,
