@@ -14,6 +14,7 @@ export interface BenchOptions {
   readonly only?: string | undefined;
   readonly rows?: number | undefined;
   readonly seconds?: number | undefined;
+  readonly release?: string | undefined;
 }
 
 const ROWS = ['100000', '1000000', '10000000', '100000000'];
@@ -28,6 +29,7 @@ const flagsSchema = z.object({
   only: z.string().optional(),
   rows: z.coerce.number().optional(),
   seconds: z.number().optional(),
+  release: z.string().optional(),
 });
 
 /** Requests are signed in advance, so a longer load would take too much memory. */
@@ -67,6 +69,9 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
       new Option('--seconds <count>', 'how long the waveforms bench sustains each load (default: 60)').argParser(
         parseSeconds,
       ),
+    )
+    .addOption(
+      new Option('--release <folder>', 'a built checkout of an earlier release, for waveforms to compare with'),
     )
     .addHelpText(
       'after',

@@ -22,6 +22,8 @@ export interface BenchContext {
   readonly rows?: number | undefined;
   /** How long a load must be sustained, for the waveforms bench. */
   readonly seconds?: number | undefined;
+  /** A built checkout of an earlier release, whose throughput the waveforms bench compares with. */
+  readonly release?: string | undefined;
 }
 
 export interface BenchReport {

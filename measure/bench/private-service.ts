@@ -19,6 +19,9 @@ export interface PrivateServiceOptions {
   readonly folder: string;
   readonly guard: ProcessGuard;
   readonly port?: number | undefined;
+  /** Compiled tree to run from instead of this build's. */
+  readonly tree?: string | undefined;
+  /** Extra environment variables. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
@@ -26,11 +29,12 @@ export interface PrivateServiceOptions {
  * Starts a compiled service as a child process. It inherits its settings from the environment, except for addresses.
  */
 export async function startPrivateService(options: PrivateServiceOptions): Promise<PrivateService> {
-  const { name, stores, folder, guard, port, settings = {} } = options;
+  const { name, stores, folder, guard, port, tree, settings = {} } = options;
   const { settingsPrefix } = SERVICES[name];
   const { running, adminPort, untilReady } = await startService(
     {
       service: name,
+      ...(tree !== undefined && { tree }),
       adminPort: await findFreePort(),
       env: {
         ...serviceEnvironment(name, process.env, stores),

@@ -29,7 +29,7 @@ await runMain(async () => {
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   await flushDiskCache();
   try {
-    const { data, rules, baseline, place: places, only, rows, seconds, durable } = options;
+    const { data, rules, baseline, place: places, only, rows, seconds, release, durable } = options;
     const context = {
       guard,
       folder: folder.path,
@@ -42,6 +42,7 @@ await runMain(async () => {
       only,
       rows,
       seconds,
+      release,
       durable,
     };
     const { fields, lines, problems } = await bench.run(context);

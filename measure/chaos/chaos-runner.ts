@@ -142,10 +142,13 @@ export class ChaosRunner implements AsyncDisposable {
   /** Audits everything acknowledged during the entire run; returns the problems found. */
   async finish(): Promise<readonly string[]> {
     const { stack, load } = this;
-    const { lost, altered, duplicated } = await auditReadings(stack.databaseUrl, load.ledger.all);
+    const { lost, altered, duplicated, chunks } = await auditReadings(stack.databaseUrl, load.ledger.all);
     const { missed } = await auditAlerts(stack.databaseUrl, load.ledger.all);
     const found = { lost, altered, duplicated, 'alerts missed': missed };
-    return Object.entries(found).flatMap(([what, count]) => (count > 0 ? [`${count} ${what} in the end`] : []));
+    return [
+      ...Object.entries(found).flatMap(([what, count]) => (count > 0 ? [`${count} ${what} in the end`] : [])),
+      ...(chunks === 0 ? ['no readings were stored as chunks, so the faults did not test them'] : []),
+    ];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -19,12 +19,12 @@ export async function startPrivateIngest(
   redisUrl: string,
   folder: string,
   guard: ProcessGuard,
-  mqttUrl?: string,
+  { mqttUrl, tree }: { readonly mqttUrl?: string; readonly tree?: string | undefined } = {},
 ): Promise<PrivateIngest> {
   const port = await findFreePort();
   const broker = mqttUrl === undefined ? undefined : { url: mqttUrl };
   const stores = { redisUrl, databaseUrl: '', broker };
-  const ingest = await startPrivateService({ name: 'ingest', stores, folder, guard, port });
+  const ingest = await startPrivateService({ name: 'ingest', stores, folder, guard, port, tree });
   try {
     await ingest.untilReady();
   } catch (error) {

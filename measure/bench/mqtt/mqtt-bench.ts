@@ -91,7 +91,7 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
       await broker.process.stop(STOP_DEADLINE_MS);
     },
   };
-  await using ingest = await startPrivateIngest(redis.url, own, guard, broker.url);
+  await using ingest = await startPrivateIngest(redis.url, own, guard, { mqttUrl: broker.url });
   const seconds = (WARM_UP_MS + WINDOW_MS) / 1000;
   const pids = { ingest: ingest.pid, redis: await readRedisInfo(redis.client, 'process_id') };
 

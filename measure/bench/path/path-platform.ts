@@ -29,7 +29,7 @@ export interface PathPlatform {
 /** Starts the pipeline, runs `use`, then stops everything. */
 export async function withPathPlatform<T>(
   sensors: readonly PlacedSensor[],
-  { folder, guard, stop, durable, rules = RULES }: BenchContext,
+  { folder, guard, stop, durable, rules = RULES, tree }: BenchContext & { readonly tree?: string | undefined },
   use: (platform: PathPlatform) => Promise<T>,
 ): Promise<T> {
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
@@ -39,10 +39,10 @@ export async function withPathPlatform<T>(
   try {
     const devices = sensors.map(({ device }) => device);
     const version = await registerFleet(database, devices, readRules(rules), stop);
-    await using worker = await startPrivateService({ name: 'worker', stores, folder, guard });
+    await using worker = await startPrivateService({ name: 'worker', stores, folder, guard, tree });
     await worker.untilReady();
     await untilProjected(redis.client, version, stop);
-    await using ingest = await startPrivateIngest(redis.url, folder, guard);
+    await using ingest = await startPrivateIngest(redis.url, folder, guard, { tree });
     const pids = {
       ingest: ingest.pid,
       worker: worker.pid,

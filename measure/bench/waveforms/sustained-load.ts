@@ -3,7 +3,7 @@ import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { describePendingWork } from '../../chaos/audit/backlog.ts';
 import type { BenchContext } from '../bench.ts';
 import { median } from '../median.ts';
-import type { Lag, LagMonitor } from '../path/lag-watch.ts';
+import type { LagSample, LagMonitor } from '../path/lag-monitor.ts';
 import type { Bottleneck } from '../path/load-step.ts';
 import type { PathPlatform } from '../path/path-platform.ts';
 import { mapProcesses, PROCESSES, type ProcessTimes } from '../path/process-times.ts';
@@ -114,7 +114,7 @@ async function hold({ platform, load, lags }: LoadContext, sensors: number, seco
   const [sinceMs, before, accepted] = [performance.now(), platform.times(), load.accepted];
   const findBehind = (tolerance: number): Bottleneck | undefined => {
     const end = lags.since(performance.now() - END_MS);
-    const minOf = (lagOf: (lag: Lag) => number): number => Math.min(...end.map(lagOf));
+    const minOf = (lagOf: (lag: LagSample) => number): number => Math.min(...end.map(lagOf));
     if (load.waiting / sensors > tolerance * MAX_BACKLOG_S.admission) return 'admission';
     if (minOf(({ detectS }) => detectS) > tolerance * MAX_BACKLOG_S.detection) return 'detection';
     return minOf(({ storeS }) => storeS) > tolerance * MAX_BACKLOG_S.storing ? 'storing' : undefined;

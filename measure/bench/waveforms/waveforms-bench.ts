@@ -1,12 +1,14 @@
 import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdtemp } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { SERVICES } from '../../../contracts/services.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { readNetworkFolder } from '../detection/network-folder.ts';
 import { SHIPPED_RULES } from '../detection/replay-recording.ts';
-import { LagMonitor } from '../path/lag-watch.ts';
+import { LagMonitor } from '../path/lag-monitor.ts';
 import { withPathPlatform } from '../path/path-platform.ts';
 import { MAX_NETWORKS, placeSensors, type PlacedSensor } from '../path/sensor-networks.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
@@ -15,7 +17,14 @@ import { measureHistoryCost } from './history-cost.ts';
 import { PresignedLoad } from './presigned-load.ts';
 import { measureRecordedSize } from './recorded-size.ts';
 import { measureRuleCost } from './rule-cost.ts';
-import { drain, findSustainedLoad, probeCapacity, runBriefly, type LoadContext } from './sustained-load.ts';
+import {
+  drain,
+  findSustainedLoad,
+  probeCapacity,
+  runBriefly,
+  type HeldLoad,
+  type LoadContext,
+} from './sustained-load.ts';
 import { SAMPLES_PER_MESSAGE } from './waveform-messages.ts';
 import { reportWaveforms, type StoredSamples } from './waveforms-report.ts';
 
@@ -28,8 +37,9 @@ const HISTORY_SENSORS = 10;
 const SWITCH_MS = { poll: 1200, deadline: 10_000 };
 
 async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
-  const { progress, data, seconds = DEFAULT_SECONDS } = context;
+  const { progress, data, release, seconds = DEFAULT_SECONDS } = context;
   const recordings = data === undefined ? undefined : readNetworkFolder(findOpenEew(data)).quakes;
+  const tree = release === undefined ? undefined : findCompiledTree(release);
   const sensors = placeSensors(MAX_NETWORKS);
   progress('cost of the rules for a quiet and a shaking message');
   const ruleCost = measureRuleCost();
@@ -55,11 +65,7 @@ async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
     progress('chunks off');
     const acceptedBefore = parts.load.accepted;
     await switchChunks(parts, false);
-    await runBriefly(parts, WARM_UP);
-    const rows = await findSustainedLoad(parts, {
-      capacity: await probeCapacity(parts, FIRST_PROBE_SENSORS.rows),
-      seconds,
-    });
+    const rows = await sustainRows(parts, seconds);
     const rowStorage = await measureStorage(parts, acceptedBefore);
     await database.query('TRUNCATE readings, chunks');
 
@@ -68,7 +74,26 @@ async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
     const { retried } = parts.load;
     return { chunks, shaking, chunkStorage, history, rows, rowStorage, recordedBytesPerSample, retried };
   });
-  return reportWaveforms({ ...measured, ruleCost, durable: context.durable === true });
+  if (tree !== undefined) progress(`the release in ${release}`);
+  const earlier =
+    tree === undefined
+      ? undefined
+      : await withLoad(sensors, { ...context, tree }, (parts) => sustainRows(parts, seconds));
+  return reportWaveforms({ ...measured, release: earlier, ruleCost, durable: context.durable === true });
+}
+
+async function sustainRows(parts: LoadContext, seconds: number): Promise<HeldLoad> {
+  await runBriefly(parts, WARM_UP);
+  return await findSustainedLoad(parts, { capacity: await probeCapacity(parts, FIRST_PROBE_SENSORS.rows), seconds });
+}
+
+function findCompiledTree(checkout: string): string {
+  const { program } = SERVICES.worker;
+  const tree = [resolve(checkout, 'dist/bundles'), resolve(checkout, 'dist')].find((each) =>
+    existsSync(join(each, program)),
+  );
+  if (tree === undefined) throw new CommandFailure(`${checkout} has no dist/${program}. Run "npm run build" there.`);
+  return tree;
 }
 
 /** Accepts the folder of the recordings, or one that has it as `openeew`. */
@@ -78,12 +103,11 @@ function findOpenEew(data: string): string {
 
 async function withLoad<T>(
   sensors: readonly PlacedSensor[],
-  context: BenchContext,
+  context: BenchContext & { readonly tree?: string },
   use: (parts: LoadContext) => Promise<T>,
 ): Promise<T> {
   const { progress, stop, rules = SHIPPED_RULES } = context;
-  const folder = join(context.folder, 'waveforms');
-  await mkdir(folder);
+  const folder = await mkdtemp(join(context.folder, 'waveforms-'));
   return await withPathPlatform(sensors, { ...context, folder, rules }, async (platform) => {
     using load = new PresignedLoad(platform.ingestPort, sensors, stop);
     const lags = new LagMonitor(platform.redis.client);

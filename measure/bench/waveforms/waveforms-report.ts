@@ -18,6 +18,8 @@ export interface MeasuredWaveforms {
   readonly chunkStorage: StoredSamples;
   readonly rows: HeldLoad;
   readonly rowStorage: StoredSamples;
+  /** The same load on an earlier release, if one was given. */
+  readonly release: HeldLoad | undefined;
   /** Undefined if no load was sustained. */
   readonly shaking: AllShaking | undefined;
   readonly history: HistoryCost | undefined;
@@ -44,11 +46,11 @@ const OVERLOADED_STATUS = 503;
 
 export function reportWaveforms(measured: MeasuredWaveforms): BenchReport {
   const fields = fieldsOf(measured);
-  const { chunks, rows, shaking, retried } = measured;
+  const { chunks, rows, release, shaking, retried } = measured;
   return {
     fields,
     lines: [
-      `${fields.samples_per_s} samples/s in ${fields.messages_per_s} messages/s for ${fields.seconds} s: ${fields.ratio_to_rows} times the ${fields.rows_messages_per_s} messages/s with chunks off`,
+      `${fields.samples_per_s} samples/s in ${fields.messages_per_s} messages/s for ${fields.seconds} s: ${fields.ratio_to_rows} times the ${fields.release_messages_per_s ?? fields.rows_messages_per_s} messages/s ${release === undefined ? 'with chunks off' : `of the earlier release (${fields.rows_messages_per_s} with chunks off)`}`,
       `bytes per sample with index: ${fields.bytes_per_sample}; ${fields.rows_bytes_per_sample} with chunks off; ${fields.bytes_per_sample_recorded ?? 'not measured'} for the recordings (--data)`,
       `CPU µs per message: ${formatCpuCost(fields.cpu_us_per_message)}`,
       `the same with chunks off: ${formatCpuCost(fields.rows_cpu_us_per_message)}`,
@@ -61,6 +63,9 @@ export function reportWaveforms(measured: MeasuredWaveforms): BenchReport {
     problems: [
       ...(chunks.behind === undefined ? [] : [`with chunks on, ${chunks.behind} sustained none of the loads`]),
       ...(rows.behind === undefined ? [] : [`with chunks off, ${rows.behind} sustained none of the loads`]),
+      ...(release?.behind === undefined
+        ? []
+        : [`in the earlier release, ${release.behind} sustained none of the loads`]),
       ...(fields.ratio_to_rows >= MIN_RATIO_TO_ROWS
         ? []
         : [`ratio_to_rows is ${fields.ratio_to_rows}, below ${MIN_RATIO_TO_ROWS}`]),
@@ -79,13 +84,15 @@ export function reportWaveforms(measured: MeasuredWaveforms): BenchReport {
 
 function fieldsOf(measured: MeasuredWaveforms) {
   const { chunks, chunkStorage, rows, rowStorage, shaking, history, ruleCost, recordedBytesPerSample } = measured;
+  const { release } = measured;
   const [earlier, last] = chunks.memory.slice(-2);
   // Redis is left out: it keeps stored messages for 30 s, so it grows for half of the run by design.
   const servicesBytes = (memory: Memory | undefined): number => (memory?.ingest ?? NaN) + (memory?.worker ?? NaN);
   return {
     bytes_per_sample: round(chunkStorage.bytes / chunkStorage.stored, 2),
     bytes_per_sample_recorded: recordedBytesPerSample === undefined ? null : round(recordedBytesPerSample, 2),
-    ratio_to_rows: round(chunks.messagesPerS / rows.messagesPerS, 2),
+    ratio_to_rows: round(chunks.messagesPerS / (release ?? rows).messagesPerS, 2),
+    ratio_against: release === undefined ? 'chunks off' : 'earlier release',
     samples_per_s: Math.round(chunks.messagesPerS * SAMPLES_PER_MESSAGE),
     messages_per_s: Math.round(chunks.messagesPerS),
     shaking_cost_ratio: round(ruleCost.ratio, 2),
@@ -112,6 +119,8 @@ function fieldsOf(measured: MeasuredWaveforms) {
     rows_messages_per_s: Math.round(rows.messagesPerS),
     rows_cpu_us_per_message: cpuCostOf(rows),
     rows_cores_elsewhere: round(rows.coresElsewhere, 2),
+    release_messages_per_s: release === undefined ? null : Math.round(release.messagesPerS),
+    release_cpu_us_per_message: release === undefined ? null : cpuCostOf(release),
   };
 }
 

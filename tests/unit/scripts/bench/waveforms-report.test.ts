@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { HeldLoad } from '../../../../measure/bench/waveforms/sustained-load.ts';
+import { reportWaveforms, type MeasuredWaveforms } from '../../../../measure/bench/waveforms/waveforms-report.ts';
+
+const MEMORY = { ingest: 2e8, worker: 2e8, redis: 5e7 };
+
+function held(sensors: number): HeldLoad {
+  return {
+    ...{ sensors, seconds: 60, messagesPerS: sensors, coresElsewhere: 0, detectLagS: 0.1, storeLagS: 0.4 },
+    usPerMessage: { load: 50, ingest: 400, redis: 100, worker: 300, postgres: 100 },
+    memory: [MEMORY, MEMORY, MEMORY, MEMORY],
+    behind: undefined,
+  };
+}
+
+const PASSING: MeasuredWaveforms = {
+  ...{ chunks: held(1600), rows: held(400), release: undefined, durable: true },
+  chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1800 },
+  rowStorage: { acknowledged: 1000, stored: 1000, bytes: 140_000 },
+  shaking: { sensors: 800, triggered: 800, detectLagS: 0.5 },
+  history: { shortMs: 4, longMs: 6 },
+  recordedBytesPerSample: 3.2,
+  ruleCost: { quietUs: 40, shakingUs: 120, ratio: 3 },
+  retried: new Map([[503, 12]]),
+};
+
+test('a run that is exactly at every bar passes', () => {
+  const { fields, problems } = reportWaveforms(PASSING);
+  assert.deepEqual(problems, []);
+  assert.equal(fields.samples_per_s, 480_000);
+});
+
+test('each missed bar fails the run and is named', () => {
+  const misses: readonly (readonly [Partial<MeasuredWaveforms>, RegExp])[] = [
+    [{ chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1810 } }, /^bytes_per_sample is 1.81/],
+    [{ recordedBytesPerSample: 3.3 }, /^bytes_per_sample_recorded/],
+    [{ recordedBytesPerSample: NaN }, /^bytes_per_sample_recorded/],
+    [{ rows: held(410) }, /^ratio_to_rows is 3.9/],
+    [{ release: held(500) }, /^ratio_to_rows is 3.2/],
+    [{ ruleCost: { quietUs: 40, shakingUs: 160, ratio: 4 } }, /^shaking_cost_ratio/],
+    [{ shaking: { sensors: 800, triggered: 800, detectLagS: 0.6 } }, /^all_shaking_detect_lag_s/],
+    [{ shaking: { sensors: 800, triggered: 799, detectLagS: 0.1 } }, /^799 of 800/],
+    [{ rowStorage: { acknowledged: 1000, stored: 999, bytes: 140_000 } }, /^lost is 1/],
+    [{ history: { shortMs: 4, longMs: 7 } }, /^history_read_ratio/],
+    [{ chunks: { ...held(1600), memory: [MEMORY, MEMORY, MEMORY, { ...MEMORY, worker: 3e8 }] } }, /^memory_growth/],
+    [{ chunks: { ...held(1600), behind: 'storing' } }, /storing sustained none/],
+    [{ retried: new Map([[0, 2]]) }, /^2 messages got a broken connection/],
+  ];
+  for (const [change, expected] of misses) {
+    const { problems } = reportWaveforms({ ...PASSING, ...change });
+    assert.equal(problems.length, 1, String(expected));
+    assert.match(problems[0] ?? '', expected);
+  }
+});
