@@ -34,6 +34,7 @@ import { createWorkerMetrics, registerWorkerGauges } from './metrics.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
 import { StorageThread } from './persist/storage-thread.ts';
+import { CHUNK_SWITCH_INTERVAL_MS, ChunkSwitch } from './project/chunk-switch.ts';
 import { MobilePositionUpdater } from './project/position-follower.ts';
 import { RegistryProjector } from './project/projector.ts';
 import { RegistryRequestLoop } from './requests/registry-request-loop.ts';
@@ -188,10 +189,16 @@ async function openRegistryView(
 }
 
 /** Creates the loops that copy the registry and the chunk setting to Redis, and update mobile devices' positions. */
-function createRegistryLoops({ databases }: WorkerContext, projector: RegistryProjector): readonly WorkerLoop[] {
+function createRegistryLoops(
+  { databases, redis, log }: WorkerContext,
+  projector: RegistryProjector,
+): readonly WorkerLoop[] {
+  const chunkSwitch = new ChunkSwitch(redis, databases.read, log);
   const positions = new MobilePositionUpdater(databases.write);
   return [
     { name: 'project', pauseMs: PROJECTION_INTERVAL_MS, pass: () => projector.check() },
+    { name: 'read chunk setting', pauseMs: CHUNK_SWITCH_INTERVAL_MS, pass: () => chunkSwitch.readSetting() },
+    { name: 'publish chunk setting', pauseMs: CHUNK_SWITCH_INTERVAL_MS, pass: () => chunkSwitch.publish() },
     { name: 'follow positions', pauseMs: MOBILE_POSITIONS_INTERVAL_MS, pass: () => positions.check() },
   ];
 }

@@ -10,6 +10,7 @@ import { Town } from '../support/compat/town.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { ShippedRulesTown } from '../support/compat/shipped-rules-town.ts';
 import { buildCommit, hasCommit } from '../support/earlier-build.ts';
+import { eventually } from '../support/eventually.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { THIS_BUILD } from '../support/process.ts';
 import { assertNoReplyLost, type SimulatedFleet } from '../support/simulated-fleet.ts';
@@ -61,6 +62,16 @@ async function runReleasedCommand(platform: TestPlatform, args: readonly string[
   return run.stdout;
 }
 
+/** Runs `telltale chunks` of this build. */
+const runChunks = (platform: TestPlatform, ...args: readonly string[]) =>
+  runTelltale(['chunks', ...args], { DATABASE_URL: platform.stores.databaseUrl, REDIS_URL: platform.stores.redisUrl });
+
+async function loadChunkStatus(platform: TestPlatform): Promise<{ enabled: boolean; hasChunks: boolean }> {
+  const { stdout } = await runChunks(platform, 'status', '--json');
+  const status = JSON.parse(stdout) as { enabled: boolean; estimated_readings: number };
+  return { enabled: status.enabled, hasChunks: status.estimated_readings > 0 };
+}
+
 const [first, second] = [await needs('3046215'), await needs('38b2dba')];
 
 test('3046215: an upgrade under load and its rollback lose and duplicate nothing', first, async () => {
@@ -108,8 +119,11 @@ test(
       await shipped.changeRule('Edited while mixed');
       await shipped.assertWarns(released, 'Edited while mixed');
       await shipped.assertRuleIsWhole('Edited while mixed');
+      assert.match((await runChunks(platform, 'enable')).stderr, /cannot read chunks: api at \S+, worker at /);
     });
     await restartWith(platform, THIS_BUILD, 'api');
+    assert.deepEqual(await loadChunkStatus(platform), { enabled: false, hasChunks: false });
+    assert.equal((await runChunks(platform, 'enable')).code, 0);
     for (const town of [before, during]) {
       await town.assertIntact();
       await town.assertPendingAreDelivered();
@@ -126,7 +140,10 @@ test(
       ['after', 'before', 'during'],
     );
 
+    await eventually(async () => assert.deepEqual(await loadChunkStatus(platform), { enabled: true, hasChunks: true }));
+    for (const args of [['disable'], ['expand', '--yes']]) assert.equal((await runChunks(platform, ...args)).code, 0);
     await switchDataPlane(platform, release.tree, released);
+    assert.deepEqual(await loadChunkStatus(platform), { enabled: false, hasChunks: false });
     const towns = [before, during, after];
     await shipped.assertWarns(released, 'Edited while mixed');
     await after.network.send('after-rollback', [1]);

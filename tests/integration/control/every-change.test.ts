@@ -451,6 +451,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 /** Beside them in the same files. */
 const ONLY_READ = [
   ...['countRaised', 'forgetFirstUnit', 'listActiveAlerts', 'listOldPartitions', 'listOwnPush', 'loadComments'],
+  'loadChunksEnabled',
   'loadPushTargets',
   'previewDemoRemoval',
 ];

@@ -356,7 +356,11 @@ test('a new database belongs to Telltale, who is no superuser, and shows dashboa
     for (const table of ['api_keys', 'enrolment_tokens', 'device_keys', 'registry_requests']) {
       await assert.rejects(client.query(`SELECT * FROM ${table}`), /permission denied/);
     }
-    await assert.rejects(client.query('DELETE FROM readings'), /permission denied/);
+    // For this role, `readings` is the view that includes chunks.
+    await client.query(`SELECT last_at FROM readings; SELECT * FROM readings_between('dev-1', 'x', now(), now())`);
+    for (const table of ['public.readings', 'chunks']) {
+      await assert.rejects(client.query(`DELETE FROM ${table}`), /permission denied/);
+    }
     const { rows } = await client.query(
       `SELECT current_setting('statement_timeout') AS statement, current_setting('idle_in_transaction_session_timeout') AS idle`,
     );

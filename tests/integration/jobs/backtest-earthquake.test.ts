@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
-import { encodePack, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
+import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { encodePack, numberReading, packOf, type DevicePack } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -59,7 +60,11 @@ function simulateNetwork(deviceClass: 'fixed' | 'mobile', stations: number, lon:
 
 async function appendAsReceived({ redis }: WorkerStores, pack: DevicePack): Promise<void> {
   const key = redisKeys.readings(shardOf(pack.device, SHARD_COUNT));
-  await redis.xadd(key, `${Math.floor((pack.receivedUs ?? 0) / 1000)}-*`, ADMITTED_PACK_FIELD, encodePack(pack));
+  const receivedMs = Math.floor((pack.receivedUs ?? 0) / 1000);
+  // Every third second is stored as rows, the others as chunks.
+  const json =
+    Math.floor(receivedMs / 1000) % 3 === 0 ? encodePack(pack) : formatAdmittedPack(extractChunks(packOf(pack)));
+  await redis.xadd(key, `${receivedMs}-*`, ADMITTED_PACK_FIELD, json);
 }
 
 test('a backtest finds the earthquakes and magnitudes that live detection did, and none from mobile devices', async () => {

@@ -97,3 +97,17 @@ test('rules are copied with their extensions, also a version that has dropped th
     { extensions: {} },
   ]);
 });
+
+test('chunks are copied with their index, and an upgraded installation keeps them disabled', async () => {
+  await source.exec(String.raw`
+    CREATE TABLE chunks_p20260101 PARTITION OF chunks FOR VALUES FROM ('2026-01-01 00:00+00') TO ('2026-01-02 00:00+00');
+    INSERT INTO chunks VALUES ('2026-01-01 12:00:00+00', '2026-01-01 12:00:03+00', now(), 4, 0, false, 'dev-2', '\x01',
+      '\x0108ffffffff00085c0a0d00', '')`);
+  await using database = await createEmptyDatabase();
+  await using target = await openTargetDatabase(database.url);
+  await copyDatabase(source, target);
+  const samples = `SELECT array_agg(value ORDER BY time) AS values FROM all_readings WHERE device_id = 'dev-2'`;
+  assert.deepEqual(await selectRows(target, samples), [{ values: [9.1, 0.9, 1.2, -0.1] }]);
+  assert.deepEqual(await selectRows(target, 'SELECT enabled FROM chunk_storage'), [{ enabled: false }]);
+  await assert.rejects(target.query('INSERT INTO chunks TABLE chunks'), /duplicate key/);
+});

@@ -23,6 +23,7 @@ import { describeTransitions, readTransitions } from '../../support/detecting.ts
 import { eventually } from '../../support/eventually.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
+import { chunkPack, evenTimes, noise } from '../../support/waveforms.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const MINUTE_MS = 60_000;
@@ -56,6 +57,11 @@ async function storeReadings({ database }: WorkerStores, device: string, timesMs
   while (readings.length > 0) await store.store([packOf({ device, readings: readings.splice(0, 1000) })]);
 }
 
+async function storeChunk({ database }: WorkerStores, device: string, lastMs: number): Promise<void> {
+  const timesUs = evenTimes((lastMs - 90) * 1000, 10);
+  await createReadingsStore(database).store([chunkPack({ device, timesUs, metrics: { wave: noise } })]);
+}
+
 const storeAlerts = async ({ database, redis }: WorkerStores) =>
   new AlertStore(database).store(await readTransitions(redis));
 
@@ -84,6 +90,7 @@ test('removal deletes what the manifest lists, and keeps lookalikes and alerts w
   valueOf(await registerDevices(stores, ADMIN, [LOOKALIKE]));
   await storeReadings(stores, 'sim-0001', [Date.now() - DAY_MS, Date.now()]);
   await storeReadings(stores, LOOKALIKE.id, [Date.now()]);
+  for (const device of ['sim-0001', LOOKALIKE.id]) await storeChunk(stores, device, Date.now());
   using alerts = new TestAlertLog(stores.server.url);
   await alerts.append('raised', quake('simulated', DEMO_IDS));
   await alerts.append('raised', quake('mixed', DEMO_IDS));
@@ -103,8 +110,8 @@ test('removal deletes what the manifest lists, and keeps lookalikes and alerts w
 
   valueOf(await removeDemo(stores, ADMIN));
   await finishRemoval(stores);
-  for (const table of ['readings', 'readings_minute', 'readings_hour', 'api_keys', 'device_keys']) {
-    assert.deepEqual(await column(stores, `SELECT device_id FROM ${table}`), [LOOKALIKE.id], table);
+  for (const table of ['readings', 'chunks', 'readings_minute', 'readings_hour', 'api_keys', 'device_keys']) {
+    assert.deepEqual(await column(stores, `SELECT DISTINCT device_id FROM ${table}`), [LOOKALIKE.id], table);
   }
   assert.deepEqual(await column(stores, 'SELECT id FROM devices UNION SELECT id FROM rules'), [LOOKALIKE.id]);
   assert.deepEqual(await column(stores, `SELECT subject || ' ' || state FROM alerts`), [
@@ -201,6 +208,9 @@ test("the cap expires simulated data and frees finished days, and spares the use
     Array.from({ length: 12_000 }, (_, index) => tomorrowMs + index),
   );
   await storeReadings(stores, LOOKALIKE.id, [tomorrowMs]);
+  for (const ms of [beforeUpgradeMs, nowMs - 31 * MINUTE_MS, nowMs - 29 * MINUTE_MS])
+    await storeChunk(stores, 'sim-0001', ms);
+  await storeChunk(stores, LOOKALIKE.id, tomorrowMs);
   using alerts = new TestAlertLog(stores.server.url);
   const ended = [
     quake('expired', DEMO_IDS),
@@ -215,6 +225,7 @@ test("the cap expires simulated data and frees finished days, and spares the use
   await new DemoCleaner(stores, [0], 30).pass(nowMs, RUNNING);
   const times = [beforeUpgradeMs, tomorrowMs, nowMs - 29 * MINUTE_MS].map((ms) => new Date(ms));
   assert.deepEqual(await column(stores, 'SELECT time FROM readings'), times);
+  assert.deepEqual(await column(stores, 'SELECT last_at FROM chunks'), times);
   assert.deepEqual(await column(stores, 'SELECT subject FROM alerts'), ['annotated', 'old', 'real']);
   for (const { name, bytes } of await listPartitions(stores.database, 'readings'))
     assert.ok(bytes < 200_000, `${name}: ${bytes}`);

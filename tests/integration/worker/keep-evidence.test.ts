@@ -10,6 +10,7 @@ import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-
 import { EvidenceLoop } from '../../../services/worker/evidence/evidence-loop.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PartitionRetention } from '../../../services/worker/retention/partition-retention.ts';
+import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { quorumRule } from '../../support/associating.ts';
@@ -51,7 +52,10 @@ async function measure(stores: WorkerStores, name: Name, beganMs: number): Promi
       ]),
     });
   });
-  await createReadingsStore(stores.database).store(packs);
+  // Evidence is read from both tables.
+  await createReadingsStore(stores.database).store(
+    packs.map((pack, index) => (index % 3 === 0 ? pack : extractChunks(pack))),
+  );
 }
 
 async function registerAround({ database }: WorkerStores): Promise<void> {
@@ -122,7 +126,7 @@ const waveformsOf = async (stores: WorkerStores, id: string, actor: Actor = ADMI
   valueOf(await loadWaveforms(stores, actor, id));
 
 async function dropReadings({ database }: WorkerStores): Promise<void> {
-  const days = { readings: 1, readings_minute: 1, readings_hour: 1, device_positions: 1, device_hours: 1 };
+  const days = { readings: 1, chunks: 1, readings_minute: 1, readings_hour: 1, device_positions: 1, device_hours: 1 };
   const keep = { ...days, api_requests: undefined };
   await new PartitionRetention(database, new PartitionCreator(database), keep, unheardObservers()).check(
     Date.now() + 62 * DAY_MS,

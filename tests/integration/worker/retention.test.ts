@@ -43,7 +43,7 @@ const storeAt = (stores: WorkerStores, days: readonly number[]) =>
 test('partitions of today and the next two days are there before a row is', async () => {
   await using stores = await openWorkerStores();
   await createRetention(stores, {}).check(Date.UTC(2026, 1, 27, 23, 59));
-  for (const table of ['readings', 'device_positions', 'readings_minute']) {
+  for (const table of ['readings', 'chunks', 'device_positions', 'readings_minute']) {
     assert.deepEqual(await partitionsOf(stores.database, table), ['20260227', '20260228', '20260301']);
   }
   assert.deepEqual(await partitionsOf(stores.database, 'readings_hour'), ['202602', '202603']);
