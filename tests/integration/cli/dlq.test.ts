@@ -112,11 +112,11 @@ test('letters that nobody has named are discarded when somebody says yes, and ar
   for (const choice of [['--all'], ['--reason', 'unreadable']]) {
     const unasked = await runTelltale(['dlq', 'discard', ...choice], settings);
     assert.equal(unasked.code, 2);
-    assert.match(unasked.stderr, /discard 3 dead letters, whose readings are gone then\? Add --yes/);
+    assert.match(unasked.stderr, /discard 3 dead letters\? The readings will be lost\. Add --yes/);
   }
   const old = await dlq('discard', '--all');
   assert.deepEqual([old.code, /Add --yes/.test(old.said)], [1, true]);
-  const prompt = /discard 3 dead letters, whose readings are gone then\? Type "yes": /;
+  const prompt = /discard 3 dead letters\? The readings will be lost\. Type "yes": /;
   for (const answer of ['', 'no']) {
     const { code, shown } = await runTelltaleAtTerminal(['dlq', 'discard', '--all'], settings, { prompt, answer });
     assert.equal(code, 1, shown);
@@ -136,8 +136,8 @@ test('a command that does not say which letters, or names none, changes nothing 
   await appendEntry(stores.redis, SHARD, 'not a pack');
   await persist();
   for (const [args, explanation] of [
-    [['replay'], /either their names, or --reason <reason>, or --all/],
-    [['discard', '--all', '--reason', 'unreadable'], /either their names/],
+    [['replay'], /exactly one of: their names, --reason <reason>, --all/],
+    [['discard', '--all', '--reason', 'unreadable'], /exactly one of: their names/],
     [['discard', '7'], /7 is not the name of a dead letter/],
     [['discard', '--reason', 'bad'], /--reason is one of unreadable,/],
     [['show', `${SHARD}/1-1`], /there is no dead letter/],
