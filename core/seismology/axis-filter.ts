@@ -102,55 +102,77 @@ export function isDiscontinuous(axis: AxisState, timeUs: number): boolean {
 export function filterAxis(axis: AxisState, timesUs: Float64Array, values: Float64Array, frames: Frame[]): void {
   if ((timesUs[timesUs.length - 1] ?? 0) <= axis.timeUs) return;
   const earliestUs = axis.timeUs - MAX_OVERLAP_US;
-  for (let i = 0; i < timesUs.length; i += 1) {
-    const timeUs = timesUs[i] ?? 0;
-    if (timeUs < earliestUs) continue;
-    const elapsedUs = timeUs - axis.timeUs;
-    if (elapsedUs > 0) {
-      if (Math.floor(timeUs / FRAME_US) > Math.floor(axis.timeUs / FRAME_US)) closeFrame(axis, frames);
+  let next = 0;
+  while ((timesUs[next] ?? 0) < earliestUs) next += 1;
+  while (next < timesUs.length) {
+    const timeUs = timesUs[next] ?? 0;
+    if (Math.floor(timeUs / FRAME_US) > Math.floor(axis.timeUs / FRAME_US)) closeFrame(axis, frames);
+    if (timeUs - axis.timeUs > MAX_GAP_US) {
       axis.timeUs = timeUs;
-      if (elapsedUs > MAX_GAP_US) restartAxis(axis);
-      else if (elapsedUs > 1) updatePeriod(axis, elapsedUs / 1e6);
+      restartAxis(axis);
     }
-    filterSample(axis, despike(axis, values[i] ?? 0));
+    next = filterFrame(axis, timesUs, values, next);
   }
 }
 
-function updatePeriod(axis: AxisState, elapsedS: number): void {
-  const { periodS } = axis;
-  axis.periodS = periodS === 0 ? elapsedS : periodS + (Math.min(elapsedS, 3 * periodS) - periodS) / 32;
-}
+/**
+ * Filters the samples from index `from` to the end of their frame, and returns the next index. This is the hottest loop
+ * of detection, so the state lives in local variables and the three filter stages are unrolled.
+ */
+function filterFrame(axis: AxisState, timesUs: Float64Array, values: Float64Array, from: number): number {
+  const { integrators, partial } = axis;
+  let { timeUs: lastUs, periodS, held, accepted, meanStep } = axis;
+  let { 0: band1, 1: low1, 2: band2, 3: low2, 4: band3, 5: low3 } = integrators;
+  let { 0: peak1, 1: peak2, 2: peak3, 3: squares } = partial;
+  const endUs = (Math.floor(Math.max(timesUs[from] ?? 0, lastUs) / FRAME_US) + 1) * FRAME_US;
+  let next = from;
+  do {
+    const elapsedUs = (timesUs[next] ?? 0) - lastUs;
+    if (elapsedUs > 0) lastUs = timesUs[next] ?? 0;
+    if (elapsedUs > 1) {
+      const elapsedS = elapsedUs / 1e6;
+      periodS = periodS === 0 ? elapsedS : periodS + (Math.min(elapsedS, 3 * periodS) - periodS) / 32;
+    }
 
-/** Returns the sample before `next`, or the last accepted sample if that one was a spike. */
-function despike(axis: AxisState, next: number): number {
-  const step = Math.abs(axis.held - axis.accepted);
-  const isSpike =
-    step > SPIKE_STEPS * axis.meanStep && Math.abs(next - axis.accepted) < SPIKE_RETURN_STEPS * axis.meanStep;
-  if (!isSpike) {
-    axis.meanStep += (step - axis.meanStep) / 16;
-    axis.accepted = axis.held;
-  }
-  axis.held = next;
-  return axis.accepted;
-}
+    // The held sample is accepted unless the new one shows that it was a spike.
+    const value = values[next] ?? 0;
+    const step = Math.abs(held - accepted);
+    if (step <= SPIKE_STEPS * meanStep || Math.abs(value - accepted) >= SPIKE_RETURN_STEPS * meanStep) {
+      meanStep += (step - meanStep) / 16;
+      accepted = held;
+    }
+    held = value;
 
-function filterSample({ integrators: state, partial, periodS }: AxisState, value: number): void {
-  const gain = (CORNER * periodS) / 2;
-  const feedback = Math.SQRT2 + gain;
-  const scale = 1 / (1 + gain * feedback);
-  let input = value;
-  for (let stage = 0; stage < 3; stage += 1) {
-    const band = state[2 * stage] ?? 0;
-    const low = state[2 * stage + 1] ?? 0;
-    const highPassed = (input - feedback * band - low) * scale;
-    const bandPassed = gain * highPassed + band;
-    state[2 * stage] = bandPassed + gain * highPassed;
-    state[2 * stage + 1] = low + 2 * gain * bandPassed;
-    if (Math.abs(highPassed) > (partial[stage] ?? 0)) partial[stage] = Math.abs(highPassed);
-    if (stage === 0) partial[3] += highPassed * highPassed;
-    input = bandPassed / CORNER;
-  }
-  partial[4] += 1;
+    const gain = (CORNER * periodS) / 2;
+    const feedback = Math.SQRT2 + gain;
+    const scale = 1 / (1 + gain * feedback);
+    const acceleration = (accepted - feedback * band1 - low1) * scale;
+    const passed1 = gain * acceleration + band1;
+    band1 = passed1 + gain * acceleration;
+    low1 += 2 * gain * passed1;
+    const velocity = (passed1 / CORNER - feedback * band2 - low2) * scale;
+    const passed2 = gain * velocity + band2;
+    band2 = passed2 + gain * velocity;
+    low2 += 2 * gain * passed2;
+    const displacement = (passed2 / CORNER - feedback * band3 - low3) * scale;
+    const passed3 = gain * displacement + band3;
+    band3 = passed3 + gain * displacement;
+    low3 += 2 * gain * passed3;
+
+    if (Math.abs(acceleration) > peak1) peak1 = Math.abs(acceleration);
+    if (Math.abs(velocity) > peak2) peak2 = Math.abs(velocity);
+    if (Math.abs(displacement) > peak3) peak3 = Math.abs(displacement);
+    squares += acceleration * acceleration;
+    next += 1;
+  } while (next < timesUs.length && (timesUs[next] ?? 0) < endUs);
+  axis.timeUs = lastUs;
+  axis.periodS = periodS;
+  axis.held = held;
+  axis.accepted = accepted;
+  axis.meanStep = meanStep;
+  axis.integrators = [band1, low1, band2, low2, band3, low3];
+  axis.partial = [peak1, peak2, peak3, squares, partial[4] + next - from];
+  return next;
 }
 
 function closeFrame(axis: AxisState, frames: Frame[]): void {
@@ -166,7 +188,7 @@ function closeFrame(axis: AxisState, frames: Frame[]): void {
     frame.displacement += partial[2] ** 2;
     frame.shift += shift ** 2;
   } else axis.offset = axis.integrators[1];
-  partial.fill(0);
+  axis.partial = [0, 0, 0, 0, 0];
 }
 
 function frameAt(frames: Frame[], index: number): Frame {

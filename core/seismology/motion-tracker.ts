@@ -213,7 +213,8 @@ function isTilted({ tiltedUs, untilUs }: TrackerState): boolean {
 }
 
 function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void {
-  const { acceleration, velocity, displacement, frames, ...sums } = state.current;
+  const sums = state.current;
+  const { acceleration, velocity, displacement, frames } = sums;
   if (frames === 0) return;
   state.current = emptySecond();
   const energy = sums.energy / frames;
@@ -260,13 +261,16 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
 function updateNoise(state: TrackerState, second: MotionSecond): NonNullable<TrackerState['noise']> {
   const { acceleration, velocity, displacement, energy } = second;
   const noise = (state.noise ??= { acceleration, velocity, displacement, energy });
-  for (const key of NOISE_KEYS) {
-    const change = Math.min(second[key], MAX_NOISE_STEP * noise[key]) - noise[key];
-    // Velocity and displacement are 0 until the filters have settled.
-    if (noise[key] === 0) noise[key] = second[key];
-    else if (second[key] > 0) noise[key] += change / (change < 0 ? NOISE_FALL_S : NOISE_RISE_S);
-  }
+  noise.acceleration = nextNoiseLevel(noise.acceleration, acceleration);
+  noise.velocity = nextNoiseLevel(noise.velocity, velocity);
+  noise.displacement = nextNoiseLevel(noise.displacement, displacement);
+  noise.energy = nextNoiseLevel(noise.energy, energy);
   return noise;
 }
 
-const NOISE_KEYS = ['acceleration', 'velocity', 'displacement', 'energy'] as const;
+function nextNoiseLevel(level: number, measured: number): number {
+  // Velocity and displacement are 0 until the filters have settled.
+  if (level === 0) return measured;
+  const change = Math.min(measured, MAX_NOISE_STEP * level) - level;
+  return measured > 0 ? level + change / (change < 0 ? NOISE_FALL_S : NOISE_RISE_S) : level;
+}

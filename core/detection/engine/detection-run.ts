@@ -138,9 +138,9 @@ export class DetectionRun {
     if (this.#detector.sensors.of(device.device).isStuck) return;
     const activity = triggerActivityOf(device, this.#rules, pack);
     const before = (rule: string): Presence | undefined => this.#presence.get(rule)?.get(device.device);
-    for (const [rule, heard] of updatedPresence(placedDeviceOf(device), activity, pack.seenUs, before)) {
+    for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
       const byDevice = this.#presence.get(rule) ?? new Map<string, Presence>();
-      this.#presence.set(rule, byDevice.set(device.device, heard));
+      this.#presence.set(rule, byDevice.set(device.device, presence));
     }
   }
 
@@ -166,7 +166,7 @@ export class DetectionRun {
   #advanceQuorums(nowUs: number): readonly RunTransition[] {
     if (nowUs - this.#presenceUpdatedUs >= PRESENCE_INTERVAL_US) {
       this.#presenceUpdatedUs = nowUs;
-      this.#quorums.setPresence(new Map([...this.#presence].map(([rule, heard]) => [rule, new Map(heard)])));
+      this.#quorums.setPresence(new Map([...this.#presence].map(([rule, presence]) => [rule, new Map(presence)])));
     }
     if (nowUs - this.#advancedUs < ADVANCE_INTERVAL_US) return [];
     this.#advancedUs = nowUs;
@@ -174,7 +174,7 @@ export class DetectionRun {
   }
 }
 
-function placedDeviceOf({ device, site, owner, position }: RunDevice): LocatedDevice | undefined {
+function locatedDeviceOf({ device, site, owner, position }: RunDevice): LocatedDevice | undefined {
   return position && { device, site, owner, position };
 }
 

@@ -8,7 +8,7 @@ import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-mo
 import { clockToleranceS } from './clock-tolerance.ts';
 import type { CausedTransition } from './evaluate-message.ts';
 import { liveFromUs, readingAgeOf } from './reading-age.ts';
-import { ReadingColumns } from './reading-columns.ts';
+import type { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { RuleIndex, RuleTarget } from './rule-index.ts';
 import type { RuleStates, TimedTransition } from './rule-states.ts';

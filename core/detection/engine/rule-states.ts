@@ -7,7 +7,7 @@ import { withoutRetainedReadings } from './clock-correction.ts';
 import { evaluateMessage, type CausedTransition, type MessageContext } from './evaluate-message.ts';
 import { earliestDueUs, fireRecordTimer, restartRecord, type FoundPastAlert } from './evaluate-record.ts';
 import { resetAfterClockStep } from './evaluate-timer.ts';
-import { ReadingColumns } from './reading-columns.ts';
+import type { ReadingColumns } from './reading-columns.ts';
 import type { RuleTransition } from './reading-evaluation.ts';
 import { isInScope, type RuleIndex, type RuleTarget } from './rule-index.ts';
 import { RuleStateStore, splitStateKey, type RuleRecord, type SavedRuleState } from './rule-state-store.ts';

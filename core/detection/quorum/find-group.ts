@@ -102,7 +102,7 @@ function groupsByOrigin(
       const isNear = distanceM(origin.position, trigger.position) <= rule.within_m;
       return isNear ? Math.min(Math.abs(fastS), Math.abs(slowS)) : Infinity;
     };
-    const worst = members.reduce((most, trigger) => (residualS(trigger) > residualS(most) ? trigger : most));
+    const worst = members.reduce((a, b) => (residualS(b) > residualS(a) ? b : a));
     // The mean of a broad, curved posterior fits less well than the points that it averages.
     const slack = 1 + Math.min(MAX_SLACK, origin.errorM / SLACK_PER_M);
     if (residualS(worst) <= slack * arrivalToleranceS(rule)) return [{ members, origin }];

@@ -18,8 +18,9 @@ const START_S = 1_790_000_000;
 /** Seconds of each phase. The rule's baseline needs 20 s to settle, and adapts to shaking that lasts much longer. */
 const PHASES = { settling: 22, quiet: 10, shaking: 10 };
 const NOISE_M_S2 = 0.0007;
-/** The first round only warms up the JIT compiler. */
-const ROUNDS = 8;
+const ROUNDS = 24;
+/** Not counted, because process CPU time includes the JIT compiler's threads. */
+const WARM_UP_ROUNDS = 9;
 
 export interface RuleCost {
   /** CPU microseconds per message of 300 samples. */
@@ -62,7 +63,7 @@ export function measureRuleCost({ chunks = true } = {}): RuleCost {
       throw new Error(`of ${SENSORS} sensors, ${atRest.raised} triggered at rest and ${inMotion.raised} while shaking`);
     }
     return { quietUs: atRest.perMessageUs, shakingUs: inMotion.perMessageUs };
-  }).slice(1);
+  }).slice(WARM_UP_ROUNDS);
   return {
     quietUs: median(rounds.map(({ quietUs }) => quietUs)),
     shakingUs: median(rounds.map(({ shakingUs }) => shakingUs)),

@@ -164,11 +164,11 @@ export class OwnedShards {
   async #savePresence(): Promise<void> {
     await Promise.all(
       [...this.#shards].map(async ([shard, { detector }]) => {
-        const heard = detector.takeChangedPresence();
-        if (Object.keys(heard).length === 0) return;
+        const presence = detector.takeChangedPresence();
+        if (Object.keys(presence).length === 0) return;
         await this.#presenceScript(
           [redisKeys.presence(shard), redisKeys.presenceVersion(shard)],
-          Object.entries(heard).flat(),
+          Object.entries(presence).flat(),
         );
       }),
     );

@@ -69,8 +69,8 @@ async function assertRefused(content: unknown, ...messages: readonly RegExp[]): 
 test('what cannot be is refused, with the place, the value and what is probably meant', async () => {
   await assertRefused(
     { ...RULE, scope: { ...RULE.scope, devices: ['cellar-1, cellar-2'], zones: ['Harbour'] } },
-    /rule cellar: scope\.devices: "cellar-1, cellar-2" is no device id: write "cellar-1", "cellar-2"/,
-    /rule cellar: scope\.zones: "Harbour" is no zone id: write "harbour"/,
+    /rule cellar: scope\.devices: "cellar-1, cellar-2" is not a valid device id: write "cellar-1", "cellar-2"/,
+    /rule cellar: scope\.zones: "Harbour" is not a valid zone id: write "harbour"/,
   );
   const windows = [{ days: ['mon'], from: '22:00', to: '06:00' }];
   await assertRefused(
@@ -205,11 +205,17 @@ test('a rule is deleted once somebody says so, and what it has raised is cancell
 test('nobody is muted or listened to by a name that nothing can have', async () => {
   await apply(RULE);
   const muted = await telltale('mute', 'cellar', '--for', '1h', '--device', 'cellar-1,cellar-2');
-  assert.deepEqual([muted.code, /is no device id: write "cellar-1", "cellar-2"/.test(muted.stderr)], [2, true]);
+  assert.deepEqual(
+    [muted.code, /is not a valid device id: write "cellar-1", "cellar-2"/.test(muted.stderr)],
+    [2, true],
+  );
   const unknown = await telltale('mute', 'cellar', '--for', '1h', '--device', 'cellar-9');
   assert.deepEqual([unknown.code, /there is no device cellar-9 yet/.test(unknown.stderr)], [0, true]);
   const tail = await telltale('alerts', 'tail', '--zone', 'Harbour');
-  assert.deepEqual([tail.code, /is no zone id: write "harbour"/.test(tail.stderr)], [2, true]);
+  assert.deepEqual([tail.code, /is not a valid zone id: write "harbour"/.test(tail.stderr)], [2, true]);
   const listed = await telltale('devices', 'list', '--zone', 'Harbour');
-  assert.deepEqual([listed.code, /--zone "Harbour" is no zone id: write "harbour"/.test(listed.stderr)], [2, true]);
+  assert.deepEqual(
+    [listed.code, /--zone "Harbour" is not a valid zone id: write "harbour"/.test(listed.stderr)],
+    [2, true],
+  );
 });

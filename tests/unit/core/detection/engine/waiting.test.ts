@@ -12,15 +12,15 @@ const reading = (timeUs: number, metric = 'x', value = 1) => ({ device: 'dev-1',
 const waiting = (timeUs: number, metric = 'x', value = 1) => ({ metric, timeUs, value });
 
 function take(before: ReorderBuffer, given: ReturnType<typeof reading>, arrivedUs = 1000, reachedUs?: number) {
-  const { readings, buffer: left, delayUs } = bufferReading(before, given, LATENESS_US, { arrivedUs, reachedUs });
-  return { times: readings.map(({ timeUs }) => timeUs), left, delayUs };
+  const { readings, buffer, delayUs } = bufferReading(before, given, LATENESS_US, { arrivedUs, reachedUs });
+  return { times: readings.map(({ timeUs }) => timeUs), buffer, delayUs };
 }
 
 /** What waits after a reading that is news. */
 function leftAfter(before: ReorderBuffer, given: ReturnType<typeof reading>, arrivedUs?: number): ReorderBuffer {
-  const { left } = take(before, given, arrivedUs);
-  assert.ok(left !== undefined);
-  return left;
+  const { buffer } = take(before, given, arrivedUs);
+  assert.ok(buffer !== undefined);
+  return buffer;
 }
 
 test('a reading waits until one has come that is so much newer', () => {
@@ -38,9 +38,9 @@ test('a reading waits until one has come that is so much newer', () => {
 
 test('what comes behind the watermark is too late, and the same again is no news', () => {
   const before: ReorderBuffer = { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1000 };
-  assert.equal(take(before, reading(100)).left, undefined);
-  assert.equal(take(before, reading(109)).left, undefined);
-  assert.deepEqual(take(before, reading(101)).left?.waiting, [waiting(101), waiting(109), waiting(110)]);
+  assert.equal(take(before, reading(100)).buffer, undefined);
+  assert.equal(take(before, reading(109)).buffer, undefined);
+  assert.deepEqual(take(before, reading(101)).buffer?.waiting, [waiting(101), waiting(109), waiting(110)]);
 });
 
 test('of one time the order is that of metrics and values, whichever came first', () => {
@@ -54,8 +54,8 @@ test('of one time the order is that of metrics and values, whichever came first'
 
 test('a reading ahead of its envelope makes nothing late that comes after what the envelope has reached', () => {
   const ahead = take({}, reading(500), 1000, 105);
-  assert.deepEqual(ahead.left, { waiting: [waiting(500)], watermarkUs: 95, arrivedUs: 1000, reachedUs: 105 });
-  assert.deepEqual(flushBuffer(ahead.left, 'dev-1').buffer, { watermarkUs: 105 });
+  assert.deepEqual(ahead.buffer, { waiting: [waiting(500)], watermarkUs: 95, arrivedUs: 1000, reachedUs: 105 });
+  assert.deepEqual(flushBuffer(ahead.buffer, 'dev-1').buffer, { watermarkUs: 105 });
 });
 
 test('what waits is let go in order when nothing has come for as long', () => {
@@ -72,7 +72,7 @@ test('what waits is let go in order when nothing has come for as long', () => {
 
 test('a reading that waits keeps its unit and its position', () => {
   const whole = { ...reading(100), unit: 'm', position: { lat: 47, lon: 19 } };
-  const { buffer: left } = bufferReading({}, whole, LATENESS_US, { arrivedUs: 1000 });
-  assert.ok(left !== undefined);
-  assert.deepEqual(flushBuffer(left, 'dev-1').readings, [whole]);
+  const { buffer } = bufferReading({}, whole, LATENESS_US, { arrivedUs: 1000 });
+  assert.ok(buffer !== undefined);
+  assert.deepEqual(flushBuffer(buffer, 'dev-1').readings, [whole]);
 });

@@ -28,8 +28,8 @@ const cases: readonly (readonly [changes: object, expected: RegExp])[] = [
   [{ intensity_level: [SEVERE] }, /write intensity_levels$/],
   [{ adaptiv: true }, /write adaptive$/],
   [{ adaptive: 'yes' }, /true or false/],
-  [{ strong_motion: true }, /strong_motion is true: write \{\} to switch it on/],
-  [{ strong_motion: false }, /leave it out to switch it off$/],
+  [{ strong_motion: true }, /strong_motion is true: write \{\} or \{"intensity": 4\} to enable it/],
+  [{ strong_motion: false }, /omit it to disable it$/],
   [{ strong_motion: { intensty: 4 } }, /write intensity$/],
   [{ strong_motion: { intensity: 'IV' } }, /write 4, a number without quotes$/],
   [{ strong_motion: { intensity: 2 } }, /at least 3$/],
@@ -44,5 +44,5 @@ for (const [changes, expected] of cases) {
 }
 
 test('a rule over one device has none of the fields', () => {
-  assert.match(refusalOf({ ...trigger, strong_motion: {} }), /"strong_motion": a deviation rule has none$/);
+  assert.match(refusalOf({ ...trigger, strong_motion: {} }), /"strong_motion": not a field of deviation rules$/);
 });

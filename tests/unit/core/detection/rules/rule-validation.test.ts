@@ -20,13 +20,13 @@ function mistakes(changes: Record<string, unknown>): readonly (readonly [member:
 test('names that no device, zone or tag can have are told with their place', () => {
   const scope = { metrics: ['x'], devices: ['dev:1', 'dev 1'], zones: ['harbour', 'The Harbour'], tags: ['roof', '#'] };
   assert.deepEqual(mistakes({ scope }), [
-    ['scope.devices', '"dev 1" is no device id: write "dev-1"'],
-    ['scope.zones', '"The Harbour" is no zone id: write "the-harbour"'],
-    ['scope.tags', '"#" is no tag: it has letters, digits and _ . -'],
+    ['scope.devices', '"dev 1" is not a valid device id: write "dev-1"'],
+    ['scope.zones', '"The Harbour" is not a valid zone id: write "the-harbour"'],
+    ['scope.tags', '"#" is not a valid tag: use letters, digits and _ . -'],
   ]);
   const mutes = [{ until: '2027-01-01T00:00:00Z' }, { until: '2027-01-01T00:00:00Z', devices: ['a/b'] }];
   assert.deepEqual(mistakes({ mutes }), [
-    ['mutes[1].devices', '"a/b" is no device id: it has letters, digits and : . _ -'],
+    ['mutes[1].devices', '"a/b" is not a valid device id: use letters, digits and : . _ -'],
   ]);
   assert.deepEqual(mistakes({}), []);
 });
@@ -49,9 +49,9 @@ test('several names in one text are taken apart, and a name that is nearly right
   assert.equal(explainDeviceName('dev-1'), undefined);
   assert.equal(
     explainDeviceName('dev-1, dev-2;dev-3'),
-    '"dev-1, dev-2;dev-3" is no device id: write "dev-1", "dev-2", "dev-3"',
+    '"dev-1, dev-2;dev-3" is not a valid device id: write "dev-1", "dev-2", "dev-3"',
   );
-  assert.equal(explainDeviceName(' Dev-1 '), '" Dev-1 " is no device id: write "Dev-1"');
-  assert.equal(explainZoneName('Old_Town  Hall'), '"Old_Town  Hall" is no zone id: write "old-town-hall"');
-  assert.equal(explainTagName('roof, #'), '"roof, #" is no tag: it has letters, digits and _ . -');
+  assert.equal(explainDeviceName(' Dev-1 '), '" Dev-1 " is not a valid device id: write "Dev-1"');
+  assert.equal(explainZoneName('Old_Town  Hall'), '"Old_Town  Hall" is not a valid zone id: write "old-town-hall"');
+  assert.equal(explainTagName('roof, #'), '"roof, #" is not a valid tag: use letters, digits and _ . -');
 });

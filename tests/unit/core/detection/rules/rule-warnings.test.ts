@@ -43,7 +43,7 @@ const quorum = (triggers: readonly string[]): Rule =>
 
 test('a rule of what there is leaves no doubt', () => {
   const scope = { metrics: ['temperature'], devices: ['boiler-1'], zones: ['harbour'], tags: ['roof'] };
-  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [inCelsius], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [inCelsius], KNOWN), { errors: [], warnings: [] });
   assert.deepEqual(checkRuleAgainstRegistry(geofence('harbour'), [], KNOWN).warnings, []);
   assert.deepEqual(checkRuleAgainstRegistry(quorum(['shaking']), [], KNOWN).warnings, []);
 });
@@ -52,13 +52,13 @@ test('devices, zones, tags and rules that nobody knows are named once, with the 
   const scope = { metrics: ['temperature'], devices: ['boiler-3', 'boiler-3'], zones: ['pier'], tags: ['rof'] };
   const mutes = [{ until: '2027-01-01T00:00:00Z', devices: ['oven'] }];
   assert.deepEqual(checkRuleAgainstRegistry(rule({ scope, mutes }), [], KNOWN).warnings, [
-    'there is no device boiler-3 yet; is boiler-1 meant?',
+    'there is no device boiler-3 yet; did you mean boiler-1?',
     'there is no device oven yet',
     'there is no zone pier yet',
-    'there is no tag rof yet; is roof meant?',
+    'there is no tag rof yet; did you mean roof?',
   ]);
   assert.deepEqual(checkRuleAgainstRegistry(geofence('habour'), [], KNOWN).warnings, [
-    'there is no zone habour yet; is harbour meant?',
+    'there is no zone habour yet; did you mean harbour?',
   ]);
   assert.deepEqual(checkRuleAgainstRegistry(quorum(['flood', 'too-warm']), [], KNOWN).warnings, [
     'there is no rule flood yet',
@@ -69,7 +69,7 @@ test('devices, zones, tags and rules that nobody knows are named once, with the 
 test('a metric that no device has sent is doubted, once there are others', () => {
   const ofMetric = (metric: string, known = KNOWN) =>
     checkRuleAgainstRegistry(rule({ scope: { metrics: [metric] } }), [inCelsius], known).warnings;
-  assert.deepEqual(ofMetric('temprature'), ['no device has sent the metric temprature yet; is temperature meant?']);
+  assert.deepEqual(ofMetric('temprature'), ['no device has sent the metric temprature yet; did you mean temperature?']);
   assert.deepEqual(ofMetric('pressure'), ['no device in its scope has sent pressure yet']);
   assert.deepEqual(ofMetric('pressure', { ...KNOWN, metrics: new Set() }), []);
 });
@@ -82,21 +82,24 @@ test('that nobody has sent a metric is no news where the devices are not there',
 test('a unit that fits none of the devices is refused, with those that would fit', () => {
   const inHpa = rule({ unit: 'hPa' });
   const explained = 'hPa does not fit temperature, which boiler-1 has in Cel: Cel, K, degF would';
-  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius], KNOWN), { misfits: [explained], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius], KNOWN), { errors: [explained], warnings: [] });
   const many = { ...inCelsius, devices: 3 };
   assert.deepEqual(checkRuleAgainstRegistry(inHpa, [many], KNOWN).errors, [
     'hPa does not fit temperature, which 3 devices, such as boiler-1, have in Cel: Cel, K, degF would',
   ]);
   const inPascal = { ...inCelsius, unit: 'Pa', example: 'boiler-2' };
-  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius, inPascal], KNOWN), { misfits: [], doubts: [explained] });
-  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inPascal], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius, inPascal], KNOWN), {
+    errors: [],
+    warnings: [explained],
+  });
+  assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inPascal], KNOWN), { errors: [], warnings: [] });
 });
 
 test('a metric without a unit is taken for what the rule says, which is told', () => {
   const plain = { ...inCelsius, unit: null };
   assert.deepEqual(checkRuleAgainstRegistry(rule({ unit: 'Cel' }), [plain], KNOWN), {
-    misfits: [],
-    doubts: ['temperature of boiler-1 has no unit: it is assumed to be in Cel'],
+    errors: [],
+    warnings: ['temperature of boiler-1 has no unit: it is assumed to be in Cel'],
   });
   assert.deepEqual(checkRuleAgainstRegistry(rule(), [plain], KNOWN).warnings, []);
 });
@@ -126,7 +129,7 @@ test('a rule without limits fits any unit, and a mute for all names no device', 
     ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
     ...{ scope: { metrics: ['temperature'] }, absent_s: 60, mutes: [{ until: '2100-01-01T00:00:00Z' }] },
   });
-  assert.deepEqual(checkRuleAgainstRegistry(silent, [inCelsius], KNOWN), { misfits: [], doubts: [] });
+  assert.deepEqual(checkRuleAgainstRegistry(silent, [inCelsius], KNOWN), { errors: [], warnings: [] });
 });
 
 test('the unit that is suggested fits the metric, also where some devices name none', () => {
