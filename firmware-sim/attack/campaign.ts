@@ -8,13 +8,37 @@ import { HttpConnection } from '../transport/http-connection.ts';
 import { localAddressOf } from '../transport/local-address.ts';
 import type { Transport, DeliveryResult } from '../transport/transport.ts';
 import { createAttackGenerator } from './attack-generators.ts';
+import type { AttackKind } from './attack-kind.ts';
 import type { AttackTally } from './attack-tally.ts';
-import { runAttacker, type AttackerOptions } from './attacker.ts';
+import type { AttackGenerator } from './attack.ts';
 import { sendAttack } from './attempt.ts';
 import { FloodAllowance } from './flood-allowance.ts';
 import type { PlannedAttacker } from './plan-attackers.ts';
 import { ACCEPTED_OUTCOME } from './required-outcome.ts';
 import { createRestingSample } from './resting-pack.ts';
+
+interface AttackerOptions {
+  readonly kind: AttackKind;
+  readonly forge: AttackGenerator;
+  readonly connection: HttpConnection;
+  readonly tally: AttackTally;
+}
+
+/** Well below the device rate limit, which attacks also consume: a 429 must not mask the expected response. */
+const PERIOD_MS = 200;
+
+/** Sends attack requests sequentially at a fixed interval until stopped. */
+async function runAttacker(parts: AttackerOptions, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
+  const { kind, forge, connection, tally } = parts;
+  // Stagger the attackers' start times.
+  await pause(Math.random() * PERIOD_MS, stop);
+  while (!stop.aborted) {
+    const attack = forge();
+    const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
+    if (attack !== undefined && attempted !== undefined) tally.record(kind, attempted.outcome, attack.required);
+    await pause(PERIOD_MS, stop);
+  }
+}
 
 const FLOOD_CONNECTIONS = 16;
 /** A burst ends after this many rejections; the flooder then pauses so that the rate limit refills. */

@@ -12,8 +12,7 @@ import { openProcessGuard } from '../process/guard.ts';
 import { copyDatabase } from './copy-database.ts';
 import { copyRedis } from './copy-redis.ts';
 import { hasEmbeddedRedis, lockSource, openSourceDatabase, openSourceRedis } from './embedded-source.ts';
-import { openTargetDatabase } from './target-database.ts';
-import { releaseRedis, reserveRedis } from './target-redis.ts';
+import { openTargetDatabase, releaseRedis, reserveRedis } from './targets.ts';
 
 export interface TargetUrls {
   readonly databaseUrl: string;

@@ -1,6 +1,6 @@
 import { createHash, createPrivateKey, randomBytes, sign, type KeyObject } from 'node:crypto';
 import { createApiKey } from '../../core/identity/api-key.ts';
-import { createSigningKey } from '../../firmware-sim/fleet/create-signing-key.ts';
+import { createSigningKey } from '../../firmware-sim/fleet/create-device.ts';
 import { parsePublicKey } from '../../platform/crypto/p256-key.ts';
 import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
 import type { DeviceKeyRegistration } from '../../control/fleet/credentials/write-keys.ts';

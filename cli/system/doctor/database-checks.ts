@@ -10,13 +10,12 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { explainCertificate, explainFailure, errorMessageOf } from '../../explain-failure.ts';
-import { checkChunks } from './chunks-check.ts';
+import { checkChunks, checkStorage } from './storage-check.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { checkChannels } from './health-check.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
-import { checkStorage } from './storage-check.ts';
 
 const MIN_POSTGRES_VERSION = 15;
 const MIGRATE = 'run "telltale migrate" with this DATABASE_URL';

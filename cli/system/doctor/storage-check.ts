@@ -1,8 +1,11 @@
 import { statfs } from 'node:fs/promises';
 import type { Pool } from 'pg';
+import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
+import { estimateChunkSavings } from '../../../control/system/chunks/chunk-statistics.ts';
 import { loadStorageGrowth, type StorageGrowth } from '../../../control/system/retention/storage-growth.ts';
-import { formatBytes } from '../retention/format-size.ts';
 import { loadLocalPlatform } from '../../stores/find-stores.ts';
+import { describeSavings } from '../chunks/describe-savings.ts';
+import { formatBytes } from '../retention/format-size.ts';
 import { ok, problem, warning, type Finding } from './finding.ts';
 
 const WARNING_DAYS = 30;
@@ -65,4 +68,15 @@ async function findDataFolder(database: Pool, url: string): Promise<string | und
     `SELECT setting FROM pg_settings WHERE name = 'data_directory' AND host(inet_server_addr()) IN ('127.0.0.1', '::1')`,
   );
   return rows[0]?.setting;
+}
+
+/** Smaller savings a day are reported, but need no action. */
+const WARNING_SAVED_BYTES = 100_000_000;
+
+export async function checkChunks(database: Pool): Promise<Finding> {
+  if (await loadChunksEnabled({ database })) return ok('chunks', 'chunks are enabled');
+  const savings = await estimateChunkSavings({ database });
+  const found = `chunks are disabled; ${describeSavings(savings)}`;
+  if (savings.rowBytes - savings.chunkBytes < WARNING_SAVED_BYTES) return ok('chunks', found);
+  return warning('chunks', found, 'run "telltale chunks enable" once every service is upgraded (docs/storage.md)');
 }

@@ -1,17 +1,82 @@
+import type { Pool } from 'pg';
 import { z } from 'zod';
-import type { Alert, AlertDays } from '../../../contracts/api/alerts.ts';
+import type { Alert, AlertDays, alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { accept } from '../../../core/result.ts';
 import { openTimeZone } from '../../../core/time/local-steps.ts';
-import type { Actor } from '../../actor.ts';
+import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { type Outcome, rejectField } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { ALERT_FILTER_SQL, alertFilterParams, type AlertSearchFilter } from './alert-filter.ts';
+import { findTitlePlace } from '../places/alert-places.ts';
+import { findNearestTown } from '../places/gazetteer.ts';
+import { listNamedPlaces } from '../places/list-places.ts';
 import { describeAlerts } from './describe-alert.ts';
-import { SELECT_ALERT, type StoredAlert } from './stored-alert.ts';
+import { SELECT_ALERT, type StoredAlert, IS_ACKNOWLEDGED, alertVisibleSql, alertInZoneSql } from './stored-alert.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
-import { redactOutsideAlert } from './warned-alert.ts';
+import { redactOutsideAlert, IS_WARNED_ONLY } from './warned-alert.ts';
+
+/** Filters of an alert search; omitted fields match everything. */
+type AlertSearchFilter = Omit<z.output<typeof alertsQuerySchema>, 'limit' | 'after'>;
+
+/** SQL condition: the device $8 is the alert's subject or appears in its evidence. */
+const INVOLVES_DEVICE = `a.id IN (
+  SELECT id FROM alerts WHERE subject = $8 UNION
+  SELECT alert_id FROM alert_transitions
+  WHERE evidence->'readings' @> jsonb_build_array(jsonb_build_object('device', $8::text)))`;
+
+/**
+ * All filters except the text search. Public-view alerts are excluded when filtering by acknowledgement, zone or
+ * device, which could reveal hidden data.
+ */
+const MATCHES_FIELDS = `(${alertVisibleSql('$1')}
+    OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${IS_WARNED_ONLY}))
+  AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED} = $3)
+  AND ($4::text[] IS NULL OR a.status = ANY($4)) AND ($5::text[] IS NULL OR a.severity = ANY($5))
+  AND ($6::text IS NULL OR ${alertInZoneSql('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
+  AND ($8::text IS NULL OR (${INVOLVES_DEVICE} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))
+  AND ($9::timestamptz IS NULL OR a.raised_at >= $9) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
+
+const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
+
+/**
+ * SQL condition: the alert `a` is visible to the actor and matches the filter. `alertFilterParams` supplies $1 to $13.
+ */
+const ALERT_FILTER_SQL = `${MATCHES_FIELDS}
+  AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR (${has('a.cause')} AND ${alertVisibleSql('$1')})
+    OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')} AND (${has('d.id')} OR ${has('d.name')}))
+    OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))`;
+
+/** Alerts recur at the same device positions, so there are few distinct ones. */
+const MAX_POSITIONS = 5000;
+
+async function alertFilterParams(
+  database: Pool,
+  { zones }: Actor,
+  filter: AlertSearchFilter,
+): Promise<readonly unknown[]> {
+  const { state, acknowledged, status, severity, zone, rule, device, from, to, text } = filter;
+  const params = [
+    ...[zones, state ?? null, acknowledged ?? null, status ?? null, severity ?? null],
+    ...[zone ?? null, rule ?? null, device ?? null, from ?? null, to ?? null],
+  ];
+  if (text === undefined || text === '') return [...params, null, null, null];
+  const { rows } = await database.query<{ lat: number; lon: number }>(
+    `SELECT DISTINCT ST_Y(a.position::geometry) AS lat, ST_X(a.position::geometry) AS lon FROM alerts a
+     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} LIMIT ${MAX_POSITIONS}`,
+    params,
+  );
+  const named = await listNamedPlaces(database, { zones });
+  const near = rows.filter((position) =>
+    [findNearestTown(position), findTitlePlace(position, named)].some((place) =>
+      fold(place?.name ?? '').includes(fold(text)),
+    ),
+  );
+  return [...params, text.toLowerCase(), near.map(({ lat }) => lat), near.map(({ lon }) => lon)];
+}
+
+/** Normalises text for accent- and case-insensitive matching. */
+const fold = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 
 /** Pagination cursor: the alert's start time in Unix microseconds, and its id. */
 const cursorSchema = z.tuple([z.string().regex(/^-?\d{1,18}$/), z.uuid()]);

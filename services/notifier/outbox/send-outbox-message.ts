@@ -1,3 +1,7 @@
+import { SYSTEM_ACTOR } from '../../../control/actor.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
+import { makeEmailCode } from '../../../control/identity/sessions/session-secrets.ts';
 import { mayCarrySignInLinks } from '../../../control/notifications/channels/channel-scope.ts';
 import { loadPushTargets } from '../../../control/notifications/channels/push-subscriptions.ts';
 import {
@@ -9,15 +13,61 @@ import { createDrillReceipt } from '../../../control/notifications/drills/receip
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { romanNumeral } from '../../../core/seismology/intensity.ts';
 import { sendFailure } from '../../../platform/sending/sent.ts';
+import { ACCOUNT_TEXTS } from '../messages/account-texts.ts';
 import { intensityLabel } from '../messages/describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { Notice } from '../messages/notice.ts';
 import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
-import { accountAddressOf, writeAccountNotice } from './account-notice.ts';
 import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
 import { addFallback, finishWithoutSending, recordAttempt } from './outbox-rows.ts';
+
+const HOUR_S = 3600;
+
+/** The account's address for this message. An unconfirmed address receives only its confirmation link. */
+function accountAddressOf({ purpose, about, person }: OutboxMessage): string | null | undefined {
+  return purpose === 'account' && about?.['mail'] === 'confirm-email' ? person?.pending_email : person?.email;
+}
+
+async function writeAccountNotice(
+  stores: AccountStores,
+  { person, about, language }: OutboxMessage,
+  publicUrl: string,
+): Promise<Notice> {
+  if (person === undefined) throw new Error('an account email needs an account');
+  const { id, handle } = person;
+  const texts = ACCOUNT_TEXTS[language];
+  const withLink = ({ action, ...notice }: ReturnType<typeof texts.recovery>, path: string): Notice => ({
+    ...notice,
+    action: { text: action, url: `${publicUrl}${path}` },
+  });
+  const createResetPath = async (goodForS: number): Promise<string> => {
+    const link = await createSignInLink(stores, SYSTEM_ACTOR, handle, { method: 'reset', ttlS: goodForS });
+    if (!link.ok) throw new Error(`cannot create a sign-in link: ${link.error.detail}`);
+    return `/#welcome=${link.value.code}`;
+  };
+  const mail = String(about?.['mail']);
+  switch (mail) {
+    case 'invitation':
+      return withLink(texts.invitation(handle), await createResetPath(72 * HOUR_S));
+    case 'recovery':
+      return withLink(texts.recovery(handle), await createResetPath(HOUR_S));
+    case 'new-country': {
+      const code = String(about?.['country']);
+      const country = new Intl.DisplayNames(language, { type: 'region' }).of(code) ?? code;
+      return withLink(texts.newCountry(country), await createResetPath(HOUR_S));
+    }
+    case 'confirm-email': {
+      const code = makeEmailCode(stores.keyRing, id, person.pending_email ?? '', Date.now());
+      return withLink(texts.confirmEmail(handle), `/settings/profile#confirm-email=${code}`);
+    }
+    case 'email-change':
+      return texts.emailChange(handle);
+    default:
+      throw new Error(`unknown account email: ${mail}`);
+  }
+}
 
 export interface OutboxContext {
   readonly stores: ChannelStores;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { checkChunks } from '../../../cli/system/doctor/chunks-check.ts';
+import { checkChunks } from '../../../cli/system/doctor/storage-check.ts';
 import { formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';

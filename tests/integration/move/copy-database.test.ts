@@ -8,7 +8,7 @@ import { migrate } from '../../../platform/postgres/migrate.ts';
 import { openPgliteFolder } from '../../../runtime/database/embedded-database.ts';
 import { listTables, selectRows, type Queryable } from '../../../runtime/move/catalog.ts';
 import { copyDatabase } from '../../../runtime/move/copy-database.ts';
-import { openTargetDatabase } from '../../../runtime/move/target-database.ts';
+import { openTargetDatabase } from '../../../runtime/move/targets.ts';
 import { createEmptyDatabase } from '../../support/postgres.ts';
 
 /** The first migration after release 38b2dba. */

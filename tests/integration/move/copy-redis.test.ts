@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { copyRedis } from '../../../runtime/move/copy-redis.ts';
-import { reserveRedis } from '../../../runtime/move/target-redis.ts';
+import { reserveRedis } from '../../../runtime/move/targets.ts';
 import { startRedis } from '../../support/redis.ts';
 
 /** Several pages of values that are not UTF-8. */

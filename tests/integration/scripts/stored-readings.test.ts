@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import pg from 'pg';
-import { countStoredReadings } from '../../../runtime/audit/stored-readings.ts';
+import { countStoredReadings } from '../../../runtime/audit/rolling-audit.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 
 const FIRST_US = 1_795_250_000_123_456;

@@ -4,7 +4,7 @@ import { parseDeviceName } from '../../../core/identity/device-name.ts';
 import { parsePosition } from '../../../cli/fleet/devices/position-option.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { formatTable } from '../../../cli/output/table.ts';
-import { readApiKey } from '../../../cli/fleet/send/read-api-key.ts';
+import { readApiKey } from '../../../cli/fleet/send/send-reading.ts';
 import { toSenmlValue } from '../../../cli/fleet/send/parse-value.ts';
 import { unwrapOutcome } from '../../../cli/unwrap-outcome.ts';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';

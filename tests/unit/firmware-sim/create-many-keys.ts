@@ -1,4 +1,4 @@
-import { createSigningKey } from '../../../firmware-sim/fleet/create-signing-key.ts';
+import { createSigningKey } from '../../../firmware-sim/fleet/create-device.ts';
 
 /** A process of its own for create-signing-key.test.ts. */
 const made = new Set<string>();

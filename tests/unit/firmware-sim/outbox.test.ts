@@ -5,7 +5,7 @@ import { Outbox } from '../../../firmware-sim/device/outbox.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { DeliveryTally } from '../../../firmware-sim/report/tally.ts';
-import { HttpTransport } from '../../../firmware-sim/transport/http-transport.ts';
+import { HttpTransport } from '../../../firmware-sim/transport/open-transports.ts';
 import { REPLY_TIMEOUT_MS } from '../../../firmware-sim/transport/transport.ts';
 import { device, packAt } from './device-fixture.ts';
 import { openIngestDouble, type Answer, type ReceivedEnvelope } from './ingest-double.ts';

@@ -4,7 +4,7 @@ import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { test } from 'node:test';
-import { createSigningKey } from '../../../firmware-sim/fleet/create-signing-key.ts';
+import { createSigningKey } from '../../../firmware-sim/fleet/create-device.ts';
 
 const CREATE_MANY_KEYS = fileURLToPath(new URL('./create-many-keys.js', import.meta.url));
 
