@@ -20,7 +20,6 @@ export function retryAfterMs(error: unknown): number {
   return 1000 * (seconds ?? Infinity);
 }
 
-/** Whether the request was aborted, for example by navigating to another page. */
 export function isAbortError(error: unknown): boolean {
   return error instanceof DOMException && error.name === 'AbortError';
 }

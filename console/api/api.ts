@@ -33,7 +33,6 @@ function isMissingCredentialError(error: unknown): error is { readonly problem: 
   return error instanceof ApiError && ['password-missing', 'second-factor-missing'].includes(error.problem?.code ?? '');
 }
 
-/** Sends an authenticated request and returns the parsed body. */
 export async function callApi<Schema extends z.ZodType>(
   schema: Schema,
   path: string,
@@ -55,7 +54,6 @@ export function withQuery(path: string, parameters: Readonly<Record<string, Quer
   return text === '' ? path : `${path}?${text}`;
 }
 
-/** Sends an authenticated GET and returns the raw response body, for downloads. */
 export async function fetchApiText(path: string): Promise<string> {
   const response = await fetch(path, { headers: { authorization: `Bearer ${await getAccessToken()}` } });
   if (response.ok) return await response.text();

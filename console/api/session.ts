@@ -94,7 +94,6 @@ export async function signIn(credentials: SignIn): Promise<void> {
   await loadCurrentUser();
 }
 
-/** Creates an account and signs in with it. */
 export async function signUp(person: Join): Promise<void> {
   const body = { ...person, client: 'browser' } satisfies Join;
   saveSession((await request(sessionSchema, '/v1/accounts/join', { method: 'POST', body })).data);
@@ -104,7 +103,6 @@ export async function signUp(person: Join): Promise<void> {
 /** Whether this browser has a stored session. The API may still reject it. */
 export const hasSession = (): boolean => localStorage.getItem(SECRET_STORAGE_KEY) !== null;
 
-/** Restores the session stored in this browser, if any. */
 export async function restoreSession(): Promise<void> {
   if (!hasSession()) {
     currentUser.value = null;

@@ -1,19 +1,68 @@
 import type { ComponentChildren } from 'preact';
-import { currentUser, signOut } from '../api/session.ts';
 import { now } from '../api/clock.ts';
+import { currentUser, signOut } from '../api/session.ts';
+import { useResource } from '../api/use-resource.ts';
 import { Field } from '../components/form.tsx';
-import { formatClock, formatUtc, formatTimeZone } from '../format/times.ts';
-import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Icon } from '../components/icon.tsx';
 import { PlaceAttribution } from '../components/place-credit.tsx';
+import { formatClock, formatUtc, formatTimeZone, roundDuration } from '../format/times.ts';
+import { healthTexts } from '../i18n/health.ts';
 import { language, languages, userLocale, setLanguage, texts } from '../i18n/texts.ts';
+import { capitalise, health, loadHealth } from '../live/health.ts';
+import { alertStreamStatus } from '../live/live-alerts.ts';
+import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
 import { Logo } from './logo.tsx';
 import { findManualUrl } from './manual.ts';
 import { findPage, mayOpenPage, accessibleSections, PAGES, type NavSection } from './pages.tsx';
 import { currentUrl } from './router.ts';
-import { StatusIndicator } from './status-indicator.tsx';
 import { toggleTheme } from './theme.ts';
 import { showToast, showErrorToast } from './toast.tsx';
+
+const HEALTH_INTERVAL_MS = 10_000;
+const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'cross' } as const;
+
+/** Green only while the alert stream is connected and the pipeline can raise and deliver alerts. */
+function StatusIndicator() {
+  useResource(`health ${language.value}`, loadHealth, HEALTH_INTERVAL_MS);
+  const t = texts.value;
+  const stream = alertStreamStatus.value;
+  const { status = 'unknown', findings: [worst] = [], probed_at: probedAt = null } = health.value ?? {};
+  if (stream.state !== 'live' && status !== 'problem') {
+    const since = stream.state === 'connecting' ? null : stream.since;
+    return (
+      <span class="status-indicator" data-state={stream.state} role="status">
+        <Icon name="silent" />
+        <span>
+          <b>
+            {since === null
+              ? t.frame.connecting
+              : t.frame.disconnectedSince(formatClock(since, userLocale.value, 'minute'))}
+          </b>
+        </span>
+      </span>
+    );
+  }
+  const word = <b>{healthTexts.value.status[status]}</b>;
+  return (
+    <span class="status-indicator" data-state={stream.state} data-health={status} role="status">
+      <Icon name={ICONS[status]} />
+      {worst === undefined ? (
+        <span>
+          {word}
+          {probedAt !== null && (
+            <span class="more">
+              {healthTexts.value.checked(t.span(roundDuration((now.value - Date.parse(probedAt)) / 1000)))}
+            </span>
+          )}
+        </span>
+      ) : (
+        <a href="/" title={capitalise(worst.title)}>
+          {word}
+        </a>
+      )}
+    </span>
+  );
+}
 
 /** The layout around every page: navigation, status indicator, clock and user menu. */
 export function AppLayout({ children }: { readonly children: ComponentChildren }) {

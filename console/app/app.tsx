@@ -1,19 +1,72 @@
-import { useEffect } from 'preact/hooks';
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
 import { currentUser, missingCredential } from '../api/session.ts';
-import { connectAlertStream, disconnectAlertStream } from '../live/live-alerts.ts';
+import { IconSprite } from '../components/icon-sprite.tsx';
+import { language, texts } from '../i18n/texts.ts';
+import { connectAlertStream, disconnectAlertStream, latestTransition } from '../live/live-alerts.ts';
 import { renewPush } from '../live/push.ts';
 import { PasswordResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
-import { IconSprite } from '../components/icon-sprite.tsx';
-import { language, texts } from '../i18n/texts.ts';
-import { AlertAnnouncer } from './announcer.tsx';
 import { AppLayout } from './app-layout.tsx';
-import { findPublicPage } from './public-pages.tsx';
 import { lazy } from './lazy.tsx';
 import { findPage, mayOpenPage } from './pages.tsx';
 import { currentUrl } from './router.ts';
 import { finishSignIn, startSession, startFailure, wasSignedIn } from './start.ts';
 import { Toasts } from './toast.tsx';
+
+const PublicPage = lazy(async () => (await import('../pages/public/public-page.tsx')).PublicPage);
+const EmbedPage = lazy(async () => (await import('../pages/public/embed-page.tsx')).EmbedPage);
+const Confirm = lazy(async () => (await import('../pages/public/subscription-pages.tsx')).ConfirmSubscriptionPage);
+const Unsubscribe = lazy(async () => (await import('../pages/public/subscription-pages.tsx')).UnsubscribePage);
+const DrillResponse = lazy(async () => (await import('../pages/public/drill-response-page.tsx')).DrillResponsePage);
+
+/** Returns the page for the current URL if it needs no sign-in, otherwise undefined. */
+function findPublicPage(): JSX.Element | undefined {
+  const { pathname, hash } = currentUrl.value;
+  const [, section = '', token = ''] = pathname.split('/');
+  if (section === 'drills' && hash.startsWith('#got=')) return <DrillResponse />;
+  if (section === 'leave') return <Unsubscribe token={token} />;
+  if (section === 'embed') return <EmbedPage />;
+  if (section !== 'public') return undefined;
+  return hash.startsWith('#confirm=') ? <Confirm token={hash.slice('#confirm='.length)} /> : <PublicPage />;
+}
+
+const MIN_INTERVAL_MS = 5000;
+
+/**
+ * Announces new alerts to screen readers, at most once every five seconds because each announcement interrupts the
+ * user.
+ */
+function AlertAnnouncer() {
+  const [announcement, setAnnouncement] = useState('');
+  useEffect(() => {
+    let last = -Infinity;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const unsubscribe = latestTransition.subscribe((alert) => {
+      if (alert?.kind !== 'raised') return;
+      clearTimeout(timer);
+      const { severity, status, headline } = alert;
+      const t = texts.peek();
+      const title = status === 'Actual' ? headline : `${t.status[status]}: ${headline}`;
+      timer = setTimeout(
+        () => {
+          last = performance.now();
+          setAnnouncement(t.alert.raised(t.severity[severity], title));
+        },
+        Math.max(0, last + MIN_INTERVAL_MS - performance.now()),
+      );
+    });
+    return () => {
+      clearTimeout(timer);
+      unsubscribe();
+    };
+  }, []);
+  return (
+    <div class="sr" aria-live="assertive">
+      {announcement}
+    </div>
+  );
+}
 
 const CredentialSetup = lazy(
   async () => (await import('../pages/profile/credential-setup-page.tsx')).CredentialSetupPage,

@@ -15,7 +15,6 @@ const PAGES = {
   '/statistics': 'monitoring.html',
 } as const satisfies Readonly<Record<string, string>>;
 
-/** Returns the URL of the manual page for a console path. */
 export function findManualUrl(pathname: string): string {
   const matches = Object.entries(PAGES).filter(([path]) => pathname === path || pathname.startsWith(`${path}/`));
   const [, page = PAGES['/']] = matches.sort(([one], [other]) => other.length - one.length)[0] ?? [];

@@ -191,7 +191,6 @@ function decode(part: string): string {
   }
 }
 
-/** The navigation entries that the signed-in account may open. */
 export function accessibleSections(): readonly { readonly section: NavSection; readonly path: string }[] {
   return NAV_SECTIONS.flatMap((section) => {
     const first = PAGES.find((page) => page.section === section && mayOpenPage(page));

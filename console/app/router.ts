@@ -23,7 +23,6 @@ export function setQuery(parameters: Readonly<Record<string, string | undefined>
   navigate(next.href, 'replace');
 }
 
-/** Enables client-side navigation for links within the console. */
 export function interceptLinks(): void {
   addEventListener('popstate', syncUrl);
   addEventListener('hashchange', syncUrl);

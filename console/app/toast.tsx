@@ -27,7 +27,6 @@ export function describeError(error: unknown): string {
   return error.status === 403 ? t.notAllowed : t.failed(error.message);
 }
 
-/** Reports a failed user action in a toast. */
 export function showErrorToast(error: unknown): void {
   showToast(describeError(error));
 }

@@ -30,7 +30,6 @@ interface AsyncListProps<Item, T extends { readonly items: readonly Item[] }> ex
   readonly children: (items: T['items']) => ComponentChildren;
 }
 
-/** Like `AsyncContent`, for a list that has an empty state. */
 export function AsyncList<Item, T extends { readonly items: readonly Item[] }>({
   from,
   empty,
@@ -39,7 +38,6 @@ export function AsyncList<Item, T extends { readonly items: readonly Item[] }>({
   return <AsyncContent from={from}>{({ items }) => (items.length === 0 ? empty : children(items))}</AsyncContent>;
 }
 
-/** Full-page placeholder while a page's data is loading or has failed to load. */
 export function LoadingPage({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
   return (
     <main id="main" class="page" tabIndex={-1} aria-busy={error === undefined} aria-label={texts.value.problem.loading}>
@@ -55,7 +53,6 @@ interface EmptyStateProps {
   readonly children?: ComponentChildren;
 }
 
-/** Placeholder for an empty list. */
 export function EmptyState({ title, hint, children }: EmptyStateProps) {
   return (
     <div class="empty">

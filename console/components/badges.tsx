@@ -5,7 +5,6 @@ import { userLocale, texts } from '../i18n/texts.ts';
 import { Icon, severityIcon } from './icon.tsx';
 import type { DeviceState } from '../../contracts/api/devices.ts';
 
-/** A severity as a coloured icon and label. */
 export function SeverityBadge({ severity, status }: { readonly severity: Severity; readonly status?: CapStatus }) {
   return (
     <span class={`sev sev-${severity.toLowerCase()}`}>
@@ -20,7 +19,6 @@ export function DateTime({ at }: { readonly at: string }) {
   return <time dateTime={at}>{formatDateTime(Date.parse(at), userLocale.value, now.value)}</time>;
 }
 
-/** A device's state as an icon and a label. */
 export function DeviceStateBadge({ state }: { readonly state: DeviceState }) {
   return (
     <span class={`state state-${state}`}>

@@ -15,7 +15,6 @@ async function copyContents(element: HTMLElement): Promise<boolean> {
   return document.execCommand('copy');
 }
 
-/** Monospace text with a copy-to-clipboard button. */
 export function CopyableCode({ text }: { readonly text: string }) {
   const t = texts.value.devices;
   const [isCopied, setCopied] = useState(false);

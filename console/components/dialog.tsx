@@ -6,9 +6,7 @@ import { useAction } from './use-action.ts';
 
 interface DialogProps {
   readonly title: string;
-  /** Explanatory text below the title. */
   readonly hint?: string;
-  /** Label of the submit button. */
   readonly submitLabel: string;
   /** Label of the cancel button; null hides the button. */
   readonly cancelLabel?: string | null;
@@ -17,7 +15,6 @@ interface DialogProps {
   /** If this throws, the dialog stays open with its input and shows the error. */
   readonly onSubmit: (form: FormData) => Promise<void> | void;
   readonly onClose: () => void;
-  /** The form fields. */
   readonly children?: ComponentChildren;
 }
 
@@ -74,7 +71,6 @@ export function Dialog(props: DialogProps) {
 }
 
 interface ConfirmButtonProps extends Omit<DialogProps, 'onClose'> {
-  /** The button's text. */
   readonly label: string;
   readonly class?: string;
   readonly 'aria-label'?: string;

@@ -6,7 +6,6 @@ interface FileButtonProps {
   readonly onSelect: (file: File) => void;
 }
 
-/** A button that opens the file picker. */
 export function FileButton({ text, accept, onSelect }: FileButtonProps) {
   const input = useRef<HTMLInputElement>(null);
   return (

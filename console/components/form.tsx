@@ -9,7 +9,6 @@ interface FormProps {
   readonly children: ComponentChildren;
 }
 
-/** A form that is submitted by script, without a page load. */
 export function Form({ onSubmit = () => undefined, ...props }: FormProps) {
   return (
     <form
@@ -22,7 +21,6 @@ export function Form({ onSubmit = () => undefined, ...props }: FormProps) {
   );
 }
 
-/** The Cancel and submit buttons at the end of an inline form. */
 export function FormActions({
   submitLabel,
   onCancel,
@@ -42,11 +40,9 @@ export function FormActions({
 
 interface LabelProps {
   readonly label: string;
-  /** Help text below the control. */
   readonly hint?: string | undefined;
 }
 
-/** Wraps any form control in a label with optional help text. */
 export function Field({ label, hint, children }: LabelProps & { readonly children: ComponentChildren }) {
   return (
     <label class="field">
@@ -103,7 +99,6 @@ export function Select({ options, defaultValue, onValueChange, children, ...prop
   );
 }
 
-/** A labelled `<select>`. */
 export function SelectField({ label, hint, ...props }: LabelProps & SelectProps) {
   return (
     <Field label={label} hint={hint}>

@@ -9,7 +9,6 @@ export function useDocumentTitle(title: string): void {
 }
 
 interface PageLayoutProps {
-  /** The page's heading and document title. */
   readonly title: string;
   readonly class?: string;
   /** Rendered after the heading, such as a summary or buttons. */
@@ -64,7 +63,6 @@ interface TableProps {
   /** Include `cards` to show each row as a card on phones. */
   readonly class?: string;
   readonly columns: readonly Column[];
-  /** The `<tr>` elements. */
   readonly children: ComponentChildren;
 }
 

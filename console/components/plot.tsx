@@ -2,7 +2,6 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 interface PlotProps {
-  /** Accessible description of the plot. */
   readonly label: string;
   readonly height: number | ((width: number) => number);
   /** ARIA role; use `group` if the plot contains interactive elements. */

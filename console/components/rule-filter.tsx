@@ -4,7 +4,6 @@ import { setQuery } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
 import { Select, type SelectOption } from './form.tsx';
 
-/** Filters a list by rule, through the `rule` query parameter. */
 export function RuleFilter({ rule }: { readonly rule: string | undefined }) {
   const t = texts.value.alerts;
   const rules = useApi(rulesSchema, '/v1/rules?limit=1000');

@@ -10,7 +10,6 @@ interface SearchProps {
   readonly hint: string;
 }
 
-/** A debounced search box that sets the `text` query parameter. */
 export function SearchFilter({ text, label, hint }: SearchProps) {
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);

@@ -6,7 +6,6 @@ const REFRESH_INTERVAL_MS = 15_000;
 
 interface Drills {
   readonly running: readonly Drill[];
-  /** The next planned drill, if any. */
   readonly next: Drill | null;
 }
 

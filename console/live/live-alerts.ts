@@ -1,12 +1,10 @@
 import { signal } from '@preact/signals';
+import type { WebSocketConstructor, WebSocketLike } from '../../clients/js/src/globals.ts';
 import { AlertClient, type AlertMessage } from '../../clients/js/src/index.ts';
 import { alertsTokenSchema } from '../../contracts/api/sessions.ts';
 import { evictOldest } from '../../core/memory/evict-oldest.ts';
 import { callApi } from '../api/api.ts';
 import { nowMs } from '../api/clock.ts';
-import { createAuthenticatedWebSocket } from './authenticated-socket.ts';
-
-/** The console's connection to the `/ws/alerts` stream. */
 
 export type AlertStreamStatus =
   | { readonly state: 'connecting' }
@@ -107,4 +105,48 @@ export function disconnectAlertStream(): void {
 
 export function reconnectAlertStream(): void {
   client?.reconnectNow();
+}
+
+/**
+ * A WebSocket that authenticates in its handshake. It fetches a token first and sends it as a subprotocol, the only
+ * handshake header that a browser can set.
+ */
+function createAuthenticatedWebSocket(token: () => Promise<string>): WebSocketConstructor {
+  return class AuthenticatedSocket implements WebSocketLike {
+    onopen: WebSocketLike['onopen'] = null;
+    onmessage: WebSocketLike['onmessage'] = null;
+    onclose: WebSocketLike['onclose'] = null;
+    onerror: WebSocketLike['onerror'] = null;
+    #socket: WebSocket | undefined;
+    #isClosed = false;
+
+    constructor(url: string, protocols: string[] = []) {
+      token().then(
+        (text) => {
+          if (!this.#isClosed) this.#open(url, [...protocols, `bearer.${text}`]);
+        },
+        () => {
+          if (!this.#isClosed) this.onclose?.({ code: 1006 } as never);
+        },
+      );
+    }
+
+    send(data: string): void {
+      this.#socket?.send(data);
+    }
+
+    close(code?: number, reason?: string): void {
+      this.#isClosed = true;
+      this.#socket?.close(code, reason);
+    }
+
+    #open(url: string, protocols: string[]): void {
+      const socket = new WebSocket(url, protocols);
+      socket.onopen = (event) => this.onopen?.(event as never);
+      socket.onmessage = (event) => this.onmessage?.(event as never);
+      socket.onclose = (event) => this.onclose?.(event as never);
+      socket.onerror = (event) => this.onerror?.(event as never);
+      this.#socket = socket;
+    }
+  };
 }

@@ -9,7 +9,6 @@ const DECIMALS = 4;
 /** Browsers deliver motion events with up to a frame of jitter, which is evened out. A longer pause stays a gap. */
 const TIME_TOLERANCE_US = 12_000;
 
-/** A WebCrypto private key. */
 export type PhoneSigningKey = Parameters<typeof crypto.subtle.sign>[1];
 
 export interface MotionSample {

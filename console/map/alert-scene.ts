@@ -6,7 +6,6 @@ import { pointToPosition } from '../components/arrivals.ts';
 import { shakingPeriod, type Earthquake } from '../components/earthquake.ts';
 import type { ScenePlace, TriggeredStation } from './scene.ts';
 
-/** The alert's triggered stations as map markers. */
 export function triggeredStationsOf(
   { witnesses, severity, transitions, agreement }: AlertDetails,
   locale: string,

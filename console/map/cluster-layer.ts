@@ -86,7 +86,7 @@ export class ClusterLayer {
     context.fillText(count < 1000 ? String(count) : `${(count / 1000).toFixed(count < 10_000 ? 1 : 0)}k`, x, y + 0.5);
   }
 
-  /** Canvas equivalent of `drawDevice` in device-dot.ts. */
+  /** Canvas equivalent of `drawDevice` in overlay.ts. */
   #drawDevice(context: CanvasRenderingContext2D, x: number, y: number, state: DeviceState): void {
     switch (state) {
       case 'online':

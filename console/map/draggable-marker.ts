@@ -10,7 +10,6 @@ const STEPS: Readonly<Record<string, readonly [lon: number, lat: number]>> = {
   ArrowDown: [0, -STEP],
 };
 
-/** A map marker that can be dragged or moved with the arrow keys. */
 export class DraggableMarker {
   readonly #marker: Marker;
 

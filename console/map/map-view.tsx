@@ -1,17 +1,19 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
 import { Map as MapLibre, prewarm, setWorkerUrl } from 'maplibre-gl';
 import workerUrl from 'maplibre-gl/dist/maplibre-gl-worker.mjs?url';
-import 'maplibre-gl/dist/maplibre-gl.css';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MapDevice } from '../../contracts/api/devices.ts';
+import type { PixelBox } from '../../core/geo/place-labels.ts';
+import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { theme } from '../app/theme.ts';
+import { intensityNumeral } from '../components/earthquake.ts';
 import { texts } from '../i18n/texts.ts';
-import { MIN_DEVICES_TO_CLUSTER } from './clustering.ts';
 import { baseLayers, applyBaseMapColours, worldSource } from './base-map.ts';
 import { ClusterLayer } from './cluster-layer.ts';
-import { IntensityLegend } from './intensity-legend.tsx';
+import { MIN_DEVICES_TO_CLUSTER } from './clustering.ts';
+import { CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
 import { MapOverlay } from './overlay.ts';
-import type { PixelBox } from '../../core/geo/place-labels.ts';
 import type { MapScene } from './scene.ts';
+import 'maplibre-gl/dist/maplibre-gl.css';
 import './map.css';
 
 setWorkerUrl(workerUrl);
@@ -240,3 +242,21 @@ function obstaclesIn(host: HTMLElement): readonly PixelBox[] {
 }
 
 const MARGIN = 6;
+
+function IntensityLegend({ areas }: { readonly areas: readonly IntensityArea[] }) {
+  const t = texts.value.earthquake;
+  if (areas.length === 0) return null;
+  return (
+    <div class="over mmi-legend">
+      <p>{t.intensityLegend}</p>
+      <ul>
+        {areas.map(({ intensityClass }) => (
+          <li key={intensityClass}>
+            <i style={{ '--opacity': 1 - (1 - CLASS_OPACITY) ** (intensityClass - WARNING_INTENSITY + 1) }} />
+            <b>{intensityNumeral(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

@@ -1,15 +1,15 @@
+import type { DeviceState } from '../../contracts/api/devices.ts';
+import { placeLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
+import type { Position } from '../../core/geo/position.ts';
 import { now, nowMs } from '../api/clock.ts';
 import { pointToPosition } from '../components/arrivals.ts';
 import { formatCountdown, type ShakingPeriod } from '../components/earthquake.ts';
+import { texts } from '../i18n/texts.ts';
 import { BADGE_RADIUS, placeBadges } from './badges.ts';
 import { drawIntensityAreas, drawIntensityNumerals } from './draw-intensity.ts';
-import type { Position } from '../../core/geo/position.ts';
-import { texts } from '../i18n/texts.ts';
-import { placeLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
 import { isDuplicateLabel } from './duplicate-label.ts';
 import { geodesicCircle } from './ring.ts';
 import type { MapScene, SceneAlert, SceneArea, TriggeredStation } from './scene.ts';
-import { drawDevice } from './device-dot.ts';
 import { appendSvg } from './svg.ts';
 import { WaveFront } from './wave-front.ts';
 
@@ -73,7 +73,6 @@ export class MapOverlay {
     this.draw(obstacles);
   }
 
-  /** Advances the wave front and the countdowns. */
   tick(): void {
     this.#front?.step(nowMs(), this.#project);
     for (const { node, period } of this.#countdowns) {
@@ -239,4 +238,25 @@ function drawBadge(
   appendSvg(badge, 'circle', { r: BADGE_RADIUS, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
   appendSvg(badge, 'text', { class: `order on-${level}`, y: 4, 'text-anchor': 'middle' }, String(order));
   taken.push({ x: x - BADGE_RADIUS, y: y - BADGE_RADIUS, w: 2 * BADGE_RADIUS, h: 2 * BADGE_RADIUS });
+}
+
+/** Draws a device marker: filled if online, half filled if late, hollow if offline, struck through if disabled. */
+function drawDevice(svg: Element, state: DeviceState, x: number, y: number): void {
+  const dot = appendSvg(svg, 'g', { transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` });
+  const stroke = `var(--${state})`;
+  switch (state) {
+    case 'online':
+      appendSvg(dot, 'circle', { r: 4, fill: stroke, stroke: 'var(--land)', 'stroke-width': 1.5 });
+      break;
+    case 'late':
+      appendSvg(dot, 'circle', { r: 4.5, fill: 'var(--land)', stroke, 'stroke-width': 2 });
+      appendSvg(dot, 'path', { d: 'M0-4.5a4.5 4.5 0 0 1 0 9z', fill: stroke });
+      break;
+    case 'silent':
+      appendSvg(dot, 'circle', { r: 5, fill: 'var(--land)', stroke, 'stroke-width': 2 });
+      break;
+    case 'disabled':
+      appendSvg(dot, 'circle', { r: 4.5, fill: 'var(--land)', stroke, 'stroke-width': 1.5 });
+      appendSvg(dot, 'path', { d: 'M-3 3 3-3', stroke, 'stroke-width': 1.5 });
+  }
 }

@@ -42,7 +42,6 @@ export function clipRing(ring: readonly ScreenPoint[], view: ViewportSize): Ring
   return { d: polylinePath(around.slice(0, visibleCount + 1)), dashOffset: lengthOf(ring.slice(0, start + 1)) };
 }
 
-/** SVG path data for an open polyline. */
 export const polylinePath = (points: readonly ScreenPoint[]): string =>
   `M${points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`;
 

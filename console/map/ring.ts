@@ -24,7 +24,6 @@ export function destinationPoint(
   return [lon + along / RADIANS, to / RADIANS];
 }
 
-/** The vertices of a geodesic circle. */
 export function geodesicCircle(centre: Position, radiusM: number): readonly (readonly [lon: number, lat: number])[] {
   return Array.from({ length: POINTS }, (_, index) =>
     destinationPoint(centre, (index / POINTS) * 2 * Math.PI, radiusM),

@@ -8,7 +8,6 @@ import type { IntensityArea } from './intensity-rings.ts';
 
 /** Everything that the overlay draws above the base map. The list next to the map must convey the same information. */
 export interface MapScene {
-  /** The seismic wave of the focused alert. */
   readonly wave: SeismicWave | null;
   readonly intensity?: readonly IntensityArea[];
   readonly isExercise: boolean;
@@ -16,7 +15,6 @@ export interface MapScene {
   /** Active alerts other than the focused one. */
   readonly alerts: readonly SceneAlert[];
   readonly places: readonly ScenePlace[];
-  /** Devices that the overlay draws or labels. */
   readonly devices: readonly SceneDevice[];
   /** Compact mode for small maps: no station labels, countdowns or wave front. */
   readonly isSmall: boolean;

@@ -15,7 +15,6 @@ const STEP = 0.5;
 /** Minimum movement for a redraw, in pixels, once the front has left the map on all sides. */
 const LARGE_STEP = 50;
 
-/** The animated S-wave front. */
 export class WaveFront {
   readonly #wave: SeismicWave;
   readonly #view: ViewportSize;

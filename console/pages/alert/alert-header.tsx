@@ -1,15 +1,47 @@
 import { useRef, useState } from 'preact/hooks';
-import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
+import { type Alert, type AlertDetails, alertSchema } from '../../../contracts/api/alerts.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
-import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
-import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
+import { navigate } from '../../app/router.ts';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
+import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
+import { TextField } from '../../components/form.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { AcknowledgeDialog } from './acknowledge-dialog.tsx';
-import { CancelAlertDialog } from './cancel-dialog.tsx';
 import { firstWarning } from './warning-times.ts';
+
+interface CancelDialogProps {
+  readonly alert: Alert;
+  readonly onAlertChange: (alert: Alert) => void;
+  readonly onClose: () => void;
+}
+
+const MAX_REASON_LENGTH = 200;
+
+/** Cancels an alert as a false alarm; its recipients are notified with the reason. */
+function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps) {
+  const t = texts.value.alertPage;
+  const cancel = async (form: FormData): Promise<void> => {
+    const body = { reason: getFormText(form, 'reason') };
+    onAlertChange(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
+  };
+  return (
+    <Dialog
+      title={t.cancelTitle}
+      hint={t.cancelHint}
+      submitLabel={t.cancelConfirm}
+      cancelLabel={t.keep}
+      onSubmit={cancel}
+      onClose={onClose}
+    >
+      <TextField label={t.cancelReason} name="reason" required maxLength={MAX_REASON_LENGTH} autofocus />
+    </Dialog>
+  );
+}
 
 interface AlertHeaderProps {
   readonly alert: AlertDetails;
@@ -18,7 +50,6 @@ interface AlertHeaderProps {
 
 const HOUR_MS = 3_600_000;
 
-/** The alert's title, summary and action buttons. */
 export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
@@ -86,4 +117,32 @@ function describeWarningTime(alert: AlertDetails, t: Texts): string | undefined 
   const time = t.alert.in(Math.round(seconds));
   if (lowerClass === undefined) return t.earthquake.hadWarning(place.name, time);
   return t.earthquake.hadWarningOf(place.name, time, lowerClass);
+}
+
+interface Props {
+  readonly alert: Alert;
+  readonly onAlertChange: (alert: Alert) => void;
+}
+
+/** Opened by a notification's acknowledge link. It asks for confirmation, because email scanners open links too. */
+function AcknowledgeDialog({ alert, onAlertChange }: Props) {
+  const t = texts.value;
+  const dropHash = (): void => navigate(location.pathname + location.search, 'replace');
+  const acknowledge = async (): Promise<void> => {
+    const acknowledged = await callApi(alertSchema, `/v1/alerts/${alert.id}/acknowledgement`, {
+      method: 'PUT',
+      body: {},
+    });
+    dropHash();
+    onAlertChange(acknowledged);
+  };
+  return (
+    <Dialog
+      title={t.alert.acknowledgeTitle(formatAlertTitle(alert, t))}
+      hint={t.alert.acknowledgeHint}
+      submitLabel={t.alert.acknowledge}
+      onSubmit={acknowledge}
+      onClose={dropHash}
+    />
+  );
 }

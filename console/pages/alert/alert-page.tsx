@@ -1,31 +1,128 @@
-import { useEffect } from 'preact/hooks';
-import { alertDetailsSchema, waveformsSchema, type Alert } from '../../../contracts/api/alerts.ts';
+import { useEffect, useMemo } from 'preact/hooks';
+import { alertDetailsSchema, waveformsSchema, type Alert, type AlertDetails } from '../../../contracts/api/alerts.ts';
+import type { Delivery } from '../../../contracts/api/notifications.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { distanceM } from '../../../core/geo/position.ts';
+import { fetchApiText } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { useDocumentTitle } from '../../components/layout.tsx';
-import { alertChanges } from '../../live/live-alerts.ts';
-import { formatAlertTitle } from '../../components/alert-text.ts';
+import { showErrorToast } from '../../app/toast.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
+import { formatAlertTitle } from '../../components/alert-text.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
+import { downloadFile } from '../../components/files.ts';
+import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
-import { useDeliveries } from '../../components/use-deliveries.ts';
-import { texts } from '../../i18n/texts.ts';
+import { useDeliveries, medianNotifiedAt } from '../../components/use-deliveries.ts';
+import { Intensity } from '../../components/warned-places.tsx';
+import { formatKm, formatPosition } from '../../format/measures.ts';
+import { formatClock, formatTimeZone } from '../../format/times.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { alertChanges } from '../../live/live-alerts.ts';
+import { toScenePlaces, triggeredStationsOf } from '../../map/alert-scene.ts';
+import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
+import { MapView } from '../../map/map-view.tsx';
+import type { MapScene } from '../../map/scene.ts';
+import { AlertHeader } from './alert-header.tsx';
 import { CausePanel } from './cause-panel.tsx';
 import { CommentsPanel } from './comments-panel.tsx';
-import { ExpectedShaking } from './expected-shaking.tsx';
-import { AlertHeader } from './alert-header.tsx';
-import { RecordSection } from './record-section.tsx';
-import { AlertSourceLinks } from './source-links.tsx';
-import { AlertTimeline } from './timeline.tsx';
 import { DeliveriesPanel } from './deliveries-panel.tsx';
+import { RecordSection } from './record-section.tsx';
+import { buildTimeline } from './timeline-events.ts';
 import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
-import { LocationPanel } from './location-panel.tsx';
+import { firstWarning } from './warning-times.ts';
 import './alert.css';
+
+const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
+const AROUND_M = 320_000;
+
+function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readonly places: readonly Place[] }) {
+  const { alertPage: t, earthquake } = texts.value;
+  const { locale } = userLocale.value;
+  const { wave, position, status } = alert;
+  const scene = useMemo((): MapScene => {
+    const real = alert.state === 'cancelled' ? undefined : alert;
+    return {
+      wave,
+      intensity: intensityAreas(real?.shaking),
+      isExercise: status !== 'Actual',
+      votes: triggeredStationsOf(alert, locale),
+      alerts: [],
+      places: toScenePlaces(real, places),
+      devices: [],
+      isSmall: true,
+    };
+  }, [alert.version, places, locale]);
+  if (position === null) return null;
+  const { lat, lon } = pointToPosition(position);
+  const nearby = places.filter((place) => distanceM(pointToPosition(place.position), { lat, lon }) < AROUND_M);
+  const bounds =
+    alert.shaking === undefined
+      ? boundingBox([
+          position,
+          ...scene.votes.map(({ position: at }) => pointOf(at)),
+          ...nearby.map((place) => place.position),
+        ])
+      : earthquakeBounds(alert);
+  const isUnlocated = wave === null && alert.shaking !== undefined;
+  const where = `${isUnlocated ? `${earthquake.firstStation}: ` : ''}${formatPosition(lat, lon, locale)}`;
+  return (
+    <Panel
+      id="where"
+      title={t.location}
+      aside={
+        wave === null ? where : `${where}, ${t.plusMinus(formatKm(Math.round(wave.error_m / 1000) * 1000, locale))}`
+      }
+    >
+      <div class="small-map">
+        <MapView devices={[]} scene={scene} view={bounds} padding={PADDING} label={`${t.location}: ${where}`} isStill />
+      </div>
+    </Panel>
+  );
+}
+
+function pointOf({ lat, lon }: { readonly lat: number; readonly lon: number }) {
+  return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
+}
+
+const MINUTE_MS = 60_000;
+
+interface TimelineProps {
+  readonly alert: AlertDetails;
+  readonly deliveries: readonly Delivery[];
+}
+
+function AlertTimeline({ alert, deliveries }: TimelineProps) {
+  const t = texts.value;
+  const localeSettings = userLocale.value;
+  const events = buildTimeline({ alert, halfNotifiedMs: medianNotifiedAt(deliveries) }, t, localeSettings.locale);
+  return (
+    <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), localeSettings)}>
+      <ol class="line">
+        {events.map(({ atMs, text, more, isKey }, index) => {
+          const before = events[index - 1]?.atMs;
+          const isSameMinute = before !== undefined && Math.floor(before / MINUTE_MS) === Math.floor(atMs / MINUTE_MS);
+          const clock = formatClock(atMs, localeSettings, 'tenth');
+          return (
+            <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
+              <time dateTime={new Date(atMs).toISOString()}>{isSameMinute ? clock.slice(-4) : clock}</time>
+              <i />
+              <span>
+                {text} {more !== undefined && <small>{more}</small>}
+              </span>
+            </li>
+          );
+        })}
+      </ol>
+    </Panel>
+  );
+}
 
 /** Waveforms are polled because readings are still being stored while an alert is active. */
 const WAVEFORMS_INTERVAL_MS = 10_000;
 
-/** Alert details: evidence, warning times, notifications and timeline. */
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const path = `/v1/alerts/${encodeURIComponent(id)}`;
@@ -67,5 +164,76 @@ export function AlertPage({ id }: { readonly id: string }) {
         </div>
       </div>
     </main>
+  );
+}
+
+function AlertSourceLinks({ alert }: { readonly alert: AlertDetails }) {
+  const t = texts.value.alertPage;
+  const { id, rule } = alert;
+  return (
+    <p class="source">
+      <span>
+        {t.rule} <a href={`/rules/${encodeURIComponent(rule.id)}`}>{rule.id}</a>, {t.version(rule.version)}
+      </span>
+      <button class="link" onClick={() => void save(`/v1/alerts/${id}`, `alert-${id}.json`)}>
+        {t.evidence}
+      </button>
+      {alert.past !== true && (
+        <button class="link" onClick={() => void save(`/v1/alerts/${id}/cap`, `alert-${id}.xml`)}>
+          {t.cap}
+        </button>
+      )}
+      <span class="mono">{id}</span>
+    </p>
+  );
+}
+
+async function save(path: string, name: string): Promise<void> {
+  try {
+    downloadFile(name, 'application/octet-stream', await fetchApiText(path));
+  } catch (error) {
+    showErrorToast(error);
+  }
+}
+
+function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
+  const { earthquake: t, alert: words } = texts.value;
+  const { places = [], state, wave } = alert;
+  if (places.length === 0 || state === 'cancelled') return null;
+  return (
+    <Panel id="expected" class="expected" title={t.expectedShaking}>
+      <table class="table">
+        <thead>
+          <tr>
+            <th>{t.place}</th>
+            <th>{t.intensity}</th>
+            {wave !== null && <th class="num">{t.warningTime}</th>}
+          </tr>
+        </thead>
+        <tbody>
+          {places.map((place) => {
+            const warning = firstWarning(alert, place);
+            const seconds = Math.round(warning?.seconds ?? 0);
+            return (
+              <tr key={place.id}>
+                <td>{place.named ? <b>{place.name}</b> : place.name}</td>
+                <td>
+                  <Intensity value={place.intensity} />
+                </td>
+                {wave !== null && (
+                  <td class="num">
+                    {seconds > 0 ? words.in(seconds) : t.noWarning}
+                    {seconds > 0 && warning?.lowerClass !== undefined && (
+                      <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
+                    )}
+                  </td>
+                )}
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+      {wave !== null && <p class="hint">{t.warningHint}</p>}
+    </Panel>
   );
 }

@@ -13,7 +13,6 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 const MAX_COMMENT_LENGTH = 2000;
 const DAY_MS = 86_400_000;
 
-/** Lists an alert's comments and lets operators add one. */
 export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails; readonly reload: () => void }) {
   const t = texts.value.alertPage;
   const [text, setText] = useState('');

@@ -13,7 +13,6 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 
 const MAX_LISTED_FAILURES = 10;
 
-/** An alert's notification deliveries by channel, followed by those that failed. */
 export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: readonly Delivery[] | undefined }) {
   const t = texts.value.deliveries;
   if (known === undefined) return null;

@@ -23,7 +23,6 @@ const MAX_ARRIVALS = 3;
 /** The magnitude is revised about once a second. The timeline shows steps of this size, and the last value. */
 const MAGNITUDE_STEP = 0.5;
 
-/** The events of an alert's timeline in chronological order. */
 export function buildTimeline(
   { alert, halfNotifiedMs }: TimelineInput,
   t: Texts,

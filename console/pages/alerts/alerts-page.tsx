@@ -6,26 +6,26 @@ import { nowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
+import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
+import { needsAcknowledgement, AlertBanner } from '../../components/alert-banner.tsx';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
+import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
+import { downloadFile } from '../../components/files.ts';
 import { Select } from '../../components/form.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
-import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
-import { formatLongDay } from '../../format/times.ts';
-import { alertChanges, alertStreamStatus } from '../../live/live-alerts.ts';
-import { needsAcknowledgement } from '../../components/alert-banner.tsx';
-import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { RuleFilter } from '../../components/rule-filter.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
-import { userLocale, texts } from '../../i18n/texts.ts';
-import { AlertTable } from './alert-table.tsx';
-import { AlertCalendar } from './alert-calendar.tsx';
-import { UnacknowledgedAlert } from './unacknowledged-alert.tsx';
 import { formatCsv } from '../../format/csv.ts';
-import { downloadFile } from '../../components/files.ts';
-import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
+import { formatLongDay } from '../../format/times.ts';
 import type { Texts } from '../../i18n/en.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
+import { alertChanges, alertStreamStatus } from '../../live/live-alerts.ts';
+import { AlertCalendar } from './alert-calendar.tsx';
+import { AlertTable } from './alert-table.tsx';
 import './alerts.css';
 
 const PAGE_SIZE = 50;
@@ -34,7 +34,6 @@ const DAYS = 30;
 const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor'] as const satisfies readonly Severity[];
 const DATE = /^\d{4}-\d{2}-\d{2}$/;
 
-/** Unacknowledged alerts, followed by the filterable alert history. */
 export function AlertsPage() {
   const t = texts.value.alerts;
   const { timeZone, locale } = userLocale.value;
@@ -210,7 +209,6 @@ function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
 
 const COLUMNS = ['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'];
 
-/** Downloads the listed alerts as CSV, one row per alert. */
 function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string): void {
   const lines = alerts.map((alert) => [
     alert.raised_at,
@@ -225,4 +223,36 @@ function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string): void 
     alert.id,
   ]);
   downloadFile('telltale-alerts.csv', 'text/csv', formatCsv([COLUMNS, ...lines]));
+}
+
+function UnacknowledgedAlert({
+  alert,
+  onAlertChange,
+}: {
+  readonly alert: Alert;
+  readonly onAlertChange: (alert: Alert) => void;
+}) {
+  const t = texts.value;
+  const title = formatAlertTitle(alert, t);
+  return (
+    <section class={`panel open${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-label={title}>
+      <AlertBanner alert={alert} alwaysShowState />
+      <div class="inside">
+        <h2>
+          <a href={`/alerts/${alert.id}`}>{title}</a>
+        </h2>
+        <p>{describeEvidence(alert, t, userLocale.value.locale)}</p>
+        <div class="actions">
+          {!alert.warned_only && (
+            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
+              {t.alert.acknowledge}
+            </button>
+          )}
+          <a class="btn" href={`/alerts/${alert.id}`}>
+            {t.alert.details}
+          </a>
+        </div>
+      </div>
+    </section>
+  );
 }

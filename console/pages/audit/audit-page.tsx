@@ -12,7 +12,6 @@ import './audit.css';
 const PAGE_SIZE = 100;
 const FILTERS = ['actor', 'subject'] as const;
 
-/** The audit log: who changed what, with the old and new values. */
 export function AuditPage() {
   const t = texts.value.audit;
   const query = currentUrl.value.searchParams;
@@ -106,7 +105,6 @@ const PAGES: Readonly<Record<string, string | undefined>> = {
   alert: '/alerts/',
 };
 
-/** The console page of an audit subject such as `device:id`, if it has one. */
 function pageOf(subject: string): string | undefined {
   const [, kind = '', id = ''] = /^([a-z-]+):(.+)$/.exec(subject) ?? [];
   const page = PAGES[kind];

@@ -17,7 +17,6 @@ import './channels.css';
 
 const REFRESH_INTERVAL_MS = 5000;
 
-/** Notification channels with their delivery health, and the notification routes. */
 export function ChannelsPage() {
   const t = texts.value.channels;
   const isAdmin = currentUser.value?.role === 'admin';

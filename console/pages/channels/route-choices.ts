@@ -2,7 +2,6 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { Account } from '../../../contracts/api/sessions.ts';
 import type { Zone } from '../../../contracts/api/zones-and-rules.ts';
 
-/** The channels, zones and accounts that a route can refer to. */
 export interface RouteChoices {
   readonly channels: readonly Channel[];
   readonly zones: readonly Zone[];

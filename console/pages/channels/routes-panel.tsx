@@ -24,7 +24,6 @@ interface RoutesProps {
   readonly reload: () => void;
 }
 
-/** Lists the notification routes, each as an editable sentence. */
 export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
   const t = texts.value.routes;
   const isAdmin = currentUser.value?.role === 'admin';

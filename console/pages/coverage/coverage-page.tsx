@@ -1,22 +1,22 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
+import { ASSUMED_LATENCY_S, type WarningBand } from '../../../core/places/warning-times.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
+import { LoadingPage } from '../../components/async-content.tsx';
+import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { formatKm, formatNumber, formatPosition, NBSP } from '../../format/measures.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
+import { toScenePlaces } from '../../map/alert-scene.ts';
 import { AreaLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
-import { toScenePlaces } from '../../map/alert-scene.ts';
-import { Icon } from '../../components/icon.tsx';
-import { LoadingPage } from '../../components/async-content.tsx';
-import { userLocale, texts } from '../../i18n/texts.ts';
 import { isCovered, coverageFeatures } from './coverage-shapes.ts';
-import { WarningTimes } from './warning-times.tsx';
 import './coverage.css';
 
 const REFRESH_INTERVAL_MS = 30_000;
@@ -179,4 +179,39 @@ function cornersOf({ cells, cell: [width, height], coverage, places }: CoverageR
     }),
   );
   return [...corners, ...(places ?? []).map(({ position }) => position)];
+}
+
+function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport['places']> }) {
+  const { coverage: t, alert } = texts.value;
+  const timeOf = ({ min_s: minS, max_s: maxS }: WarningBand): string => {
+    if (maxS === 0) return t.noWarning;
+    return minS === maxS ? alert.in(maxS) : t.range(String(minS), String(maxS), 's');
+  };
+  return (
+    <>
+      <h2 class="group">
+        {t.warningTimes} <span>{t.byDistance}</span>
+      </h2>
+      {places.map(({ id, name, warning }) => (
+        <div key={id} class="warning">
+          <h3>{name}</h3>
+          {warning.length === 0 && <p class="small">{t.noneDetected}</p>}
+          {warning.length > 0 && (
+            <dl>
+              {warning.map((band) => (
+                <div key={band.to_km}>
+                  <dt>{t.range(String(band.from_km), String(band.to_km), 'km')}</dt>
+                  <dd>{timeOf(band)}</dd>
+                </div>
+              ))}
+            </dl>
+          )}
+        </div>
+      ))}
+      <p class="nothing">
+        {places.length === 0 ? t.noPlaces : t.warningHint(ASSUMED_LATENCY_S)}{' '}
+        <a href="/settings/places">{t.managePlaces}</a>
+      </p>
+    </>
+  );
 }

@@ -1,30 +1,79 @@
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { deviceSchema } from '../../../contracts/api/devices.ts';
+import { deviceSchema, type Device } from '../../../contracts/api/devices.ts';
+import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
-import { useDocumentTitle } from '../../components/layout.tsx';
-import { formatDay, roundDuration } from '../../format/times.ts';
-import { Dialog } from '../../components/dialog.tsx';
-import { DeviceStateBadge } from '../../components/badges.tsx';
+import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
+import { DeviceStateBadge } from '../../components/badges.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { TextField, SelectField } from '../../components/form.tsx';
+import { useDocumentTitle, Panel } from '../../components/layout.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { formatMetrics, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
+import { formatDay, roundDuration } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { DeviceDetailsPanel } from './details-panel.tsx';
 import { ApiKeysPanel } from './api-keys-panel.tsx';
-import { updateDevice, type DeviceResponse } from './update-device.ts';
 import { ClockPanel } from './clock-panel.tsx';
-import { EditDeviceDialog } from './edit-dialog.tsx';
 import { SensorHealthPanel } from './health-panel.tsx';
-import { SigningKeysPanel } from './signing-keys-panel.tsx';
 import { ReadingsPanel } from './readings-panel.tsx';
 import { RejectionsPanel } from './rejections-panel.tsx';
+import { SigningKeysPanel } from './signing-keys-panel.tsx';
+import { updateDevice, type DeviceResponse } from './update-device.ts';
 import './device.css';
+
+const MAX_NAME_LENGTH = 100;
+const MAX_INTERVAL_S = 2_592_000;
+/** Input pattern for space-separated tags. */
+const TAGS = '\\s*([A-Za-z0-9][A-Za-z0-9_.\\-]*\\s*)*';
+
+interface EditDialogProps {
+  readonly current: DeviceResponse;
+  readonly loaded: Resource<DeviceResponse>;
+  readonly onClose: () => void;
+}
+
+function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) {
+  const t = texts.value.device;
+  const { id, name, tags, status, report_interval_s: intervalS } = current.data;
+  const save = (form: FormData): void => {
+    const change = {
+      name: getFormText(form, 'name').trim() || null,
+      tags: getFormText(form, 'tags').trim().split(/\s+/).filter(Boolean),
+      status: capStatusSchema.parse(form.get('status')),
+      report_interval_s: Number(getFormText(form, 'interval')) || null,
+    };
+    void updateDevice(current, change, loaded);
+  };
+  return (
+    <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>
+      <TextField label={t.name} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={name ?? ''} autofocus />
+      <TextField label={t.tags} hint={t.tagsHint} name="tags" pattern={TAGS} defaultValue={tags.join(' ')} />
+      <TextField
+        label={texts.value.sensorHealth.intervalField}
+        hint={texts.value.sensorHealth.intervalHint}
+        name="interval"
+        type="number"
+        min={1}
+        max={MAX_INTERVAL_S}
+        defaultValue={intervalS ?? ''}
+      />
+      <SelectField
+        label={t.alertMode}
+        name="status"
+        defaultValue={status}
+        options={capStatusSchema.options.map((option) => [option, texts.value.status[option]])}
+      />
+    </Dialog>
+  );
+}
 
 const REFRESH_INTERVAL_MS = 5000;
 
-/** Device details: readings, sensor health, rejected messages, clock and keys. */
 export function DevicePage({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const loaded = useResource(
@@ -135,4 +184,60 @@ function Actions({ current, loaded }: ActionsProps) {
       )}
     </div>
   );
+}
+
+/** The device's properties; empty ones are omitted. */
+function DeviceDetailsPanel({ device }: { readonly device: Device }) {
+  const t = texts.value.device;
+  const { locale } = userLocale.value;
+  const { position, metrics, rules, zones, tags, availability } = device;
+  const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
+  const names = formatMetrics(metrics.map(({ name }) => name));
+  const facts: readonly (readonly [string, ComponentChildren])[] = [
+    [t.zone, zones.map(({ name }) => name).join(', ')],
+    [t.location, position === null ? '' : placeOf(position, locale)],
+    [t.site, device.site],
+    [t.owner, device.owner],
+    [t.alertMode, texts.value.status[device.status]],
+    [t.metrics, perS > 0 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
+    [texts.value.sensorHealth.interval, intervalOf(device)],
+    [t.tags, tags.join(', ')],
+    [
+      t.rules,
+      rules.length > 0 &&
+        rules.map(({ id, headline }) => (
+          <span key={id} class="one">
+            <a href={`/rules/${encodeURIComponent(id)}`} title={headline}>
+              {id}
+            </a>
+          </span>
+        )),
+    ],
+    [t.availability, availability === null ? '' : t.ofMonth(formatPercent(availability, locale))],
+  ];
+  return (
+    <Panel id="facts" class="facts-panel" title={t.about}>
+      <dl class="facts body">
+        {facts
+          .filter(([, value]) => value !== null && value !== '' && value !== false)
+          .map(([name, value]) => (
+            <>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </>
+          ))}
+      </dl>
+    </Panel>
+  );
+}
+
+function intervalOf({ report_interval_s: setS, learned_interval_s: learnedS }: Device): string {
+  const t = texts.value;
+  if (typeof setS === 'number') return t.span(roundDuration(setS));
+  return typeof learnedS === 'number' ? t.sensorHealth.automatic(t.span(roundDuration(learnedS))) : '';
+}
+
+function placeOf(position: NonNullable<Device['position']>, locale: string): string {
+  const { lat, lon } = pointToPosition(position);
+  return formatPosition(lat, lon, locale, 3);
 }

@@ -12,7 +12,6 @@ type Skipped = SensorHealth['skipped'][number];
 const significant = (value: number): string =>
   Math.abs(value).toLocaleString(userLocale.value.locale, { maximumSignificantDigits: 3 });
 
-/** Sensor faults with their cause and fix, skipped readings, and accelerometer statistics. */
 export function SensorHealthPanel({ device: { health, problems = [] } }: { readonly device: Device }) {
   const t = texts.value.sensorHealth;
   if (health === undefined) return null;

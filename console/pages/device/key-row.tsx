@@ -13,14 +13,12 @@ type KeyStatus = 'signs' | 'notYet' | 'expired' | 'revoked';
 
 interface KeyRowProps {
   readonly item: Key;
-  /** Status label shown while the key is valid. */
   readonly validLabel: string;
   /** API path for revoking the key; undefined if the user may not revoke it. */
   readonly path: string | undefined;
   readonly reload: () => void;
 }
 
-/** A signing key or API key with its validity period and a Revoke button. */
 export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   const t = texts.value.device;
   const status = keyStatus(item, now.value);
@@ -58,7 +56,6 @@ export function KeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   );
 }
 
-/** Sorts keys newest first. */
 export const newestKeyFirst = (a: Key, b: Key): number => Date.parse(b.created_at) - Date.parse(a.created_at);
 
 function keyStatus({ not_before: from, not_after: to, revoked_at: revoked }: Key, nowMs: number): KeyStatus {

@@ -11,7 +11,6 @@ export interface PlotAnnotation {
   readonly text: string;
   /** Short label, used if `text` does not fit. */
   readonly shortText: string;
-  /** Name of a colour token. */
   readonly colour: string;
 }
 
@@ -125,7 +124,6 @@ function stepOf(splits: readonly number[]): number {
   return (splits[1] ?? 60) - (splits[0] ?? 0);
 }
 
-/** Draws each lane's metric name and value range. */
 function drawLanes({ ctx, bbox }: UPlot, lanes: readonly MetricLane[], locale: string, font: string): void {
   const ratio = devicePixelRatio;
   const height = bbox.height / Math.max(1, lanes.length);

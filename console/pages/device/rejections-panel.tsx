@@ -11,7 +11,6 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 const REFRESH_INTERVAL_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
 
-/** Lists the device's rejected messages by error code, each with its fix. */
 export function RejectionsPanel({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const { locale } = userLocale.value;

@@ -1,16 +1,23 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { deviceIdSchema, devicesSchema, type ListedDevice } from '../../../contracts/api/devices.ts';
+import { deviceIdSchema, devicesSchema, type ListedDevice, addedDeviceSchema } from '../../../contracts/api/devices.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
+import { withErrorToast, describeError } from '../../app/toast.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
+import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
 import { Form, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { QrCode } from '../../components/qr-code.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { AddWithEnrolmentToken } from './add-with-enrolment-token.tsx';
-import { setupCommands, firmwareSnippet, type SetupMethod } from './commands.ts';
-import { PhoneSensorSetup } from './phone-sensor-setup.tsx';
+import {
+  startPhoneSensor,
+  phoneSensorStatus,
+  MotionUnavailableError,
+  stopPhoneSensor,
+} from '../../live/phone-sensor.ts';
+import { setupCommands, firmwareSnippet, type SetupMethod, enrolmentCommands, type NewDevice } from './commands.ts';
 
 const REFRESH_INTERVAL_MS = 2000;
 /** Page size when looking up a device: the search matches every id that contains the text. */
@@ -127,4 +134,96 @@ function FirstReading({ id }: { readonly id: string }) {
 async function findDevice(id: string, signal: AbortSignal): Promise<ListedDevice | undefined> {
   const path = withQuery('/v1/devices', { text: id, limit: SEARCH_LIMIT });
   return (await callApi(devicesSchema, path, { signal })).items.find((device) => device.id === id);
+}
+
+/**
+ * Registers a device that generates its own key, and shows its enrolment token as a printable QR code and as a command.
+ */
+function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }) {
+  const t = texts.value.devices;
+  const [token, setToken] = useState<string | undefined>(undefined);
+  const add = withErrorToast(async () => {
+    const { id, lat, lon } = device;
+    const body = { id, position: { type: 'Point', coordinates: [lon, lat] } };
+    const added = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+    setToken(added.enrolment_token ?? undefined);
+  });
+  if (token === undefined) {
+    return (
+      <div class="field">
+        <button type="button" class="btn main" onClick={() => void add()}>
+          {t.createToken}
+        </button>
+        <small>{t.createTokenHint}</small>
+      </div>
+    );
+  }
+  return (
+    <>
+      <p>{t.tokenOnce}</p>
+      <EnrolmentLabels labels={[{ device: device.id, token }]} />
+      <div class="field">
+        {t.runHere}
+        <CopyableCode text={enrolmentCommands(device, token)} />
+      </div>
+    </>
+  );
+}
+
+interface Props {
+  readonly id: string;
+  readonly lat: number;
+  readonly lon: number;
+}
+
+/** Registers the current browser as a device, with a locally generated key, and starts its accelerometer. */
+function PhoneSensorSetup({ id, lat, lon }: Props) {
+  const t = texts.value.phone;
+  const [state, setState] = useState<'idle' | 'starting' | 'still'>('idle');
+  const [failure, setFailure] = useState<unknown>(undefined);
+  const current = phoneSensorStatus.value;
+  const start = async (): Promise<void> => {
+    setState('starting');
+    setFailure(undefined);
+    try {
+      await startPhoneSensor(id, { lat, lon });
+      setState('idle');
+    } catch (error) {
+      setState(error instanceof MotionUnavailableError ? 'still' : 'idle');
+      if (!(error instanceof MotionUnavailableError)) setFailure(error);
+    }
+  };
+  if (current !== undefined) {
+    return (
+      <div class="field" role="status">
+        <p>{current.refused === null ? t.measures(current.device) : t.rejected(current.refused)}</p>
+        <button type="button" class="btn" onClick={stopPhoneSensor}>
+          {t.stop}
+        </button>
+      </div>
+    );
+  }
+  return (
+    <div class="field">
+      <p class="soft">{t.hint}</p>
+      <button type="button" class="btn main" disabled={state === 'starting'} onClick={() => void start()}>
+        {t.start}
+      </button>
+      {failure !== undefined && <p role="alert">{describeError(failure)}</p>}
+      {state === 'still' && <NoMotionSensor />}
+    </div>
+  );
+}
+
+/** Shown if the browser has no motion sensor: explains how to open the console on a phone. */
+function NoMotionSensor() {
+  const t = texts.value.phone;
+  const isReachable = location.protocol === 'https:' && !/^(localhost|127\.|\[::1\])/.test(location.hostname);
+  const address = `${location.origin}/devices#add`;
+  return (
+    <div role="alert">
+      <p>{isReachable ? t.openOnPhone : t.needsAddress}</p>
+      {isReachable && <QrCode text={address} label={address} />}
+    </div>
+  );
 }

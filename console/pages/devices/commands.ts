@@ -10,7 +10,6 @@ export interface NewDevice {
   readonly lon: number;
 }
 
-/** The shell commands that register the device. */
 export function setupCommands(kind: Exclude<SetupMethod, 'here'>, { id, lat, lon }: NewDevice): string {
   const place = `--lat ${lat} --lon ${lon}`;
   switch (kind) {
@@ -30,7 +29,6 @@ export function setupCommands(kind: Exclude<SetupMethod, 'here'>, { id, lat, lon
   }
 }
 
-/** The shell commands with which a device generates its key and enrols itself. */
 export function enrolmentCommands({ id }: Pick<NewDevice, 'id'>, token: string): string {
   return [
     `export API_KEY=$(examples/device.sh enrol ${id} ${token})`,

@@ -103,7 +103,6 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
   return <>{`${sign}${formatNumber(seconds, userLocale.value.locale, 2)} s`}</>;
 }
 
-/** Explains why a device is late or offline. */
 function describeState(device: DeviceOverview, nowMs: number, t: Texts): string | undefined {
   const { state, refused, heard_at: lastSeenAt, late_by_s: lateByS } = device;
   if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(roundDuration(lateByS)));

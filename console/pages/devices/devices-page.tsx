@@ -1,24 +1,26 @@
 import { devicesSchema, deviceStateSchema, type DeviceState, type Devices } from '../../../contracts/api/devices.ts';
-import { callApi, withQuery } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { jobSchema } from '../../../contracts/api/jobs.ts';
+import { callApi, withQuery, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-import { currentUrl, setQuery } from '../../app/router.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { currentUrl, setQuery, navigate } from '../../app/router.ts';
+import { showErrorToast } from '../../app/toast.tsx';
+import { EmptyState, AsyncList } from '../../components/async-content.tsx';
+import { FileButton } from '../../components/file-button.tsx';
+import { readBase64, downloadFile } from '../../components/files.ts';
 import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { EmptyState, AsyncList } from '../../components/async-content.tsx';
+import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddDeviceDrawer } from './add-device-drawer.tsx';
-import { DeviceImportExport } from './import-export.tsx';
 import { DeviceTable } from './device-table.tsx';
-import { ZoneFilter } from '../../components/zone-filter.tsx';
 import './devices.css';
 
 const REFRESH_INTERVAL_MS = 5000;
 const PAGE_SIZE = 100;
 
-/** The device list with filters by text, state and zone. */
 export function DevicesPage() {
   const t = texts.value.devices;
   const { searchParams: query, hash } = currentUrl.value;
@@ -124,5 +126,30 @@ function NoDevices({ devices, isSearch }: { readonly devices: Devices; readonly 
         {t.showAll}
       </a>
     </EmptyState>
+  );
+}
+
+function DeviceImportExport() {
+  const t = texts.value.jobs;
+  const load = async (file: File): Promise<void> => {
+    const body = { name: file.name, content: await readBase64(file) };
+    const job = await callApi(jobSchema, '/v1/devices/imports', { method: 'POST', body });
+    navigate(`/settings/jobs/${job.id}`);
+  };
+  const save = async (): Promise<void> =>
+    downloadFile('devices.csv', 'text/csv', await fetchApiText('/v1/devices/export'));
+  return (
+    <span class="end">
+      {currentUser.value?.role !== 'viewer' && (
+        <FileButton
+          text={t.import}
+          accept=".csv,.tsv,.txt"
+          onSelect={(file) => void load(file).catch(showErrorToast)}
+        />
+      )}{' '}
+      <button class="btn" onClick={() => void save().catch(showErrorToast)}>
+        {t.export}
+      </button>
+    </span>
   );
 }

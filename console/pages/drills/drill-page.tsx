@@ -131,7 +131,6 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
   );
 }
 
-/** Button that ends a running drill early, or cancels a planned one. */
 function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly reload: () => void }) {
   const t = texts.value.drills;
   const isPlanned = drill.state === 'planned';
@@ -194,7 +193,6 @@ function Responses({ participants }: { readonly participants: readonly DrillPart
   );
 }
 
-/** Shows the next planned drill, or a link to plan one. */
 function NextDrillPanel() {
   const t = texts.value.drills;
   const drills = useDrills();
@@ -218,7 +216,6 @@ function NextDrillPanel() {
 
 const COLUMNS = ['handle', 'name', 'zones', 'state', 'channel', 'reached_at', 'after_s', 'reason'];
 
-/** Downloads a drill's results as CSV, one row per participant. */
 function exportDrill({ participants, starts_at: startsAt }: DrillReport): void {
   const lines = participants.map(
     ({ person, zones, state, channel, reached_at: reachedAt, after_s: afterS, reason }) => [

@@ -14,7 +14,6 @@ import './drills.css';
 
 const REFRESH_INTERVAL_MS = 10_000;
 
-/** Lists past and planned drills, with a form to start one. */
 export function DrillsPage() {
   const t = texts.value.drills;
   const drills = useApi(drillsSchema, '/v1/drills', REFRESH_INTERVAL_MS);

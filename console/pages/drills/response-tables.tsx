@@ -3,9 +3,7 @@ import { Panel, Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { groupResponses, type ResponseGroup } from './response-groups.ts';
 
-/** Response rates and median response times by channel and by zone. */
 export function ResponseTables({ participants }: { readonly participants: readonly DrillParticipant[] }) {
   const t = texts.value.drills;
   const channels = groupResponses(participants, ({ channel }) => (channel === null ? [] : [channel.name]));
@@ -44,4 +42,29 @@ function Groups({ id, title, what, groups }: GroupsProps) {
       </Table>
     </Panel>
   );
+}
+
+interface ResponseGroup {
+  readonly name: string;
+  readonly people: number;
+  readonly answered: number;
+  /** Median response time in seconds; undefined if no participant has responded. */
+  readonly medianS: number | undefined;
+}
+
+/** Groups participants, counting each in every group that `namesOf` returns. Sorted by lowest response rate. */
+function groupResponses(
+  participants: readonly DrillParticipant[],
+  namesOf: (participant: DrillParticipant) => readonly string[],
+): readonly ResponseGroup[] {
+  const groups = new Map<string, DrillParticipant[]>();
+  for (const participant of participants) {
+    for (const name of namesOf(participant)) groups.set(name, [...(groups.get(name) ?? []), participant]);
+  }
+  return [...groups]
+    .map(([name, people]): ResponseGroup => {
+      const times = people.flatMap(({ after_s: afterS }) => (afterS === null ? [] : [afterS])).sort((a, b) => a - b);
+      return { name, people: people.length, answered: times.length, medianS: times[Math.ceil(times.length / 2) - 1] };
+    })
+    .sort((a, b) => a.answered / a.people - b.answered / b.people || b.people - a.people);
 }

@@ -12,7 +12,6 @@ import { texts } from '../../i18n/texts.ts';
 
 const REFRESH_INTERVAL_MS = 1000;
 
-/** A background job's progress and result. */
 export function JobPage({ id }: { readonly id: string }) {
   const t = texts.value.jobs;
   const path = `/v1/jobs/${encodeURIComponent(id)}`;

@@ -18,7 +18,6 @@ async function openQueues(): Promise<void> {
   location.assign('/admin/jobs');
 }
 
-/** Lists background jobs, such as imports and backtests, with their state. */
 export function JobsPage() {
   const t = texts.value.jobs;
   const jobs = useApi(jobsSchema, '/v1/jobs', REFRESH_INTERVAL_MS);

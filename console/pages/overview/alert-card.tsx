@@ -53,7 +53,6 @@ export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardPro
   );
 }
 
-/** One line that says how many of an alert's notifications have been delivered. */
 function DeliverySummary({ alert }: { readonly alert: string }) {
   const t = texts.value;
   const deliveries = useDeliveries(alert)?.filter(isDeliveryDue);

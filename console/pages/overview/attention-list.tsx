@@ -1,25 +1,80 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { Drill } from '../../../contracts/api/drills.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
-import { DateTime } from '../../components/badges.tsx';
-import { health } from '../../live/health.ts';
-import { alertStreamStatus } from '../../live/live-alerts.ts';
-import { needsAcknowledgement } from '../../components/alert-banner.tsx';
+import { now, nowMs } from '../../api/clock.ts';
+import { currentUser } from '../../api/session.ts';
+import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { LoadFailure } from '../../components/async-content.tsx';
-import { useDrills } from '../../components/use-drills.ts';
-import { healthTexts } from '../../i18n/health.ts';
-import { texts } from '../../i18n/texts.ts';
-import { AlertCard } from './alert-card.tsx';
-import { AlertRow } from './alert-row.tsx';
+import { DateTime } from '../../components/badges.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
-import { NoActiveAlerts } from './no-active-alerts.tsx';
+import { summariseEarthquake } from '../../components/earthquake.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { useDrills } from '../../components/use-drills.ts';
+import { formatDateTime, roundDuration } from '../../format/times.ts';
+import { healthTexts } from '../../i18n/health.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { health, capitalise } from '../../live/health.ts';
+import { alertStreamStatus } from '../../live/live-alerts.ts';
+import { AlertCard } from './alert-card.tsx';
 import { DemoRow } from './demo.tsx';
-import { FindingRow } from './finding-row.tsx';
 import { MapDeviceList } from './map-device-list.tsx';
+import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
-import type { Drill } from '../../../contracts/api/drills.ts';
-import { Icon } from '../../components/icon.tsx';
+
+const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor' } as const;
+const ROUTING_CODES = new Set([
+  'no-channel',
+  'no-route',
+  'no-recipient',
+  'channels-failing',
+  'routes-closed',
+  'summary-only',
+]);
+const DEVICE_CODES = new Set(['clocks-off', 'devices-offline', 'shared-votes', 'too-few-sensors']);
+
+function FindingRow({ finding }: { readonly finding: HealthFinding }) {
+  const { level, title, cause, fix, since } = finding;
+  const link = linkOf(finding);
+  return (
+    <li class="row finding">
+      <Icon name={ICONS[level]} />
+      <div>
+        <h3>{capitalise(title)}</h3>
+        <p>{capitalise(cause)}.</p>
+        <p>
+          <b>{healthTexts.value.fix}:</b> {fix}.
+        </p>
+      </div>
+      {since !== null && (
+        <time dateTime={since}>{texts.value.span(roundDuration((now.value - Date.parse(since)) / 1000))}</time>
+      )}
+      {link !== undefined && (
+        <a class="act" href={link.to}>
+          {link.text}
+        </a>
+      )}
+    </li>
+  );
+}
+
+function linkOf({ code, subject }: HealthFinding): { readonly to: string; readonly text: string } | undefined {
+  const t = healthTexts.value.links;
+  if (ROUTING_CODES.has(code) || subject?.type === 'route' || subject?.type === 'channel') {
+    return currentUser.value?.role === 'viewer' ? undefined : { to: '/settings/channels', text: t.channels };
+  }
+  if (code === 'zone-offline') {
+    return {
+      to: `/devices?state=silent${subject === null ? '' : `&zone=${encodeURIComponent(subject.id)}`}`,
+      text: t.devices,
+    };
+  }
+  if (DEVICE_CODES.has(code) || code.startsWith('voter')) return { to: '/devices', text: t.devices };
+  if (code === 'no-rule') return { to: '/rules', text: t.rules };
+  return subject === null ? undefined : { to: `/rules/${encodeURIComponent(subject.id)}`, text: t.rule };
+}
 
 interface Props {
   readonly alerts: readonly Alert[] | undefined;
@@ -153,7 +208,6 @@ function byUrgency(a: Alert, b: Alert): number {
   return severity === 0 ? Date.parse(b.raised_at) - Date.parse(a.raised_at) : severity;
 }
 
-/** A list row for a running drill. */
 function DrillRow({ drill }: { readonly drill: Drill }) {
   const t = texts.value;
   const { id, name, answered, people, starts_at: startsAt } = drill;
@@ -167,6 +221,33 @@ function DrillRow({ drill }: { readonly drill: Drill }) {
         <p>{t.drills.responded(answered, people)}</p>
       </div>
       <DateTime at={startsAt} />
+    </li>
+  );
+}
+
+function AlertRow({ alert }: { readonly alert: Alert }) {
+  const t = texts.value;
+  const { locale } = userLocale.value;
+  const isActual = alert.status === 'Actual';
+  const status = alert.status.toLowerCase();
+  return (
+    <li class={`row${isActual ? '' : ` ${status}`}${alert.status === 'Exercise' ? ' striped' : ''}`}>
+      <span class={isActual ? `sev-${alert.severity.toLowerCase()}` : undefined}>
+        <Icon name={severityIcon(alert.severity, alert.status)} />
+      </span>
+      <div>
+        <h3>
+          {!isActual && <span class={`status status-${status}`}>{t.status[alert.status]}</span>}
+          <a href={`/alerts/${alert.id}`}>{formatAlertTitle({ ...alert, status: 'Actual' }, t)}</a>
+        </h3>
+        {alert.shaking !== undefined && <p>{summariseEarthquake(alert, now.value, t, locale)}</p>}
+        {!needsAcknowledgement(alert) ? (
+          <p>{describeAlertState(alert, t, userLocale.value)}</p>
+        ) : (
+          alert.shaking === undefined && <p>{describeEvidence(alert, t, locale)}</p>
+        )}
+      </div>
+      <time dateTime={alert.raised_at}>{formatDateTime(Date.parse(alert.raised_at), userLocale.value, nowMs())}</time>
     </li>
   );
 }

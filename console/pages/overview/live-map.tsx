@@ -1,5 +1,5 @@
-import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Map as MapLibre } from 'maplibre-gl';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { alertDetailsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Platform } from '../../../contracts/api/platform.ts';
@@ -7,15 +7,114 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { hasAccessToken } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
-import { MapView, type MapBounds } from '../../map/map-view.tsx';
-import { triggeredStationsOf } from '../../map/alert-scene.ts';
-import { Icon } from '../../components/icon.tsx';
-import { compareByImportance } from '../../components/earthquake.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
+import { compareByImportance, formatMagnitude } from '../../components/earthquake.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { triggeredStationsOf, toScenePlaces } from '../../map/alert-scene.ts';
+import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
+import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
+import { MapView, type MapBounds } from '../../map/map-view.tsx';
+import type { MapScene, SceneAlert, TriggeredStation } from '../../map/scene.ts';
 import { DemoBanner } from './demo.tsx';
-import { MapLegend } from './legend.tsx';
-import { buildOverviewScene } from './overview-scene.ts';
+
+interface SceneInput {
+  readonly focus: Alert | undefined;
+  readonly alerts: readonly Alert[];
+  readonly votes: readonly TriggeredStation[];
+  readonly places: readonly Place[];
+  readonly devices: readonly MapDevice[];
+  /** Problem descriptions by device id. */
+  readonly notes: ReadonlyMap<string, string>;
+}
+
+/** Maximum labelled devices; more labels would crowd out the important ones. */
+const MAX_LABELS = 60;
+/** Maximum alert markers, taken from the top of the list. */
+const MAX_ALERTS = 50;
+
+function buildOverviewScene({ focus, alerts, votes, places, devices, notes }: SceneInput): MapScene {
+  const wave = focus?.wave ?? null;
+  const triggered = new Set(votes.map(({ id }) => id));
+  const isClustered = devices.length >= MIN_DEVICES_TO_CLUSTER;
+  const areAllNamed = focus === undefined && devices.length <= MAX_LABELS;
+  let named = 0;
+  const markers = devices.flatMap(({ id, name, state, position }) => {
+    if (position === null || triggered.has(id)) return [];
+    const isNamed = (state === 'silent' || areAllNamed) && named < MAX_LABELS;
+    if (isNamed) named++;
+    else if (isClustered) return [];
+    return {
+      id,
+      position: pointToPosition(position),
+      name: isNamed ? (name ?? id) : undefined,
+      note: isNamed && state === 'silent' ? notes.get(id) : undefined,
+      state: isClustered ? undefined : state,
+    };
+  });
+  return {
+    wave,
+    intensity: intensityAreas(focus?.shaking),
+    isExercise: focus !== undefined && focus.status !== 'Actual',
+    votes,
+    alerts: alerts
+      .filter(({ id }) => id !== focus?.id)
+      .slice(0, MAX_ALERTS)
+      .flatMap(markOf),
+    places: toScenePlaces(focus, places),
+    devices: markers,
+    isSmall: false,
+  };
+}
+
+/** An alert without a position gets no marker and appears only in the list. */
+function markOf({ id, position, severity, status, headline, device, shaking }: Alert): readonly SceneAlert[] {
+  if (position === null) return [];
+  const look = status === 'Actual' ? `sev-${severity.toLowerCase()}` : 'is-exercise sev-severe';
+  const icon = severityIcon(severity, status);
+  const size =
+    shaking?.magnitude === undefined ? '' : ` ${formatMagnitude(shaking.magnitude, userLocale.value.locale)}`;
+  return [
+    { id, position: pointToPosition(position), title: device?.name ?? `${headline}${size}`, icon, className: look },
+  ];
+}
+
+const STATES = ['online', 'late', 'silent', 'disabled'] as const;
+
+interface LegendProps {
+  readonly hasVotes: boolean;
+  readonly hasOrigin: boolean;
+  readonly isExercise: boolean;
+}
+
+function MapLegend({ hasVotes, hasOrigin, isExercise }: LegendProps) {
+  const t = texts.value;
+  return (
+    <ul class={`over legend${isExercise ? ' is-exercise' : ''}`}>
+      {hasVotes && (
+        <li class="votes">
+          <b>1</b> {t.earthquake.firstStations}
+        </li>
+      )}
+      {hasVotes && (
+        <li class="triggered">
+          <Icon name="online" /> {t.earthquake.triggered}
+        </li>
+      )}
+      {hasOrigin && (
+        <li class="origin">
+          <Icon name="cross" /> {t.earthquake.epicentre}
+        </li>
+      )}
+      {STATES.map((state) => (
+        <li key={state} class={state}>
+          <Icon name={state} /> {t.state[state]}
+        </li>
+      ))}
+    </ul>
+  );
+}
 
 interface LiveMapProps {
   readonly alerts: readonly Alert[] | undefined;
@@ -30,7 +129,6 @@ interface LiveMapProps {
 const NONE: readonly MapDevice[] = [];
 const NARROW = matchMedia('(max-width: 820px)');
 
-/** The overview map: devices, active alerts, and the wave front of the most important earthquake. */
 export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMapProps) {
   const t = texts.value.now;
   const map = useRef<MapLibre | undefined>(undefined);

@@ -10,7 +10,6 @@ interface Props {
   readonly platform: Platform | undefined;
 }
 
-/** The map's devices as a list, for keyboard and screen reader users. */
 export function MapDeviceList({ devices = [], platform }: Props) {
   const t = texts.value.now;
   const [isOpen, open] = useState(false);

@@ -1,22 +1,82 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import { minute } from '../../api/clock.ts';
+import type { HealthFinding } from '../../../contracts/api/health.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { callApi, withQuery } from '../../api/api.ts';
+import { minute, nowMs } from '../../api/clock.ts';
 import { loadPlatform } from '../../api/load-platform.ts';
 import { useResource, type Resource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
-import { useDocumentTitle } from '../../components/layout.tsx';
-import { health } from '../../live/health.ts';
 import { needsAcknowledgement } from '../../components/alert-banner.tsx';
+import { useDocumentTitle } from '../../components/layout.tsx';
+import { loadLandmarks } from '../../components/load-landmarks.ts';
+import { roundDuration } from '../../format/times.ts';
+import { texts, type Texts } from '../../i18n/texts.ts';
+import { health } from '../../live/health.ts';
+import { alertChanges, latestFrames } from '../../live/live-alerts.ts';
+import { applyAlertFrames } from '../../live/streamed-alerts.ts';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
 import { areMapDevicesEqual, loadMapDevices } from '../../map/load-devices.ts';
-import { loadLandmarks } from '../../components/load-landmarks.ts';
-import { texts } from '../../i18n/texts.ts';
 import { AttentionList } from './attention-list.tsx';
-import { deviceProblemNotes } from './device-notes.ts';
-import { useActiveAlerts } from './use-active-alerts.ts';
 import './overview.css';
+
+const RELOAD_INTERVAL_MS = 30_000;
+/** If the alert list takes longer than this to reload after a change, it is treated as stale. */
+const MAX_WAIT_MS = 1500;
+/** Stream frames are applied this long after an outage, while the database catches up. */
+const CATCH_UP_MS = 2 * RELOAD_INTERVAL_MS;
+
+async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
+  const path = withQuery('/v1/alerts', { state: 'active', limit: 200 });
+  return (await callApi(alertsSchema, path, { signal })).items;
+}
+
+/** Active alerts from the API, completed from the stream while the API fails or hangs. */
+function useActiveAlerts(devices: readonly MapDevice[] | undefined, places: readonly Place[] | undefined) {
+  const changes = alertChanges.value;
+  const [loadedChanges, setLoadedChanges] = useState(changes);
+  const list = useResource(
+    'alerts',
+    async (signal) => {
+      const before = alertChanges.peek();
+      const loaded = await loadActive(signal);
+      setLoadedChanges(before);
+      return loaded;
+    },
+    RELOAD_INTERVAL_MS,
+  );
+  useEffect(() => {
+    if (changes > 0) list.refresh();
+  }, [changes]);
+
+  const error = list.error.value;
+  const isOverdue = useDelayed(loadedChanges < changes, MAX_WAIT_MS, 0);
+  const isStale = error !== undefined || isOverdue;
+  const usesFrames = useDelayed(isStale, 0, CATCH_UP_MS) || isStale;
+  const listed = list.data.value;
+  const alerts = useMemo(() => {
+    if (!usesFrames) return listed;
+    const nameOf = (id: string): string => devices?.find((device) => device.id === id)?.name ?? id;
+    const merged = applyAlertFrames(listed ?? [], latestFrames.values(), nameOf, places);
+    return listed === undefined && merged.length === 0 ? undefined : merged;
+  }, [usesFrames, listed, devices, places, changes]);
+  const onAlertChange = (changed: Alert): void =>
+    list.mutate((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
+  return { alerts, isStale, error, reload: list.reload, onAlertChange };
+}
+
+/** Returns `flag` once it has been stable for `onMs` (if true) or `offMs` (if false). */
+function useDelayed(flag: boolean, onMs: number, offMs: number): boolean {
+  const [delayed, setDelayed] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setDelayed(flag), flag ? onMs : offMs);
+    return () => clearTimeout(timer);
+  }, [flag]);
+  return delayed;
+}
 
 /** How much of the map the bottom sheet covers on a phone. */
 type Sheet = 'half' | 'all' | 'no';
@@ -34,7 +94,6 @@ LiveMap.preload();
 const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number =>
   (devices?.length ?? 0) < MIN_DEVICES_TO_CLUSTER ? 5000 : 15_000;
 
-/** The home page: active alerts and problems next to the live map. */
 export function OverviewPage() {
   const t = texts.value.now;
   const platform = useResource('platform', loadPlatform, 5000);
@@ -96,4 +155,25 @@ export function OverviewPage() {
       />
     </main>
   );
+}
+
+/** Map label notes by device id: how long a device has been offline, or how far its clock is off. */
+function deviceProblemNotes(
+  devices: readonly MapDevice[],
+  findings: readonly HealthFinding[],
+  t: Texts,
+): ReadonlyMap<string, string> {
+  const notes = new Map<string, string>();
+  for (const { id, state, heard_at: lastSeenAt } of devices) {
+    if (state !== 'silent') continue;
+    const offlineS = lastSeenAt === null ? undefined : (nowMs() - Date.parse(lastSeenAt)) / 1000;
+    notes.set(id, offlineS === undefined ? t.devices.never : t.now.offlineFor(t.span(roundDuration(offlineS))));
+  }
+  for (const { details } of findings) {
+    if (details?.kind !== 'clocks-off') continue;
+    for (const { id, behind_ms: ms } of details.devices) {
+      notes.set(id, t.now.clockIs(t.clockOffset(t.span(roundDuration(Math.abs(ms) / 1000)), ms > 0)));
+    }
+  }
+  return notes;
 }

@@ -1,19 +1,30 @@
 import { useState } from 'preact/hooks';
-import { accountSchema, roleSchema, type Account, type Role } from '../../../contracts/api/sessions.ts';
+import {
+  accountSchema,
+  roleSchema,
+  type Account,
+  type Role,
+  signInLinkSchema,
+} from '../../../contracts/api/sessions.ts';
+import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
+import { useApi } from '../../api/use-api.ts';
 import type { Resource } from '../../api/use-resource.ts';
 import { showErrorToast } from '../../app/toast.tsx';
-import { Select } from '../../components/form.tsx';
-import { Table } from '../../components/layout.tsx';
-import { roundDuration } from '../../format/times.ts';
-import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
+import { CopyableCode } from '../../components/copyable-code.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { Select, TextField, Checkbox } from '../../components/form.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Table } from '../../components/layout.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { useAction } from '../../components/use-action.ts';
+import { getFormText } from '../../format/form-data.ts';
+import { roundDuration } from '../../format/times.ts';
 import { texts } from '../../i18n/texts.ts';
-import { AccountDialog } from './account-dialog.tsx';
-import { AccountZonesDialog } from './zones-dialog.tsx';
 
 type Accounts = readonly Account[];
 
@@ -186,5 +197,92 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         {seenAt === null ? t.people.never : t.ago(roundDuration((now.value - Date.parse(seenAt)) / 1000))}
       </td>
     </tr>
+  );
+}
+
+/** Lets an admin edit an account's name and email address, or reset its credentials. */
+function AccountDialog({ account, onClose }: { readonly account: Account; readonly onClose: () => void }) {
+  const { people: t, signIn } = texts.value;
+  const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;
+  const save = async (data: FormData): Promise<void> => {
+    const email = getFormText(data, 'email').trim() || null;
+    const body = {
+      name: getFormText(data, 'name'),
+      // Sending an unchanged address would discard the pending one.
+      ...(email !== account.email && { email }),
+      ...(data.has('reset-factor') && { second_factor: false }),
+      ...(data.has('unlink-sso') && { sso: false }),
+    };
+    await callApi(accountSchema, path, { method: 'PATCH', body });
+  };
+  return (
+    <Dialog title={t.editAccount(account.name)} submitLabel={t.save} onSubmit={save} onClose={onClose}>
+      <TextField label={t.name} name="name" maxLength={100} required defaultValue={account.name} />
+      <label class="field">
+        {signIn.email}{' '}
+        <input class="input" name="email" inputMode="email" autocomplete="off" defaultValue={account.email ?? ''} />
+        {account.pending_email !== null && <small>{t.requestedEmail(account.pending_email)}</small>}
+        <small>{t.emailHint}</small>
+      </label>
+      {account.has_second_factor && <Checkbox label={t.resetFactor} name="reset-factor" />}
+      {account.has_sso && <Checkbox label={t.unlinkSso} name="unlink-sso" />}
+      {!account.disabled && <ResetLink accountPath={path} />}
+    </Dialog>
+  );
+}
+
+function ResetLink({ accountPath }: { readonly accountPath: string }) {
+  const t = texts.value.people;
+  const [code, setCode] = useState<string>();
+  const { run, error } = useAction();
+  const create = async (): Promise<void> => {
+    setCode((await callApi(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
+  };
+  return code === undefined ? (
+    <>
+      <button type="button" class="btn" onClick={() => void run(create)}>
+        {t.createResetLink}
+      </button>
+      {error !== undefined && <p role="alert">{error}</p>}
+    </>
+  ) : (
+    <div class="field" role="status">
+      {t.sendLink}
+      <CopyableCode text={`${location.origin}/#welcome=${code}`} />
+      <small>{t.resetLinkHint}</small>
+    </div>
+  );
+}
+
+interface ZonesDialogProps {
+  readonly account: Account;
+  /** Receives the selected zone ids; null for all zones. */
+  readonly change: (zones: readonly string[] | null) => void;
+  readonly onClose: () => void;
+}
+
+function AccountZonesDialog({ account, change, onClose }: ZonesDialogProps) {
+  const t = texts.value.people;
+  const zones = useApi(zonesSchema, '/v1/zones?limit=1000');
+  const [chosen, setChosen] = useState(account.zones?.map(({ id }) => id) ?? null);
+  const toggle = (id: string): void => {
+    const known = chosen ?? [];
+    setChosen(known.includes(id) ? known.filter((each) => each !== id) : [...known, id]);
+  };
+  return (
+    <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={() => change(chosen)} onClose={onClose}>
+      <div class="zones">
+        {hasGlobalRole('admin') && (
+          <Checkbox
+            label={t.allZones}
+            checked={chosen === null}
+            onToggle={() => setChosen(chosen === null ? [] : null)}
+          />
+        )}
+        {zones.data.value?.items.map(({ id, name }) => (
+          <Checkbox key={id} label={name} checked={chosen?.includes(id) === true} onToggle={() => toggle(id)} />
+        ))}
+      </div>
+    </Dialog>
   );
 }

@@ -21,7 +21,6 @@ import { formatZoneAccess } from './account-panel.tsx';
 
 const REFRESH_INTERVAL_MS = 15_000;
 
-/** Creates invitation links and lists the unused ones. */
 export function InvitePanel() {
   const t = texts.value.people;
   const sent = useApi(invitationsSchema, '/v1/invitations?limit=100', REFRESH_INTERVAL_MS);

@@ -22,7 +22,6 @@ const IDLE_WARNING_MS = 30 * 86_400_000;
 const DAY_MS = 86_400_000;
 const LIFETIMES_DAYS = [30, 90, 365];
 
-/** Lists, creates and revokes API tokens. */
 export function ApiTokenPanel() {
   const t = texts.value.people;
   const tokens = useApi(tokensSchema, '/v1/tokens?limit=1000', REFRESH_INTERVAL_MS);

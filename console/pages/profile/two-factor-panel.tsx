@@ -13,7 +13,6 @@ import { texts } from '../../i18n/texts.ts';
 const PATH = '/v1/me/second-factor';
 
 type Secret = z.output<typeof totpSecretSchema>;
-/** The action that is waiting for a one-time code. */
 type PendingAction = { readonly what: 'enable'; readonly secret: Secret } | { readonly what: 'renew' | 'remove' };
 
 export function TwoFactorPanel() {

@@ -16,7 +16,6 @@ export interface AreaSelection {
   readonly radiusKm: number;
 }
 
-/** The area for which a resident subscribes to warnings. */
 export interface SubscriptionArea {
   readonly position: Position;
   readonly name: string;

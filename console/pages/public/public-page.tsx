@@ -5,30 +5,76 @@ import type { Position } from '../../../core/geo/position.ts';
 import { now } from '../../api/clock.ts';
 import { Logo } from '../../app/logo.tsx';
 import { toggleTheme } from '../../app/theme.ts';
+import { describeQuorum } from '../../components/alert-text.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
+import { CopyableCode } from '../../components/copyable-code.tsx';
+import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { selectLandmarks } from '../../components/landmarks.ts';
 import { useDocumentTitle, Panel, Table } from '../../components/layout.tsx';
-import { formatClock, formatDateTime, formatTimeZone } from '../../format/times.ts';
-import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
-import { intensityAreas } from '../../map/intensity-rings.ts';
+import { PlaceAttribution } from '../../components/place-credit.tsx';
+import { WarnedPlaces } from '../../components/warned-places.tsx';
+import { formatClock, formatDateTime, formatTimeZone, roundDuration } from '../../format/times.ts';
+import { language, languages, userLocale, setLanguage, texts } from '../../i18n/texts.ts';
 import { toScenePlaces } from '../../map/alert-scene.ts';
+import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { DraggableMarker } from '../../map/draggable-marker.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
-import { describeQuorum } from '../../components/alert-text.ts';
-import { describeMagnitude } from '../../components/earthquake.ts';
-import { selectLandmarks } from '../../components/landmarks.ts';
-import { CopyableCode } from '../../components/copyable-code.tsx';
-import { Icon } from '../../components/icon.tsx';
-import { PlaceAttribution } from '../../components/place-credit.tsx';
-import { language, languages, userLocale, setLanguage, texts } from '../../i18n/texts.ts';
-import { resolveArea, type SubscriptionArea, type AreaSelection } from './area.ts';
-import { ActiveEarthquakes } from './earthquakes.tsx';
-import { PublicStatusLine } from './status-line.tsx';
 import { formatPublicAlertTitle } from './alert-title.ts';
+import { resolveArea, type SubscriptionArea, type AreaSelection, withOwnPlace } from './area.ts';
 import { findCancellation } from './public-status.ts';
+import { PublicStatusLine } from './status-line.tsx';
 import { SubscribeForm } from './subscribe-form.tsx';
 import { usePublicPage } from './use-public-page.ts';
 import './public.css';
+
+const MAX_PLACES = 6;
+const MAX_OTHERS = 3;
+
+interface EarthquakesProps {
+  readonly leading: PublicAlert;
+  /** Other active earthquakes, such as aftershocks. */
+  readonly others: readonly PublicAlert[];
+  /** The resident's area, once selected. */
+  readonly own: SubscriptionArea | undefined;
+}
+
+function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
+  const t = texts.value;
+  const localeSettings = userLocale.value;
+  const beganMs = Date.parse(leading.began_at);
+  const summarise = (alert: PublicAlert): string =>
+    summariseEarthquake(alert, now.value, t, localeSettings.locale, own && withOwnPlace(alert, own)[0]);
+  return (
+    <>
+      <div class={`band band-${leading.severity.toLowerCase()}`}>
+        <Icon name={severityIcon(leading.severity)} /> {t.severity[leading.severity]}{' '}
+        <time dateTime={leading.began_at} aria-live="off">
+          {t.earthquake.beganAt} {formatClock(beganMs, localeSettings)},{' '}
+          {t.ago(roundDuration((now.value - beganMs) / 1000))}
+        </time>
+      </div>
+      <div class="state">
+        <h1>{formatPublicAlertTitle(leading, t)}</h1>
+        {leading.shaking !== undefined && (
+          <p class="summary" aria-live="off">
+            {summarise(leading)}
+          </p>
+        )}
+        <p class="advice">{t.publicPage.safetyAdvice}</p>
+        <WarnedPlaces alert={leading} places={withOwnPlace(leading, own).slice(0, MAX_PLACES)} />
+        {others.length > 0 && <h2>{t.earthquake.alsoActive}</h2>}
+        {others.slice(0, MAX_OTHERS).map((alert) => (
+          <p key={alert.id}>
+            <b>{formatPublicAlertTitle(alert, t)}.</b> <span aria-live="off">{summarise(alert)}</span>
+          </p>
+        ))}
+      </div>
+    </>
+  );
+}
 
 const NONE: readonly MapDevice[] = [];
 const PADDING = { top: 40, right: 40, bottom: 40, left: 40 };

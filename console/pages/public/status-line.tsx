@@ -6,7 +6,6 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatPublicAlertTitle } from './alert-title.ts';
 import type { PublicStatus } from './public-status.ts';
 
-/** The public status in one line, as embedded by other sites. */
 export function PublicStatusLine({ status: { network, earthquake } }: { readonly status: PublicStatus }) {
   const t = texts.value;
   if (earthquake === undefined) {

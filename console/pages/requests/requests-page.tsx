@@ -17,7 +17,6 @@ const PAGE_SIZE = 100;
 const FILTERS = ['address', 'who', 'route', 'country'] as const;
 const ONLY = ['all', 'refused', 'failed-sign-ins'] as const;
 
-/** The API request log, with filters by address, user, route and country. */
 export function RequestsPage() {
   const t = texts.value.security;
   const query = currentUrl.value.searchParams;

@@ -8,7 +8,6 @@ import { createThresholdScale, type ThresholdScale } from './threshold-scale.ts'
 export interface DraggableThreshold {
   readonly value: number;
   readonly unit: string | null;
-  /** The threshold of the active rule version, if it has one. */
   readonly activeValue: number | undefined;
   readonly set: (value: number) => void;
 }

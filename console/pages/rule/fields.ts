@@ -9,7 +9,6 @@ export interface RuleField {
   readonly input: 'number' | 'words' | 'text' | 'choice';
   readonly after?: 'unit' | 's' | 'm' | 'Hz';
   readonly choices?: readonly string[];
-  /** Whether the field takes half of a row. */
   readonly isHalf?: boolean;
 }
 

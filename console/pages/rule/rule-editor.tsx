@@ -1,6 +1,6 @@
-import { useState } from 'preact/hooks';
+import { useState, useEffect } from 'preact/hooks';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
-import { deletedRuleSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { deletedRuleSchema, ruleCheckSchema, type RuleCheck } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { navigate } from '../../app/router.ts';
@@ -8,13 +8,57 @@ import { showToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Field } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
-import type { RuleDraft } from './definition.ts';
-import { FieldDifferences } from './differences.tsx';
-import { RuleForm } from './rule-form.tsx';
 import { BacktestPanel } from './backtest-panel.tsx';
+import type { RuleDraft, FieldDifference } from './definition.ts';
+import { RuleForm } from './rule-form.tsx';
 import { useBacktest } from './use-backtest.ts';
-import { useRuleValidation } from './use-rule-validation.ts';
 import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
+
+const DEBOUNCE_MS = 250;
+
+/** Validates a draft rule on the server, debounced. Undefined until the result for the current draft has arrived. */
+function useRuleValidation(rule: RuleDraft): RuleCheck | undefined {
+  const [checked, setChecked] = useState<{ readonly key: string; readonly check: RuleCheck } | undefined>(undefined);
+  const key = JSON.stringify(rule);
+  useEffect(() => {
+    const abort = new AbortController();
+    const check = async (): Promise<void> => {
+      const options = { method: 'POST', body: rule, signal: abort.signal } as const;
+      const result = await callApi(ruleCheckSchema, '/v1/rules/checks', options);
+      setChecked({ key, check: result });
+    };
+    const timer = setTimeout(() => void check().catch(() => undefined), DEBOUNCE_MS);
+    return () => {
+      clearTimeout(timer);
+      abort.abort();
+    };
+  }, [key]);
+  return checked?.key === key ? checked.check : undefined;
+}
+
+/** Shows each changed field with its old value struck out, followed by the new value. */
+function FieldDifferences({ differences }: { readonly differences: readonly FieldDifference[] }) {
+  const t = texts.value.rule;
+  return (
+    <dl class="facts differences">
+      {differences.map(({ path, before, after }) => (
+        <div key={path}>
+          <dt class="mono">{path.replaceAll('/', '.')}</dt>
+          <dd>
+            {before !== undefined && before !== null && <del>{formatValue(before)}</del>}{' '}
+            {after === undefined || after === null ? (
+              <span class="quiet">{t.notSet}</span>
+            ) : (
+              <ins>{formatValue(after)}</ins>
+            )}
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 export function RuleEditor({ current: loaded }: { readonly current: RuleResponse }) {
   const t = texts.value.rule;

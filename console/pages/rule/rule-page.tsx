@@ -6,7 +6,6 @@ import { useDocumentTitle } from '../../components/layout.tsx';
 import { RuleEditor } from './rule-editor.tsx';
 import './rule.css';
 
-/** Loads a rule and shows its editor with a backtest. */
 export function RulePage({ id }: { readonly id: string }) {
   const path = `/v1/rules/${encodeURIComponent(id)}`;
   const loaded = useResource(id, (signal) => callApiWithEtag(ruleResourceSchema, path, { signal }));

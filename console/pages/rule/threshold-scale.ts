@@ -1,4 +1,3 @@
-/** Converts between values and y coordinates in the backtest plot. */
 export interface ThresholdScale {
   readonly isLogarithmic: boolean;
   readonly ticks: readonly number[];

@@ -12,7 +12,6 @@ interface AnomaliesProps {
   readonly anomalies: readonly Anomaly[];
 }
 
-/** Lists security anomalies, each with an explanation and a suggested action. */
 export function AnomaliesPanel({ id, title, anomalies }: AnomaliesProps) {
   return (
     <Panel id={id} class="look" title={title}>

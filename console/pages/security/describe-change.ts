@@ -28,7 +28,6 @@ const PAGES: Readonly<Record<string, ((id: string) => string) | undefined>> = {
   route: () => '/settings/channels',
 };
 
-/** The console page on which an audit subject is edited, if any. */
 export function auditSubjectPath(subject: string): string | undefined {
   const [kind = '', id = ''] = subject.split(/:(.*)/s);
   return PAGES[kind]?.(encodeURIComponent(id));

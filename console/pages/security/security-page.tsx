@@ -1,20 +1,130 @@
 import { useState } from 'preact/hooks';
-import { securitySummarySchema, type Anomaly, type SecuritySummary } from '../../../contracts/api/security.ts';
+import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
+import {
+  securitySummarySchema,
+  type Anomaly,
+  type SecuritySummary,
+  clientBlockSchema,
+  type AuditIntegrity,
+} from '../../../contracts/api/security.ts';
+import { callApi, withQuery } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
-import { showErrorToast } from '../../app/toast.tsx';
+import { showErrorToast, showToast } from '../../app/toast.tsx';
 import { LoadFailure } from '../../components/async-content.tsx';
-import { PageLayout } from '../../components/layout.tsx';
-import { texts, type Texts } from '../../i18n/texts.ts';
+import { DateTime } from '../../components/badges.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { TextField, SelectField } from '../../components/form.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { PageLayout, Panel } from '../../components/layout.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { formatDateTime } from '../../format/times.ts';
+import { texts, type Texts, userLocale } from '../../i18n/texts.ts';
 import { exportRequests } from '../requests/export-requests.ts';
+import { diffFields } from '../rule/definition.ts';
 import { AnomaliesPanel } from './anomalies-panel.tsx';
-import { BlockClientDialog } from './block-dialog.tsx';
-import { RecentChangesPanel } from './recent-changes-panel.tsx';
+import { isConfigurationChange, auditSubjectPath, formatAuditSubject, formatAuditValue } from './describe-change.ts';
 import { TrafficPanel } from './traffic-panel.tsx';
 import './security.css';
 
+const FETCH_LIMIT = 100;
+const MAX_ROWS = 10;
+const MAX_FIELDS = 4;
+
+function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }) {
+  const t = texts.value.security;
+  const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
+  const entries = useApi(auditSchema, path).data.value;
+  return (
+    <Panel id="changes" title={t.changes} aside={<a href="/security/audit">{t.allChanges}</a>}>
+      <ol>
+        {entries?.items
+          .filter(isConfigurationChange)
+          .slice(0, MAX_ROWS)
+          .map((entry) => (
+            <Change key={entry.seq} entry={entry} />
+          ))}
+      </ol>
+      {proof !== null && <ChainVerification proof={proof} />}
+    </Panel>
+  );
+}
+
+function Change({ entry }: { readonly entry: AuditEntry }) {
+  const t = texts.value.security;
+  const { at, actor, subject, before, after } = entry;
+  const page = auditSubjectPath(subject);
+  return (
+    <li class="change">
+      <DateTime at={at} />
+      <span class="who">{entry.token_name ?? actor.replace(/^operator:/, '')}</span>
+      <div>
+        {formatAuditSubject(subject, t.resourceTypes)}
+        {after === null && <span class="soft"> {t.deleted}</span>}
+        <span class="diff">
+          {diffFields(before ?? {}, after ?? {})
+            .slice(0, MAX_FIELDS)
+            .map(({ path: name, before: was, after: is }) => (
+              <span key={name}>
+                {name.replaceAll('/', ' ').replaceAll('_', ' ')} {hasValue(was) && <del>{formatAuditValue(was)}</del>}{' '}
+                {hasValue(is) && <ins>{formatAuditValue(is)}</ins>}
+              </span>
+            ))}
+        </span>
+      </div>
+      {page !== undefined && <a href={page}>{t.open}</a>}
+    </li>
+  );
+}
+
+const hasValue = (value: unknown): boolean => value !== undefined && value !== null;
+
+/** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
+function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditIntegrity }) {
+  const t = texts.value.security;
+  const at = formatDateTime(Date.parse(verifiedAt), userLocale.value, now.value);
+  const count = formatNumber(entries, userLocale.value.locale);
+  return (
+    <p class={broken === null ? 'chain' : 'chain broken'}>
+      <Icon name={broken === null ? 'check' : 'cross'} />
+      <span>{broken === null ? t.auditVerified(count, at) : t.auditAltered(broken.seq, at)}</span>
+    </p>
+  );
+}
+
+const DURATIONS_S = [3600, 86_400, 604_800, 0] as const;
+
+interface BlockDialogProps {
+  readonly reload: () => void;
+  readonly onClose: () => void;
+}
+
+function BlockClientDialog({ reload, onClose }: BlockDialogProps) {
+  const t = texts.value.security;
+  const block = async (form: FormData): Promise<void> => {
+    const [whom = '', reason = ''] = ['whom', 'reason'].map((name) => getFormText(form, name).trim());
+    const forS = Number(getFormText(form, 'for_s'));
+    const body = { whom, reason: reason === '' ? null : reason, for_s: forS === 0 ? null : forS };
+    await callApi(clientBlockSchema, '/v1/blocks', { method: 'POST', body });
+    showToast(t.blocked(whom));
+    reload();
+  };
+  return (
+    <Dialog title={t.blockTitle} hint={t.blockHint} submitLabel={t.blockConfirm} onSubmit={block} onClose={onClose}>
+      <TextField label={t.blockTarget} class="mono" name="whom" required maxLength={50} autofocus />
+      <TextField label={t.reason} name="reason" maxLength={200} />
+      <SelectField
+        label={t.duration}
+        name="for_s"
+        options={DURATIONS_S.map((seconds) => [seconds, t.durations[seconds]])}
+      />
+    </Dialog>
+  );
+}
+
 const REFRESH_INTERVAL_MS = 15_000;
 
-/** Security overview: anomalies, API traffic and recent changes. */
 export function SecurityPage() {
   const t = texts.value.security;
   const [isBlocking, setBlocking] = useState(false);

@@ -10,7 +10,6 @@ import { formatCountry } from '../security/describe-anomaly.ts';
 
 const REFRESH_INTERVAL_MS = 15_000;
 
-/** Lists the active sessions of all accounts with their IP addresses. */
 export function SessionsPage() {
   const t = texts.value.security;
   const localeSettings = userLocale.value;

@@ -1,16 +1,53 @@
 import { useState } from 'preact/hooks';
-import { currentUser } from '../../api/session.ts';
+import { z } from 'zod';
+import { ApiError } from '../../api/api-error.ts';
+import { request } from '../../api/request.ts';
+import { currentUser, signIn } from '../../api/session.ts';
 import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
-import { saveAcknowledgeLink } from '../../app/acknowledge-link.ts';
+import { saveAcknowledgeLink, isAcknowledgeLink } from '../../app/acknowledge-link.ts';
+import { hasEmailCode } from '../../app/confirm-email.ts';
 import { Logo } from '../../app/logo.tsx';
 import { twoFactorChallenge, invitationCode, startFailure } from '../../app/start.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
+import { TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
-import { TwoFactorForm } from './two-factor-form.tsx';
-import { ForgotPasswordForm } from './forgot-password-form.tsx';
+import { describeSsoError } from './auth-errors.ts';
+import { AuthForm } from './auth-form.tsx';
 import { SignUpForm } from './sign-up-form.tsx';
-import { PasswordForm } from './password-form.tsx';
 import './sign-in.css';
+
+const RESET_COMMAND = 'npx --no-install telltale accounts reset-password USERNAME';
+
+function ForgotPasswordForm({ canSend }: { readonly canSend: boolean }) {
+  const t = texts.value.signIn;
+  const [sentTo, setSentTo] = useState<string>();
+  const submit = async (data: FormData): Promise<void> => {
+    const email = getFormText(data, 'email');
+    await request(z.unknown(), '/v1/recoveries', { method: 'POST', body: { email } });
+    setSentTo(email);
+  };
+  return (
+    <>
+      <AuthForm title={t.resetTitle} action={canSend ? t.sendReset : undefined} submit={submit}>
+        {canSend ? (
+          <TextField label={t.email} name="email" inputMode="email" autocomplete="email" required />
+        ) : (
+          <p>{t.cannotSend}</p>
+        )}
+      </AuthForm>
+      {sentTo !== undefined && <p role="status">{t.resetSent(sentTo)}</p>}
+      <div class="hint">
+        <p>
+          {canSend && <b>{t.noEmail}</b>} {t.askAdmin}
+        </p>
+        <CopyableCode text={RESET_COMMAND} />
+        <p>{t.firstAdmin}</p>
+      </div>
+    </>
+  );
+}
 
 export function SignInPage() {
   const t = texts.value.signIn;
@@ -79,5 +116,47 @@ function Forms() {
         {t.back}
       </button>
     </>
+  );
+}
+
+async function submit(data: FormData): Promise<void> {
+  try {
+    await signIn({ method: 'password', email: getFormText(data, 'email'), password: getFormText(data, 'password') });
+  } catch (error) {
+    if (error instanceof ApiError) twoFactorChallenge.value = error.problem?.challenge;
+    throw error;
+  }
+}
+
+function PasswordForm() {
+  const t = texts.value.signIn;
+  const problem = startFailure.value === 'link-used' ? t.linkUsed : describeSsoError();
+  return (
+    <AuthForm
+      title={isAcknowledgeLink() ? t.toAcknowledge : t.title}
+      action={t.submit}
+      submit={submit}
+      messages={{ unauthorized: t.wrong }}
+      problem={problem}
+    >
+      {hasEmailCode() && <p>{t.toConfirm}</p>}
+      <TextField label={t.login} name="email" autocomplete="username" autocapitalize="none" required />
+      <TextField label={t.password} name="password" type="password" autocomplete="current-password" required />
+    </AuthForm>
+  );
+}
+
+function TwoFactorForm({ challenge }: { readonly challenge: string }) {
+  const { signIn: t, people } = texts.value;
+  const submit = (data: FormData) => signIn({ method: 'code', challenge, code: getFormText(data, 'code') });
+  return (
+    <AuthForm
+      title={t.codeTitle}
+      action={people.send}
+      submit={submit}
+      messages={{ unauthorized: t.codeExpired, 'code-wrong': t.codeWrong }}
+    >
+      <TextField label={people.code} hint={t.codeHint} class="code" name="code" autocomplete="one-time-code" required />
+    </AuthForm>
   );
 }

@@ -16,7 +16,6 @@ const NARROW = 600;
 /** An annotation closer than this to the plot's edge is aligned to that edge instead of centred. */
 const NOTE_WIDTH = 90;
 
-/** The position and scale of one lane. */
 interface LaneLayout {
   readonly x: (step: number) => number;
   readonly floor: number;

@@ -1,6 +1,6 @@
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { FeatureCollection } from 'geojson';
 import type { Map as MapLibre } from 'maplibre-gl';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
 import {
   deletedZoneSchema,
@@ -13,21 +13,48 @@ import type { ApiResponse } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { Form, Field, TextField } from '../../components/form.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
+import { texts } from '../../i18n/texts.ts';
 import { AreaLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
-import { LoadingPage } from '../../components/async-content.tsx';
-import { texts } from '../../i18n/texts.ts';
-import { parseVertices, toClosedRing, formatVertices, type Vertex } from './vertices.ts';
 import './zone.css';
+
+/** A polygon vertex in GeoJSON order. */
+type Vertex = readonly [lon: number, lat: number];
+
+const DIGITS = 5;
+
+/** Formats vertices one per line (`-98.40000 16.70000`), for editing a zone without the map. */
+function formatVertices(corners: readonly Vertex[]): string {
+  return corners.map((corner) => corner.map((degrees) => degrees.toFixed(DIGITS)).join(' ')).join('\n');
+}
+
+/** Parses one vertex per line; undefined if any line is not a pair of numbers. */
+function parseVertices(text: string): readonly Vertex[] | undefined {
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const corners = lines.map((line) =>
+    line
+      .trim()
+      .split(/[\s;]+/)
+      .map(Number),
+  );
+  return corners.every((pair): pair is [number, number] => pair.length === 2 && pair.every(Number.isFinite))
+    ? corners
+    : undefined;
+}
+
+/** Closes the vertices into a GeoJSON ring by repeating the first. */
+function toClosedRing(corners: readonly Vertex[]): [number, number][] {
+  return [...corners, ...corners.slice(0, 1)].map(([lon, lat]) => [lon, lat]);
+}
 
 const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 const SHADE = 0.15;
 
-/** Edits a zone's polygon, by clicking on the map or typing coordinates. */
 export function ZonePage({ id }: { readonly id: string }) {
   const isNew = id === 'new';
   const path = `/v1/zones/${encodeURIComponent(id)}`;

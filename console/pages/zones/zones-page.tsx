@@ -12,7 +12,6 @@ import { PageLayout, Table } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
-/** Lists and imports zones, the named areas that scope accounts and rules. */
 export function ZonesPage() {
   const t = texts.value.zones;
   const zones = useApi(zonesSchema, '/v1/zones?limit=2000');
