@@ -76,7 +76,10 @@ export async function probeCapacity(context: LoadContext, firstSensors: number):
   for (;;) {
     // A sensor's first message costs more: its key is imported and its metrics are registered.
     await runBriefly(context, { sensors, seconds: 1 });
-    const drainS = await runBriefly(context, { sensors, seconds: PROBE.seconds });
+    const probe = { sensors, seconds: PROBE.seconds };
+    let drainS = await runBriefly(context, probe);
+    // JIT compilation or one slow sync can cause a backlog too, so it must happen twice.
+    if (drainS > PROBE.drainS) drainS = Math.min(drainS, await runBriefly(context, probe));
     context.progress(`  ${sensors} sensors for ${PROBE.seconds} s: drained ${drainS.toFixed(1)} s later`);
     if (drainS > PROBE.drainS) return Math.max(capacity, (sensors * PROBE.seconds) / (PROBE.seconds + drainS / 2));
     if (sensors === MAX_SENSORS) return sensors;

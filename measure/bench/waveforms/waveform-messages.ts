@@ -14,8 +14,8 @@ export const QUAKE_S = 12;
 const GRAVITY_MS2 = 9.80665;
 /** ADXL355: 22.5 µg/√Hz, behind a low-pass filter at a quarter of the sample rate. */
 const NOISE_MS2 = 22.5e-6 * GRAVITY_MS2 * Math.sqrt(RATE_HZ / 4);
-/** Five decimals, like the simulator. They preserve each of the sensor's counts of 3.9 µg. */
-const STEPS_PER_MS2 = 100_000;
+/** Four decimals: a step is a tenth of the noise. A fifth is finer than the sensor's counts, and costs 0.4 bytes. */
+const STEPS_PER_MS2 = 10_000;
 /** A prime above the rule's 20 s baseline, so that a sensor's noise does not repeat within it. */
 const QUIET_MESSAGES = 127;
 const SEED = 1;
