@@ -95,7 +95,8 @@ CREATE TABLE public.chunk_ranges (
     device_id text NOT NULL,
     metric_id smallint NOT NULL,
     from_at timestamp with time zone NOT NULL,
-    to_at timestamp with time zone NOT NULL
+    to_at timestamp with time zone NOT NULL,
+    max_span interval NOT NULL
 );
 
 --

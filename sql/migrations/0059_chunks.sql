@@ -28,6 +28,8 @@ CREATE TABLE chunk_ranges (
   metric_id smallint NOT NULL,
   from_at timestamptz NOT NULL,
   to_at timestamptz NOT NULL,
+  -- No chunk of the metric is longer. Keeps a search for a short period from scanning the following 60 seconds.
+  max_span interval NOT NULL,
   PRIMARY KEY (device_id, metric_id)
 );
 

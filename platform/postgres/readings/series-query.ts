@@ -139,14 +139,13 @@ function decodeBlock(
   };
 }
 
-const SPAN = `interval '${MAX_CHUNK_SPAN_US} microseconds'`;
 const ARRIVED = 'received_at >= $8::timestamptz AND received_at < $9::timestamptz';
 /** Offset of the series' header in `data`; negative if the chunk does not have the metric. */
 const HEADER = `8 * (position(set_byte('\\x00'::bytea, 0, s.metric_id) IN metrics) - 1)`;
 /** The constant bounds repeat those of the series, so that other partitions are left out of the plan. */
 const MATCHING_CHUNKS = `
   chunks WHERE device_id = s.device_id AND last_at >= $5::timestamptz AND last_at < $7::timestamptz
-    AND last_at >= greatest(s.from_at, g.from_at) AND last_at < least(s.to_at + ${SPAN}, g.to_at) AND first_at < s.to_at
+    AND last_at >= greatest(s.from_at, g.from_at) AND last_at < least(s.to_at + g.max_span, g.to_at) AND first_at < s.to_at
     AND ${HEADER} >= 0 AND ${ARRIVED} AND (late_samples < samples OR NOT $10::boolean)`;
 /** `data` as if the chunk had only this metric: its header with a new offset, and its samples. */
 const SERIES_DATA = `
@@ -172,7 +171,7 @@ function limitChunks(newest: boolean): string {
 }
 
 function buildQuery({ limit, newest = false, numbersOnly = false }: SeriesFilter, selectRows: string): string {
-  const withinEdge = newest ? 'AND last_at >= e.edge' : `AND last_at <= e.edge + ${SPAN} AND first_at <= e.edge`;
+  const withinEdge = newest ? 'AND last_at >= e.edge' : `AND last_at <= e.edge + g.max_span AND first_at <= e.edge`;
   // LATERAL with LIMIT or OFFSET forces one index scan per series. FULL JOIN ON false is a union of unlike columns.
   return `
     SELECT s.ordinal::integer - 1 AS series, found.*

@@ -31,11 +31,18 @@ const INSERT = `
                        $6::boolean[], $7::text[], $8::bytea[], $9::bytea[], $10::bytea[])`;
 
 const EXTEND_RANGES = `
-  INSERT INTO chunk_ranges AS r (device_id, metric_id, from_at, to_at)
-  SELECT device_id, metric_id, min(hour), max(hour) + interval '1 hour'
-  FROM unnest($1::text[], $2::smallint[], $3::timestamptz[]) AS c (device_id, metric_id, hour) GROUP BY 1, 2
-  ON CONFLICT (device_id, metric_id) DO UPDATE
-    SET from_at = least(r.from_at, excluded.from_at), to_at = greatest(r.to_at, excluded.to_at)`;
+  INSERT INTO chunk_ranges AS r (device_id, metric_id, from_at, to_at, max_span)
+  SELECT device_id, metric_id, min(hour), max(hour) + interval '1 hour', max(span_s) * interval '1 second'
+  FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::smallint[]) AS c (device_id, metric_id, hour, span_s)
+  GROUP BY 1, 2
+  ON CONFLICT (device_id, metric_id) DO UPDATE SET from_at = least(r.from_at, excluded.from_at),
+    to_at = greatest(r.to_at, excluded.to_at), max_span = greatest(r.max_span, excluded.max_span)`;
+
+/** What `chunk_ranges` must include for a chunk. */
+interface Coverage {
+  readonly hourUs: number;
+  readonly spanS: number;
+}
 
 // Reused between chunks.
 const timesUs = new Float64Array(MAX_READINGS_PER_PACK);
@@ -43,12 +50,12 @@ const values = new Float64Array(MAX_READINGS_PER_PACK);
 
 /** Inserts chunks, and updates their rollups and `chunk_ranges`. */
 export class ChunkWriter {
-  /** The hour that `chunk_ranges` was last extended to, by device and metrics. Saves all but one update an hour. */
-  readonly #coveredHours = new Map<string, number>();
+  /** The last update of `chunk_ranges`, by device and metrics. Saves all but about one update an hour. */
+  readonly #covered = new Map<string, Coverage>();
 
   /** Must be called when a transaction in which `insert` ran does not commit. */
   clearCache(): void {
-    this.#coveredHours.clear();
+    this.#covered.clear();
   }
 
   /**
@@ -78,20 +85,23 @@ export class ChunkWriter {
   }
 
   async #extendRanges(client: PoolClient, rows: readonly ChunkRow[]): Promise<void> {
-    if (this.#coveredHours.size > MAX_CACHED_RANGES) this.clearCache();
-    const uncovered: { readonly device: string; readonly metricId: number; readonly hourUs: number }[] = [];
+    if (this.#covered.size > MAX_CACHED_RANGES) this.clearCache();
+    const uncovered: { readonly device: string; readonly metricId: number; readonly coverage: Coverage }[] = [];
     for (const { device, metricIds, chunk } of rows) {
       const key = `${device}\n${metricIds.join()}`;
       const hourUs = Math.floor(chunk.lastUs / HOUR_US) * HOUR_US;
-      if (this.#coveredHours.get(key) === hourUs) continue;
-      this.#coveredHours.set(key, hourUs);
-      for (const metricId of metricIds) uncovered.push({ device, metricId, hourUs });
+      const coverage = { hourUs, spanS: Math.ceil((chunk.lastUs - chunk.firstUs) / 1e6) };
+      const known = this.#covered.get(key);
+      if (known?.hourUs === hourUs && known.spanS >= coverage.spanS) continue;
+      this.#covered.set(key, coverage);
+      for (const metricId of metricIds) uncovered.push({ device, metricId, coverage });
     }
     if (uncovered.length === 0) return;
     await client.query(EXTEND_RANGES, [
       encodeTextArray(uncovered.map(({ device }) => device)),
       encodeInt2Array(uncovered.map(({ metricId }) => metricId)),
-      encodeTimestamptzArray(uncovered.map(({ hourUs }) => hourUs)),
+      encodeTimestamptzArray(uncovered.map(({ coverage }) => coverage.hourUs)),
+      encodeInt2Array(uncovered.map(({ coverage }) => coverage.spanS)),
     ]);
   }
 }

@@ -118,7 +118,7 @@ test('a device is added with a key pair that is made for it, shown, listed, desc
   assert.deepEqual(((await json('devices', 'list', '--disabled'))['devices'] as unknown[]).length, 1);
   await json('devices', 'enable', 'dev-1');
   assert.equal((await json('devices', 'show', 'dev-1'))['disabled'], false);
-  await assertRefused(1, /there is no device dev-9: "telltale devices list"/, 'devices', 'show', 'dev-9');
+  await assertRefused(1, /there is no device dev-9: see "telltale devices list"/, 'devices', 'show', 'dev-9');
 });
 
 test('device keys are added, rotated and revoked, two of them active at most', async () => {
@@ -295,7 +295,7 @@ test('what the database keeps is shown, and dropped when somebody says so', asyn
     ...future,
   );
   await assertRefused(2, /is in the future/, ...future, '--yes');
-  await assertRefused(2, /--before soon is no day/, 'retention', 'drop', '--before', 'soon');
+  await assertRefused(2, /--before soon is not a date/, 'retention', 'drop', '--before', 'soon');
   await assertRefused(2, /--table is one of/, ...drop, '--table', 'devices');
   assert.deepEqual((await json(...drop, '--yes'))['dropped'], ['readings_p20200101']);
   assert.deepEqual((await json(...drop, '--yes'))['dropped'], []);
