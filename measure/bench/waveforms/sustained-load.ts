@@ -61,13 +61,17 @@ export async function drain({ platform, load, stop }: LoadContext): Promise<void
   }
 }
 
-/** Sends a short load, and returns the seconds from its end until the pipeline has drained. */
+/** Sends a short load, and returns the seconds from its end until rules and storage have caught up. */
 export async function runBriefly(context: LoadContext, phase: LoadPhase): Promise<number> {
   await context.load.prepare([phase]);
   await context.load.play(phase.seconds);
   const endMs = performance.now();
+  // Not timed by `drain`: that waits for the detection checkpoint, which is saved only periodically.
+  await context.load.settle();
+  const settledMs = performance.now();
   await drain(context);
-  return (performance.now() - endMs) / 1000;
+  const caughtUp = context.lags.since(settledMs).find(({ detectS, storeS }) => detectS === 0 && storeS === 0);
+  return ((caughtUp?.atMs ?? performance.now()) - endMs) / 1000;
 }
 
 /** Raises a short load until it leaves a backlog, and estimates the capacity from the time that takes to clear. */
