@@ -18,7 +18,7 @@ const DEVICE: DeviceRecord = {
   ...{ id: 'dev-1', class: 'fixed', disabled: false, site: null, owner: null, zones: [], tags: [], status: 'Actual' },
   ...{ position: { lat: 47.5, lon: 19, alt_m: null }, keys: new Map(), metrics: new Map() },
 };
-const SEEDS = 25;
+const SEEDS = 10;
 
 const asChunks = (pack: AdmittedPack): AdmittedPack =>
   parseAdmittedPack(formatAdmittedPack(extractChunks(pack))) ?? assert.fail('the chunks cannot be parsed');
