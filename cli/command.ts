@@ -18,8 +18,11 @@ export function addCommand(parent: Command, { usage, description, examples, isDe
     .addHelpText('after', `\nExamples:\n${examples.map((example) => `  telltale ${example}\n`).join('')}`);
 }
 
-export function addGroup(parent: Command, name: string, description: string): Command {
+export function addCommandGroup(parent: Command, name: string, description: string): Command {
   return parent.command(name).description(description);
 }
 
-export const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
+export const collectRepeatedOption = (value: string, previous: readonly string[] = []): readonly string[] => [
+  ...previous,
+  value,
+];

@@ -14,7 +14,7 @@ export function explainFailure(error: unknown): string {
   if (code === 'ECONNREFUSED' || code === 'ENOTFOUND' || code === 'ETIMEDOUT' || code === 'EHOSTUNREACH') {
     return `cannot reach the database (${errorMessageOf(error)}): check DATABASE_URL and that the server is running, or run "telltale doctor"`;
   }
-  const certificate = explainCertificate(error);
+  const certificate = explainCertificateError(error);
   if (certificate !== undefined)
     return `the certificate of the database is not trusted (${error.message}): ${certificate}`;
   return error.message;
@@ -28,7 +28,7 @@ const UNTRUSTED_CERTIFICATE =
  * Returns the fix for an untrusted database certificate, or undefined for other errors. Unlike `psql`, node-postgres
  * verifies the certificate with `sslmode=require`.
  */
-export function explainCertificate(error: unknown): string | undefined {
+export function explainCertificateError(error: unknown): string | undefined {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (!UNTRUSTED_CERTIFICATE.test(code)) return undefined;
   return 'add its CA certificate to DATABASE_URL with sslmode=verify-full&sslrootcert=<file>; or encrypt without verification, as psql does, with uselibpqcompat=true&sslmode=require';

@@ -25,7 +25,7 @@ import { addRetentionCommands } from './system/retention/commands.ts';
 import { addRuleCommands } from './alerting/rules/commands.ts';
 import { addSecretCommands } from './security/secrets/commands.ts';
 import { addSendCommands } from './fleet/send/commands.ts';
-import { terminal } from './terminal.ts';
+import { currentCommandIo } from './terminal.ts';
 import { addStartCommand } from './system/start/commands.ts';
 import { addTokenCommands } from './identity/tokens/commands.ts';
 import { addPlaceCommands } from './alerting/places/commands.ts';
@@ -44,8 +44,8 @@ export function createProgram(): Command {
     .addHelpText('after', AFTER_HELP)
     .exitOverride()
     .configureOutput({
-      writeOut: (text) => terminal().stdout.write(text),
-      writeErr: (text) => terminal().stderr.write(text),
+      writeOut: (text) => currentCommandIo().stdout.write(text),
+      writeErr: (text) => currentCommandIo().stderr.write(text),
       outputError: (text, write) => write(`telltale: ${text.replace(/^error: /, '')}`),
     });
   addStartCommand(program);

@@ -1,7 +1,7 @@
 import { CommanderError, type Command } from 'commander';
 import { UsageFailure } from '../platform/lifecycle/command-failure.ts';
 import { createProgram } from './program.ts';
-import { runWithTerminal, terminal, type Terminal } from './terminal.ts';
+import { runWithCommandIo, currentCommandIo, type CommandIo } from './terminal.ts';
 
 const EXIT_FAILURE = 1;
 const EXIT_USAGE = 2;
@@ -9,22 +9,22 @@ const EXIT_USAGE = 2;
 /** Runs a command and returns its exit code: 0 success, 1 rejected or failed, 2 usage error. */
 export function runCommandLine(
   args: readonly string[],
-  io: Terminal = process,
+  io: CommandIo = process,
   program = createProgram(),
 ): Promise<number> {
-  return runWithTerminal(io, () => execute(program, args));
+  return runWithCommandIo(io, () => execute(program, args));
 }
 
 async function execute(program: Command, args: readonly string[]): Promise<number> {
   try {
     await program.parseAsync([...args], { from: 'user' });
-    return Number(terminal().exitCode ?? 0);
+    return Number(currentCommandIo().exitCode ?? 0);
   } catch (error) {
     // Commander has already printed its own message.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
     const { explainFailure } = await import('./explain-failure.ts');
     const { printableLines } = await import('../core/text/printable.ts');
-    terminal().stderr.write(`telltale: ${printableLines(explainFailure(error))}\n`);
+    currentCommandIo().stderr.write(`telltale: ${printableLines(explainFailure(error))}\n`);
     return error instanceof UsageFailure ? EXIT_USAGE : EXIT_FAILURE;
   }
 }

@@ -7,30 +7,30 @@ interface Output {
 }
 
 /** The environment, output streams and exit code of one command invocation. `process` satisfies this interface. */
-export interface Terminal {
+export interface CommandIo {
   readonly env: Readonly<NodeJS.ProcessEnv>;
   readonly stdout: Output;
   readonly stderr: Output;
   exitCode?: number | string | null | undefined;
 }
 
-const terminals = new AsyncLocalStorage<Terminal>();
+const terminals = new AsyncLocalStorage<CommandIo>();
 
 /** Runs a command with its own terminal, so that several can run concurrently in one process. */
-export function runWithTerminal<T>(terminal: Terminal, run: () => Promise<T>): Promise<T> {
-  return terminals.run(terminal, run);
+export function runWithCommandIo<T>(currentCommandIo: CommandIo, run: () => Promise<T>): Promise<T> {
+  return terminals.run(currentCommandIo, run);
 }
 
 /** Returns the terminal of the current command, or `process` by default. */
-export function terminal(): Terminal {
+export function currentCommandIo(): CommandIo {
   return terminals.getStore() ?? process;
 }
 
-const environments = new WeakMap<Terminal, Environment>();
+const environments = new WeakMap<CommandIo, Environment>();
 
 /** The command's environment, completed from the settings file. The file is read on first use, so help never needs it. */
 export function commandEnvironment(): Environment {
-  const current = terminal();
+  const current = currentCommandIo();
   const env = environments.get(current) ?? withSettingsFile(current.env);
   environments.set(current, env);
   return env;

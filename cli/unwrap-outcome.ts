@@ -2,22 +2,22 @@ import type { FieldError, Outcome, OperationError } from '../control/outcome.ts'
 import { CommandFailure, UsageFailure } from '../platform/lifecycle/command-failure.ts';
 
 /** Maps input fields to their command-line names where that is not `--<field>`. Use `''` for a positional argument. */
-export type OptionNames = Readonly<Record<string, string>>;
+export type OptionNamesByField = Readonly<Record<string, string>>;
 
 /** Returns the outcome's value, or throws a command failure that names the offending option. */
-export function unwrapOutcome<T>(outcome: Outcome<T>, names: OptionNames = {}): T {
+export function unwrapOutcome<T>(outcome: Outcome<T>, names: OptionNamesByField = {}): T {
   if (outcome.ok) return outcome.value;
   throw failureOf(outcome.error, names);
 }
 
-function failureOf({ code, detail, errors, about }: OperationError, names: OptionNames): CommandFailure {
+function failureOf({ code, detail, errors, about }: OperationError, names: OptionNamesByField): CommandFailure {
   const [first] = errors ?? [];
   if (first !== undefined) return new UsageFailure(describeOptionError(first, names), { code });
   const hint = code === 'device-retired' ? ` with "telltale devices enable ${about ?? '<device>'} --retired"` : '';
   return new CommandFailure(`${detail}${hint}`, { code });
 }
 
-function describeOptionError({ pointer, detail }: FieldError, names: OptionNames): string {
+function describeOptionError({ pointer, detail }: FieldError, names: OptionNamesByField): string {
   const [, field = ''] = pointer.split('/');
   return `${names[field] ?? `--${field}`} ${detail}`.trim();
 }

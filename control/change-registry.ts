@@ -1,12 +1,12 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../core/result.ts';
+import { accept } from '../core/mqtt-closed-loop-load.ts';
 import { bumpRegistryVersion, bumpTrustVersion } from '../platform/postgres/registry-version.ts';
 import type { Actor, Role } from './actor.ts';
 import { changeWithAudit, type AuditedChange } from './change-with-audit.ts';
 import type { Outcome } from './outcome.ts';
 import type { DatabaseStore } from './stores.ts';
 
-export interface RegistryWrite<T> {
+export interface RegistryWriteResult<T> {
   readonly result: T;
   /** The change is live once the Redis projection reaches this version; see projection.ts. */
   readonly registryVersion: string;
@@ -28,7 +28,7 @@ export async function changeRegistry<T>(
   actor: Actor,
   { needs, revokesAccess = false }: RegistryChangeOptions,
   change: (client: PoolClient, version: string) => Promise<Outcome<AuditedChange<T>>>,
-): Promise<Outcome<RegistryWrite<T>>> {
+): Promise<Outcome<RegistryWriteResult<T>>> {
   return await changeWithAudit(database, actor, needs, async (client) => {
     const registryVersion = await (revokesAccess ? bumpTrustVersion(client) : bumpRegistryVersion(client));
     const changed = await change(client, registryVersion);

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
-import { accept, reject, type Result } from '../core/result.ts';
+import { accept, reject, type Result } from '../core/mqtt-closed-loop-load.ts';
 
 export interface FieldError {
   /** JSON pointer (RFC 6901), such as `/tags/0`. */

@@ -1,7 +1,7 @@
-import type { Sample } from './pack.ts';
+import type { AccelerationSample } from './pack.ts';
 import type { Quake } from './ground-motion/quake.ts';
 
-export type SampleCallback = (deviceIndex: number, samples: readonly Sample[]) => void;
+export type SampleCallback = (deviceIndex: number, samples: readonly AccelerationSample[]) => void;
 
 export interface PackSource {
   readonly name: string;

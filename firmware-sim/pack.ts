@@ -2,12 +2,12 @@
 export const ACCELERATION_METRICS = ['acc_x', 'acc_y', 'acc_z'] as const;
 export const ACCELERATION_UNIT = 'm/s2';
 
-export type Vector = readonly [x: number, y: number, z: number];
+export type Vector3 = readonly [x: number, y: number, z: number];
 
 /** The acceleration at one time, Unix microseconds. */
-export interface Sample {
+export interface AccelerationSample {
   readonly timeUs: number;
-  readonly acceleration: Vector;
+  readonly acceleration: Vector3;
 }
 
 /** A reading as the ledger writes it: index into the metrics, Unix microseconds, value. */
@@ -24,7 +24,11 @@ export interface Pack {
 }
 
 /** Builds a pack with three readings per sample, truncated to `maxReadings`. */
-export function createAccelerationPack(deviceId: string, samples: readonly Sample[], maxReadings?: number): Pack {
+export function createAccelerationPack(
+  deviceId: string,
+  samples: readonly AccelerationSample[],
+  maxReadings?: number,
+): Pack {
   const readings = samples.flatMap(({ timeUs, acceleration }) =>
     acceleration.map((value, metricIndex): PackReading => [metricIndex, timeUs, value]),
   );

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { AttackChoice } from './attack/attack-kind.ts';
 import { planAttackers, type PlannedAttacker } from './attack/plan-attackers.ts';
-import { surveyRecording, type RecordingSurvey } from './replay/survey-recording.ts';
+import { scanRecording, type RecordingMetadata } from './replay/scan-recording.ts';
 import { hasSybilAttack } from './scenarios/field/field-scenario.ts';
 import { sybilSites } from './scenarios/field/sybil-sites.ts';
 import type { DevicePlacement } from './fleet/create-device.ts';
@@ -60,8 +60,8 @@ export async function prepareReplayFleet({
   folder,
   path,
   attack,
-}: ReplayFleetOptions): Promise<PreparedFleet<RecordingSurvey>> {
-  const survey = await surveyRecording(path);
+}: ReplayFleetOptions): Promise<PreparedFleet<RecordingMetadata>> {
+  const survey = await scanRecording(path);
   const placements = placeReplayFleet(path, survey.deviceIds);
   const fleet = openFleet(join(folder, 'openeew.json'));
   return { fleet, ...addDevices(fleet, placements, attack), survey };

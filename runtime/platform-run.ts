@@ -4,28 +4,28 @@ import { makeWelcomeLink } from './terminal/welcome-link.ts';
 import { countRaisedAlerts, readAlertCursor } from './audit/raised-alerts.ts';
 import type { RunSummary } from './audit/run-summary.ts';
 import { NO_READINGS } from './audit/rolling-audit.ts';
-import { findAlertAccess, type AlertAccess } from './settings/alert-access.ts';
+import { findAlertAccess, type AlertStreamAccess } from './settings/alert-stream-access.ts';
 import { AlertListener } from './terminal/alert-listener.ts';
 import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
-import { prepareDemo, type DemoChoice, type DemoPlan } from './demo/prepare-demo.ts';
+import { prepareDemo, type DemoMode, type DemoPlan } from './demo/prepare-demo.ts';
 import type { StackConnections } from './settings/environment.ts';
 import { writeRunFile } from '../platform/config/run-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
 import { digestSettingsFile } from '../platform/config/settings-file.ts';
-import type { PlatformStack } from './stack.ts';
+import type { LocalStack } from './stack.ts';
 import { listenUrl } from './settings/urls.ts';
 
-export interface PlatformRunOptions {
-  readonly demo: DemoChoice;
+export interface LocalStackRunOptions {
+  readonly demo: DemoMode;
   /** Whether to check that the demo's acknowledged readings are stored, for `finish`. */
   readonly counted: boolean;
 }
 
-export class PlatformRun {
-  readonly #stack: PlatformStack;
-  readonly #options: PlatformRunOptions;
+export class LocalStackRun {
+  readonly #stack: LocalStack;
+  readonly #options: LocalStackRunOptions;
 
-  constructor(stack: PlatformStack, options: PlatformRunOptions) {
+  constructor(stack: LocalStack, options: LocalStackRunOptions) {
     this.#stack = stack;
     this.#options = options;
   }
@@ -78,7 +78,7 @@ export class PlatformRun {
     };
   }
 
-  async #listen(url: string, { anonymous, tokens }: AlertAccess): Promise<AlertListener | undefined> {
+  async #listen(url: string, { anonymous, tokens }: AlertStreamAccess): Promise<AlertListener | undefined> {
     if (anonymous === 'nothing' && tokens === undefined) return undefined;
     const listener = new AlertListener(url);
     this.#stack.onClose(listener);
@@ -115,7 +115,7 @@ export interface StartedRun {
   /** One-time sign-in link for the first admin. */
   readonly welcome: string;
   readonly consoleReadyS: number;
-  readonly access: AlertAccess;
+  readonly access: AlertStreamAccess;
   readonly demo: DemoPlan;
   /** Undefined if the broadcaster only accepts tokens from another issuer. */
   readonly alerts: AlertListener | undefined;

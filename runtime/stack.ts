@@ -11,7 +11,7 @@ import { runProcess, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
 import { hasSavedLogins, startBroker } from './servers/broker.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
-import { compiledProgram } from './settings/compiled.ts';
+import { compiledProgramPath } from './settings/compiled.ts';
 import { findDatabaseOutage } from './database/database-outage.ts';
 import {
   withoutTelltaleSettings,
@@ -36,7 +36,7 @@ const DATABASE_RETRY_MS = 1000;
 /** These services run at lower CPU priority, so that page views and reports cannot delay alerts. */
 const LOW_PRIORITY_SERVICES: readonly ServiceName[] = ['api', 'jobs'];
 
-export class PlatformStack {
+export class LocalStack {
   readonly settings: StackSettings;
   readonly #print: (line: string) => void;
   readonly #closers: (() => Promise<void>)[] = [];
@@ -96,7 +96,7 @@ export class PlatformStack {
       {
         name,
         command: process.execPath,
-        args: ['--enable-source-maps', compiledProgram(program), ...args],
+        args: ['--enable-source-maps', compiledProgramPath(program), ...args],
         env: { ...withoutTelltaleSettings(process.env), DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.redisUrl },
         logPath: this.logPath(name),
       },

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import pg from 'pg';
-import { compiledProgram } from '../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../runtime/settings/environment.ts';
 import { loadRunFile } from '../platform/config/run-file.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
@@ -53,7 +53,7 @@ async function hasEnabledRule(databaseUrl: string): Promise<boolean> {
 
 /** Registers a fleet with the running platform, then runs it. */
 await runMain(async () => {
-  const simulator = compiledProgram('firmware-sim/main.js');
+  const simulator = compiledProgramPath('firmware-sim/main.js');
   const env = withoutTelltaleSettings(process.env);
   const stop = createStopRequest();
   if (process.argv.includes('--help')) return runAttached(process.execPath, [simulator, 'run', '--help'], env, stop);
@@ -80,7 +80,7 @@ await runMain(async () => {
   await runProcess({
     name: 'fleet',
     command: process.execPath,
-    args: ['--enable-source-maps', compiledProgram('scripts/admin.js'), 'fleet', manifest],
+    args: ['--enable-source-maps', compiledProgramPath('scripts/admin.js'), 'fleet', manifest],
     env: { ...env, DATABASE_URL: databaseUrl, REDIS_URL: redisUrl },
   });
   if (stop.aborted) return 130;

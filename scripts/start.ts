@@ -3,10 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { findRunProblems, type RunSummary } from '../runtime/audit/run-summary.ts';
 import { withLanDefaults } from '../runtime/settings/lan-access.ts';
 import { assertDataNotMoved } from '../runtime/settings/moved-marker.ts';
-import { PlatformRun, type StartedRun } from '../runtime/platform-run.ts';
+import { LocalStackRun, type StartedRun } from '../runtime/platform-run.ts';
 import { formatReadyMessage } from '../runtime/terminal/ready-message.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
-import { PlatformStack } from '../runtime/stack.ts';
+import { LocalStack } from '../runtime/stack.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
@@ -24,7 +24,7 @@ interface Outcome {
 }
 
 async function countRun(
-  platform: PlatformRun,
+  platform: LocalStackRun,
   run: StartedRun,
   options: StartOptions,
   ranMs: number,
@@ -37,11 +37,11 @@ async function countRun(
   return { summary, exitCode: problems.length === 0 ? 0 : 1 };
 }
 
-async function runPlatform(options: StartOptions, stack: PlatformStack, stop: AbortSignal): Promise<Outcome> {
+async function runPlatform(options: StartOptions, stack: LocalStack, stop: AbortSignal): Promise<Outcome> {
   const print = options.json ? console.error : console.log;
   const isCounted = options.json || options.exitAfter !== undefined;
   const demo = options.demo ? 'on' : options.sim ? 'auto' : 'off';
-  const platform = new PlatformRun(stack, { demo, counted: isCounted });
+  const platform = new LocalStackRun(stack, { demo, counted: isCounted });
   const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
   const failed = stack.failed.then((failure) => Promise.reject(failure));
 
@@ -66,7 +66,7 @@ await runMain(async () => {
   const settings = parseStackSettings(process.env);
   assertDataNotMoved(settings);
   const stop = createStopRequest();
-  const stack = new PlatformStack(settings, options.json ? console.error : console.log);
+  const stack = new LocalStack(settings, options.json ? console.error : console.log);
   for (const note of [explainIgnoredDotenv(), describeUwsFallback(loadUwsBinding())]) {
     if (note !== undefined) console.error(`Note: ${note}.`);
   }

@@ -11,7 +11,7 @@ import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
 import { openTestDataFolder } from './test/data-folder.ts';
 import { readFileTimings } from './test/file-timing.ts';
 import { describeSlowest } from './test/slowest-files.ts';
-import { createTemplate } from './test/template-database.ts';
+import { createTemplateDatabase } from './test/template-database.ts';
 import { writeTestRunners } from './test/write-programs.ts';
 
 /** Finds the test files whose path contains any of the patterns, or all if there are none. */
@@ -51,7 +51,7 @@ await runMain(async () => {
   await using guard = openProcessGuard();
   await using data = await openTestDataFolder();
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard, POSTGRES_SETTINGS, data.path);
-  const template = await createTemplate(cluster);
+  const template = await createTemplateDatabase(cluster);
   if (stop.aborted) return 130;
   const args = [
     '--enable-source-maps',

@@ -3,19 +3,19 @@ import type { Command } from 'commander';
 export interface CommandNode {
   /** Space-separated subcommand path after `telltale`; empty for the root command. */
   readonly path: string;
-  readonly subcommands: readonly Completion[];
+  readonly subcommands: readonly CompletionCandidate[];
   readonly options: readonly OptionCompletion[];
   /** Allowed values of the command's positional arguments, if they are an enumeration. */
   readonly choices: readonly string[];
   readonly takesFile: boolean;
 }
 
-export interface Completion {
+export interface CompletionCandidate {
   readonly name: string;
   readonly description: string;
 }
 
-export interface OptionCompletion extends Completion {
+export interface OptionCompletion extends CompletionCandidate {
   readonly value: 'none' | 'file' | 'other';
 }
 

@@ -42,7 +42,7 @@ export async function addChannel(file: string, options: OutputOptions): Promise<
   });
 }
 
-export async function setChannel(id: string, file: string, options: OutputOptions): Promise<void> {
+export async function runUpdateChannel(id: string, file: string, options: OutputOptions): Promise<void> {
   const change = unwrapFileOutcome(
     parseInput(channelChangeSchema, readJsonFile(file)),
     `${file} is not a valid channel update`,
@@ -61,7 +61,7 @@ export async function removeChannel(id: string, options: OutputOptions): Promise
   });
 }
 
-export async function rotateSecret(
+export async function runRotateWebhookSecret(
   id: string,
   { overlap, ...options }: OutputOptions & { readonly overlap: string },
 ): Promise<void> {

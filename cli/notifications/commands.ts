@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../command.ts';
+import { addCommand, addCommandGroup } from '../command.ts';
 import type { OutputOptions } from '../output/print.ts';
 import type { listDeliveries } from './deliveries.ts';
-import type { rotateSecret, testChannel } from './channels.ts';
+import type { runRotateWebhookSecret, testChannel } from './channels.ts';
 
 const TOGGLE_COMMANDS = [
   ['disable', true],
@@ -11,10 +11,10 @@ const TOGGLE_COMMANDS = [
 
 export function addNotificationCommands(program: Command): void {
   addChannelCommands(
-    addGroup(program, 'channels', 'manage notification channels: email, webhooks, web push, chat, paging, SMS'),
+    addCommandGroup(program, 'channels', 'manage notification channels: email, webhooks, web push, chat, paging, SMS'),
   );
-  addRouteCommands(addGroup(program, 'routes', 'manage notification routes: who is notified of which alerts'));
-  addDeliveryCommands(addGroup(program, 'deliveries', 'inspect and resend notifications'));
+  addRouteCommands(addCommandGroup(program, 'routes', 'manage notification routes: who is notified of which alerts'));
+  addDeliveryCommands(addCommandGroup(program, 'deliveries', 'inspect and resend notifications'));
 }
 
 function addChannelCommands(channels: Command): void {
@@ -34,7 +34,7 @@ function addChannelCommands(channels: Command): void {
     description: 'update a channel from a JSON file; omitted fields are unchanged',
     examples: ['channels set mail new-password.json'],
   }).action(async (channel: string, file: string, options: OutputOptions) =>
-    (await load()).setChannel(channel, file, options),
+    (await load()).runUpdateChannel(channel, file, options),
   );
   addCommand(channels, {
     usage: 'test <channel>',
@@ -51,8 +51,8 @@ function addChannelCommands(channels: Command): void {
     examples: ['channels rotate siren --overlap 1h'],
   })
     .option('--overlap <duration>', 'how long both secrets are used', '1d')
-    .action(async (channel: string, options: Parameters<typeof rotateSecret>[1]) =>
-      (await load()).rotateSecret(channel, options),
+    .action(async (channel: string, options: Parameters<typeof runRotateWebhookSecret>[1]) =>
+      (await load()).runRotateWebhookSecret(channel, options),
     );
   for (const [name, disabled] of TOGGLE_COMMANDS) {
     addCommand(channels, {
@@ -87,7 +87,7 @@ function addRouteCommands(routes: Command): void {
     description: 'replace a route',
     examples: ['routes set quakes quakes.json'],
   }).action(async (route: string, file: string, options: OutputOptions) =>
-    (await load()).setRoute(route, file, options),
+    (await load()).runUpdateRoute(route, file, options),
   );
   for (const [name, disabled] of TOGGLE_COMMANDS) {
     addCommand(routes, {
@@ -121,5 +121,5 @@ function addDeliveryCommands(deliveries: Command): void {
     usage: 'repeat <delivery>',
     description: 'resend a notification with the same id',
     examples: ['deliveries repeat 5f0c6a1e-7c0e-5d9b-a1d4-0c2b8a7e9f31'],
-  }).action(async (delivery: string, options: OutputOptions) => (await load()).repeatDelivery(delivery, options));
+  }).action(async (delivery: string, options: OutputOptions) => (await load()).runResendDelivery(delivery, options));
 }

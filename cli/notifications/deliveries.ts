@@ -44,7 +44,7 @@ function timeOf({ due_at: dueAt, done_at: doneAt }: Delivery): string {
   return dueAt === null ? time : `due ${time}`;
 }
 
-export async function repeatDelivery(id: string, options: OutputOptions): Promise<void> {
+export async function runResendDelivery(id: string, options: OutputOptions): Promise<void> {
   await withStores(async (stores) => {
     unwrapOutcome(await repeat(stores, localOperator(), id));
     printConfirmation(options, { delivery: id }, 'the delivery is queued again');

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
-import { warnAboutRoute } from '../../control/system/health/save-warnings.ts';
+import { findRouteWarnings } from '../../control/system/health/save-warnings.ts';
 import { parseInput } from '../../control/outcome.ts';
 import * as changes from '../../control/notifications/routes/change-routes.ts';
 import { listRoutes as list } from '../../control/notifications/routes/list-routes.ts';
@@ -41,11 +41,11 @@ export async function addRoute(file: string, options: OutputOptions): Promise<vo
       `${file}: no route was added`,
     );
     printConfirmation(options, { route: added.id }, `${added.id} is added`);
-    printWarnings(await warnAboutRoute(stores, localOperator(), added));
+    printWarnings(await findRouteWarnings(stores, localOperator(), added));
   });
 }
 
-export async function setRoute(id: string, file: string, options: OutputOptions): Promise<void> {
+export async function runUpdateRoute(id: string, file: string, options: OutputOptions): Promise<void> {
   const route = read(routeSchema, file);
   await apply(id, { route }, options, `${id} is updated`);
 }
@@ -68,7 +68,7 @@ async function apply(id: string, change: changes.RouteChange, options: OutputOpt
       `${id} was not changed`,
     );
     printConfirmation(options, { route: id }, line);
-    printWarnings(await warnAboutRoute(stores, localOperator(), changed));
+    printWarnings(await findRouteWarnings(stores, localOperator(), changed));
   });
 }
 

@@ -1,4 +1,4 @@
-import { terminal } from '../terminal.ts';
+import { currentCommandIo } from '../terminal.ts';
 import { formatJson, printable } from '../../core/text/printable.ts';
 
 export interface OutputOptions {
@@ -15,7 +15,7 @@ export function printResult({ json }: OutputOptions, result: object, lines: read
 }
 
 export function printLines(lines: readonly string[]): void {
-  terminal().stdout.write(lines.map((line) => `${printable(line)}\n`).join(''));
+  currentCommandIo().stdout.write(lines.map((line) => `${printable(line)}\n`).join(''));
 }
 
 /** Confirms a change. The text form goes to stderr, which keeps stdout for data; the JSON form goes to stdout. */
@@ -25,7 +25,7 @@ export function printConfirmation({ json }: OutputOptions, result: object, line:
 }
 
 export function printNotice(line: string): void {
-  terminal().stderr.write(`${printable(line)}\n`);
+  currentCommandIo().stderr.write(`${printable(line)}\n`);
 }
 
 export function printWarnings(warnings: readonly string[]): void {

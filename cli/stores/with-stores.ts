@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { RegistryWrite } from '../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../control/change-registry.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import { waitForProjection as projected } from '../../control/projection.ts';
 import type { DatabaseStore } from '../../control/stores.ts';
@@ -25,8 +25,8 @@ export interface CommandStores {
  * Commits a registry change and waits for its projection to Redis, if Redis is configured. `onWritten` runs right after
  * the commit, so that one-time secrets are printed even if the projection times out.
  */
-export async function applyChange<T>(
-  write: (stores: DatabaseStore) => Promise<Outcome<RegistryWrite<T>>>,
+export async function applyRegistryChange<T>(
+  write: (stores: DatabaseStore) => Promise<Outcome<RegistryWriteResult<T>>>,
   onWritten: (result: T) => void = () => undefined,
 ): Promise<T> {
   return await withStores(async ({ database, redisUrl }) => {

@@ -6,7 +6,7 @@ let offsetMs = 0;
 /** Shortest round trip so far; the fastest request gives the most accurate clock offset. */
 let bestTripMs = Infinity;
 
-export function nowMs(): number {
+export function serverNowMs(): number {
   return Date.now() + offsetMs;
 }
 
@@ -15,19 +15,19 @@ export function nowMs(): number {
  * @param tripMs round-trip time of the request that returned it
  */
 export function syncClock(serverMs: number, tripMs: number): void {
-  if (tripMs > bestTripMs * 2 && Math.abs(serverMs - nowMs()) < 2000) return;
+  if (tripMs > bestTripMs * 2 && Math.abs(serverMs - serverNowMs()) < 2000) return;
   bestTripMs = Math.min(bestTripMs, tripMs);
   offsetMs = serverMs + tripMs / 2 - Date.now();
 }
 
 /** Server time in Unix milliseconds, updated at the start of every second. */
-export const now = signal(nowMs());
+export const now = signal(serverNowMs());
 
 /** Server time in whole minutes, for views that need not re-render every second. */
-export const minute = computed(() => Math.floor(now.value / 60_000));
+export const currentMinute = computed(() => Math.floor(now.value / 60_000));
 
 function tick(): void {
-  now.value = nowMs();
-  setTimeout(tick, 1000 - (nowMs() % 1000) + 5);
+  now.value = serverNowMs();
+  setTimeout(tick, 1000 - (serverNowMs() % 1000) + 5);
 }
 tick();

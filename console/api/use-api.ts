@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { callApi } from './api.ts';
-import { useResource, type Resource } from './use-resource.ts';
+import { useResource, type AsyncResource } from './use-resource.ts';
 
 /**
  * Loads an API path as the signed-in user, and polls it if given an interval.
@@ -10,6 +10,6 @@ export function useApi<Schema extends z.ZodType>(
   schema: Schema,
   path: string | undefined,
   intervalMs?: number,
-): Resource<z.output<Schema>> {
+): AsyncResource<z.output<Schema>> {
   return useResource(path, (signal) => callApi(schema, path ?? '', { signal }), intervalMs);
 }

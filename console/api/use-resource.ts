@@ -2,7 +2,7 @@ import { useEffect, useMemo } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
 import { isAbortError, retryAfterMs } from './api-error.ts';
 
-export interface Resource<T> {
+export interface AsyncResource<T> {
   /** The most recently loaded data; undefined until the first response. */
   readonly data: ReadonlySignal<T | undefined>;
   /** The error of the last request; undefined if it succeeded. */
@@ -31,7 +31,7 @@ export function useResource<T>(
   key: string | undefined,
   load: (abort: AbortSignal) => Promise<T>,
   intervalMs?: PollInterval<T>,
-): Resource<T> {
+): AsyncResource<T> {
   const loader = useMemo(() => createResourceLoader<T>(), []);
   loader.load = load;
   useEffect(() => {
@@ -42,7 +42,7 @@ export function useResource<T>(
   return loader;
 }
 
-export interface ResourceLoader<T> extends Resource<T> {
+export interface ResourceLoader<T> extends AsyncResource<T> {
   load: (abort: AbortSignal) => Promise<T>;
   start(intervalMs: PollInterval<T> | undefined): void;
   stop(): void;

@@ -5,12 +5,12 @@ import { useResource } from '../api/use-resource.ts';
 import { Field } from '../components/form.tsx';
 import { Icon } from '../components/icon.tsx';
 import { PlaceAttribution } from '../components/place-credit.tsx';
-import { formatClock, formatUtc, formatTimeZone, roundDuration } from '../format/times.ts';
+import { formatTimeOfDay, formatUtc, formatTimeZone, roundDuration } from '../format/times.ts';
 import { healthTexts } from '../i18n/health.ts';
 import { language, languages, userLocale, setLanguage, texts } from '../i18n/texts.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
-import { isPushSupported, enablePush, needsHomeScreen } from '../live/push.ts';
+import { isPushSupported, enablePush, needsHomeScreenInstall } from '../live/push.ts';
 import { Logo } from './logo.tsx';
 import { findManualUrl } from './manual.ts';
 import { findPage, mayOpenPage, accessibleSections, PAGES, type NavSection } from './pages.tsx';
@@ -36,7 +36,7 @@ function StatusIndicator() {
           <b>
             {since === null
               ? t.frame.connecting
-              : t.frame.disconnectedSince(formatClock(since, userLocale.value, 'minute'))}
+              : t.frame.disconnectedSince(formatTimeOfDay(since, userLocale.value, 'minute'))}
           </b>
         </span>
       </span>
@@ -126,7 +126,7 @@ function Clock() {
   const ms = now.value;
   return (
     <time class="clock" dateTime={new Date(ms).toISOString()} title={formatUtc(ms)}>
-      {formatClock(ms, userLocale.value)} <span>{formatTimeZone(ms, userLocale.value)}</span>
+      {formatTimeOfDay(ms, userLocale.value)} <span>{formatTimeZone(ms, userLocale.value)}</span>
     </time>
   );
 }
@@ -162,7 +162,7 @@ function Preferences() {
           {texts.value.push.enable}
         </button>
       )}
-      {needsHomeScreen() && <p class="small soft">{texts.value.push.homeScreen}</p>}
+      {needsHomeScreenInstall() && <p class="small soft">{texts.value.push.homeScreen}</p>}
       <a href="/settings/profile">{texts.value.profile.title}</a>
       <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>

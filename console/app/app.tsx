@@ -11,7 +11,7 @@ import { AppLayout } from './app-layout.tsx';
 import { lazy } from './lazy.tsx';
 import { findPage, mayOpenPage } from './pages.tsx';
 import { currentUrl } from './router.ts';
-import { finishSignIn, startSession, startFailure, wasSignedIn } from './start.ts';
+import { finishSignIn, startSession, startupSignInFailure, wasSignedIn } from './start.ts';
 import { Toasts } from './toast.tsx';
 
 const PublicPage = lazy(async () => (await import('../pages/public/public-page.tsx')).PublicPage);
@@ -78,7 +78,7 @@ export function App() {
     document.documentElement.lang = language.value;
   }, [language.value]);
   const user = currentUser.value;
-  const isSignedIn = user === undefined ? wasSignedIn && startFailure.value === undefined : user !== null;
+  const isSignedIn = user === undefined ? wasSignedIn && startupSignInFailure.value === undefined : user !== null;
   const publicPage = findPublicPage();
   useEffect(() => {
     if (isSignedIn) connectAlertStream();

@@ -126,7 +126,7 @@ export const PAGES: readonly ConsolePage[] = [
     section: 'security',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.requests,
-    Page: lazy(async () => (await import('../pages/requests/requests-page.tsx')).RequestsPage),
+    Page: lazy(async () => (await import('../pages/requests/request-log-page.tsx')).RequestLogPage),
   },
   {
     path: '/security/sessions',

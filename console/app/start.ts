@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { ApiError } from '../api/api-error.ts';
-import { loadPlatform } from '../api/load-platform.ts';
+import { loadPlatformStatus } from '../api/load-platform-status.ts';
 import { hasSession, currentUser, restoreSession, signIn } from '../api/session.ts';
 import { restoreAcknowledgeLink } from './acknowledge-link.ts';
 import { redeemEmailCode, saveEmailCode } from './confirm-email.ts';
@@ -8,7 +8,7 @@ import { findPage } from './pages.tsx';
 import { navigate } from './router.ts';
 
 /** Why sign-in failed at startup; undefined if it did not fail. */
-export const startFailure = signal<'link-used' | 'unreachable' | undefined>(undefined);
+export const startupSignInFailure = signal<'link-used' | 'unreachable' | undefined>(undefined);
 
 /** The invitation code from a `#join=` link. */
 export const invitationCode = signal<string | undefined>(undefined);
@@ -34,7 +34,7 @@ addEventListener('hashchange', () => {
 export function finishSignIn(): void {
   invitationCode.value = undefined;
   twoFactorChallenge.value = undefined;
-  startFailure.value = undefined;
+  startupSignInFailure.value = undefined;
   if (location.pathname === '/sign-in') navigate('/', 'replace');
   restoreAcknowledgeLink();
   void redeemEmailCode();
@@ -61,21 +61,23 @@ export async function startSession(code = WELCOME.exec(location.hash)?.[1]): Pro
       history.replaceState(null, '', location.pathname);
       await signIn({ method: 'link', code });
     }
-    startFailure.value = undefined;
+    startupSignInFailure.value = undefined;
   } catch (error) {
     if (error instanceof ApiError && error.status !== undefined && error.status < 500) {
       twoFactorChallenge.value = error.problem?.challenge;
-      startFailure.value = code === undefined || twoFactorChallenge.value !== undefined ? undefined : 'link-used';
+      startupSignInFailure.value =
+        code === undefined || twoFactorChallenge.value !== undefined ? undefined : 'link-used';
       currentUser.value = null;
       // A used link is harmless if the browser already has a session.
-      if (startFailure.value === 'link-used') await restoreSession().catch(() => undefined);
+      if (startupSignInFailure.value === 'link-used') await restoreSession().catch(() => undefined);
     } else {
-      startFailure.value = 'unreachable';
+      startupSignInFailure.value = 'unreachable';
       setTimeout(() => void startSession(code), RETRY_DELAY_MS);
       return;
     }
   }
   // Synchronise the clock; the overview page does that itself. Errors such as a missing credential surface on the
   // page's own requests.
-  if (currentUser.value && findPage(location.pathname)?.section !== 'now') await loadPlatform().catch(() => undefined);
+  if (currentUser.value && findPage(location.pathname)?.section !== 'now')
+    await loadPlatformStatus().catch(() => undefined);
 }

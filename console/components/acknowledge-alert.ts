@@ -1,10 +1,10 @@
 import type { z } from 'zod';
 import { alertSchema, type acknowledgeSchema, type Alert } from '../../contracts/api/alerts.ts';
 import { callApi } from '../api/api.ts';
-import { nowMs } from '../api/clock.ts';
+import { serverNowMs } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { showToast, showErrorToast } from '../app/toast.tsx';
-import { formatClock } from '../format/times.ts';
+import { formatTimeOfDay } from '../format/times.ts';
 import { userLocale, texts } from '../i18n/texts.ts';
 
 /** Replaces the displayed alert with a newer version. */
@@ -16,8 +16,8 @@ export async function acknowledgeAlert(
   durationMs: number | undefined,
   onAlertChange: AlertListener,
 ): Promise<void> {
-  const until = durationMs === undefined ? null : new Date(nowMs() + durationMs).toISOString();
-  const at = new Date(nowMs()).toISOString();
+  const until = durationMs === undefined ? null : new Date(serverNowMs() + durationMs).toISOString();
+  const at = new Date(serverNowMs()).toISOString();
   onAlertChange({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
   const path = `/v1/alerts/${alert.id}/acknowledgement`;
   const body: z.input<typeof acknowledgeSchema> = until === null ? {} : { until };
@@ -32,6 +32,6 @@ export async function acknowledgeAlert(
   const message =
     until === null
       ? t.acknowledgedByYou
-      : t.acknowledgedByYouUntil(formatClock(Date.parse(until), userLocale.value, 'minute'));
+      : t.acknowledgedByYouUntil(formatTimeOfDay(Date.parse(until), userLocale.value, 'minute'));
   showToast(message, () => void callApi(alertSchema, path, { method: 'DELETE' }).then(onAlertChange, showErrorToast));
 }

@@ -1,7 +1,7 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { now } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
-import { formatClock, formatDay, roundDuration, type LocaleSettings } from '../format/times.ts';
+import { formatTimeOfDay, formatDay, roundDuration, type LocaleSettings } from '../format/times.ts';
 import { userLocale, texts, type Texts } from '../i18n/texts.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
@@ -18,7 +18,7 @@ export function describeAlertState(
   const { by, until, token_name: name = by } = acknowledged;
   const isMe = by === currentUser.value?.handle;
   if (until === null) return isMe ? t.alert.acknowledgedByYou : t.alert.acknowledgedBy(name);
-  const clock = formatClock(Date.parse(until), localeSettings, 'minute');
+  const clock = formatTimeOfDay(Date.parse(until), localeSettings, 'minute');
   return isMe ? t.alert.acknowledgedByYouUntil(clock) : t.alert.acknowledgedByUntil(name, clock);
 }
 
@@ -41,7 +41,7 @@ export function AlertBanner({
   const isUnacknowledged = needsAcknowledgement(alert);
   const variant = alert.status === 'Actual' ? alert.severity.toLowerCase() : alert.status.toLowerCase();
   const isOld = now.value - raisedMs > 86_400_000;
-  const clock = `${isOld ? `${formatDay(raisedMs, localeSettings, now.value)}, ` : ''}${formatClock(raisedMs, localeSettings)}`;
+  const clock = `${isOld ? `${formatDay(raisedMs, localeSettings, now.value)}, ` : ''}${formatTimeOfDay(raisedMs, localeSettings)}`;
   return (
     <div class={`band band-${variant}${isUnacknowledged ? '' : ' muted'}`}>
       {alert.status !== 'Actual' && (

@@ -1,7 +1,7 @@
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
-import { describeMagnitude, type Earthquake } from './earthquake.ts';
+import { describeMagnitude, type EarthquakeAlert } from './earthquake.ts';
 
 type AlertSummary = Pick<
   Alert,
@@ -62,7 +62,7 @@ export function describePeakReading(
 }
 
 /** A one-line summary of the alert's magnitude and evidence. */
-export function describeEvidence(alert: AlertSummary & Earthquake, t: Texts, locale: string): string {
+export function describeEvidence(alert: AlertSummary & EarthquakeAlert, t: Texts, locale: string): string {
   const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
   return [describeMagnitude(alert, t, locale), evidence].filter(Boolean).join(' ');
 }

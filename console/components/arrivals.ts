@@ -21,6 +21,6 @@ export function sWaveRadiusM(wave: SeismicWave, atMs: number): number {
 }
 
 /** Whole seconds remaining in a countdown; zero or negative once the time has passed. */
-export function secondsLeft(atMs: number, nowMs: number): number {
+export function countdownSeconds(atMs: number, nowMs: number): number {
   return Math.round((atMs - nowMs) / 1000);
 }

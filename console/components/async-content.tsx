@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact';
-import type { Resource } from '../api/use-resource.ts';
+import type { AsyncResource } from '../api/use-resource.ts';
 import { texts } from '../i18n/texts.ts';
 import { ApiError } from '../api/api-error.ts';
 import { describeError } from '../app/toast.tsx';
 
 interface AsyncContentProps<T> {
-  readonly from: Pick<Resource<T>, 'data' | 'error' | 'reload'>;
+  readonly from: Pick<AsyncResource<T>, 'data' | 'error' | 'reload'>;
   readonly children: (data: T) => ComponentChildren;
 }
 

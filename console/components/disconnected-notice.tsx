@@ -1,4 +1,4 @@
-import { formatClock } from '../format/times.ts';
+import { formatTimeOfDay } from '../format/times.ts';
 import { alertStreamStatus, reconnectAlertStream } from '../live/live-alerts.ts';
 import { userLocale, texts } from '../i18n/texts.ts';
 
@@ -10,7 +10,7 @@ export function DisconnectedNotice() {
   return (
     <div class="empty" role="alert">
       <h2>{t.disconnected}</h2>
-      <p>{since === null ? t.connecting : t.disconnectedSince(formatClock(since, userLocale.value))}</p>
+      <p>{since === null ? t.connecting : t.disconnectedSince(formatTimeOfDay(since, userLocale.value))}</p>
       <button class="btn" onClick={reconnectAlertStream}>
         {t.tryNow}
       </button>

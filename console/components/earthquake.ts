@@ -5,16 +5,16 @@ import { intensityClass, WARNING_INTENSITY } from '../../core/seismology/intensi
 import type { ShakingEvidence } from '../../core/seismology/shaking.ts';
 import { formatNumber } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
-import { pointToPosition, secondsLeft } from './arrivals.ts';
+import { pointToPosition, countdownSeconds } from './arrivals.ts';
 
-export type Earthquake = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places'>;
+export type EarthquakeAlert = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places'>;
 
 const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
 export const intensityNumeral = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? '';
 
 export const formatMagnitude = (magnitude: number, locale: string): string => `M${formatNumber(magnitude, locale, 1)}`;
 
-export function toShakingEvidence({ wave, shaking }: Earthquake): ShakingEvidence {
+export function toShakingEvidence({ wave, shaking }: EarthquakeAlert): ShakingEvidence {
   if (wave === null) return { shaking };
   return {
     shaking,
@@ -34,7 +34,7 @@ const MIN_SHAKING_S = 30;
  * When a place may be shaking; undefined without an origin. Errs on the long side, because "passed" tells people that they
  * can leave cover: twice the rupture duration, plus half the travel time for scattering and surface waves.
  */
-export function shakingPeriod({ wave, shaking }: Earthquake, place: WarnedPlace): ShakingPeriod | undefined {
+export function shakingPeriod({ wave, shaking }: EarthquakeAlert, place: WarnedPlace): ShakingPeriod | undefined {
   if (wave === null || place.arrives_at === null) return undefined;
   const fromMs = Date.parse(place.arrives_at);
   const ruptureS = 10 ** (0.5 * (shaking?.magnitude ?? 7) - 2.3);
@@ -42,17 +42,21 @@ export function shakingPeriod({ wave, shaking }: Earthquake, place: WarnedPlace)
 }
 
 export function shakingPhase({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
-  return secondsLeft(fromMs, nowMs) > 0 ? 'ahead' : nowMs <= untilMs ? 'now' : 'passed';
+  return countdownSeconds(fromMs, nowMs) > 0 ? 'ahead' : nowMs <= untilMs ? 'now' : 'passed';
 }
 
 /** Countdown label: `in 40 s`, `now` or `passed`. */
 export function formatCountdown(period: ShakingPeriod, nowMs: number, t: Texts): string {
   const phase = shakingPhase(period, nowMs);
-  return phase === 'ahead' ? t.alert.inLong(secondsLeft(period.fromMs, nowMs)) : t.earthquake[phase];
+  return phase === 'ahead' ? t.alert.inLong(countdownSeconds(period.fromMs, nowMs)) : t.earthquake[phase];
 }
 
 /** Describes the magnitude: `M6.8 (estimated).` Undefined for an alert without an estimate, and for a false alarm. */
-export function describeMagnitude({ state, wave, shaking }: Earthquake, t: Texts, locale: string): string | undefined {
+export function describeMagnitude(
+  { state, wave, shaking }: EarthquakeAlert,
+  t: Texts,
+  locale: string,
+): string | undefined {
   if (shaking === undefined || state === 'cancelled') return undefined;
   const { estimated, noOrigin, noMagnitude } = t.earthquake;
   if (shaking.magnitude !== undefined) return `${estimated(formatMagnitude(shaking.magnitude, locale))}.`;
@@ -60,19 +64,19 @@ export function describeMagnitude({ state, wave, shaking }: Earthquake, t: Texts
 }
 
 /** Describes the shaking at one place: `Light shaking expected in Puebla in 40 s.` */
-export function describeExpectedShaking(alert: Earthquake, place: WarnedPlace, nowMs: number, t: Texts): string {
+export function describeExpectedShaking(alert: EarthquakeAlert, place: WarnedPlace, nowMs: number, t: Texts): string {
   const words = t.earthquake;
   if (place.intensity < WARNING_INTENSITY) return words.littleExpected(place.name);
   const level = intensityClass(place.intensity);
   const period = shakingPeriod(alert, place);
   if (period === undefined) return words[alert.state === 'active' ? 'expected' : 'wasExpected'](level, place.name);
   const phase = shakingPhase(period, nowMs);
-  if (phase === 'ahead') return words.expectedIn(level, place.name, secondsLeft(period.fromMs, nowMs));
+  if (phase === 'ahead') return words.expectedIn(level, place.name, countdownSeconds(period.fromMs, nowMs));
   return words[phase === 'now' ? 'expectedNow' : 'wasExpected'](level, place.name);
 }
 
 /** The place that a one-line summary is about: the first where shaking is not over, preferring named places. */
-export function selectSummaryPlace(alert: Earthquake, nowMs: number): WarnedPlace | undefined {
+export function selectSummaryPlace(alert: EarthquakeAlert, nowMs: number): WarnedPlace | undefined {
   if (alert.state === 'cancelled') return undefined;
   const places = alert.places ?? [];
   const isCurrent = (place: WarnedPlace): boolean =>
@@ -82,7 +86,7 @@ export function selectSummaryPlace(alert: Earthquake, nowMs: number): WarnedPlac
 
 /** One-line summary: `M6.8 (estimated). Light shaking expected in Puebla in 40 s.` Empty without an estimate. */
 export function summariseEarthquake(
-  alert: Earthquake,
+  alert: EarthquakeAlert,
   nowMs: number,
   t: Texts,
   locale: string,

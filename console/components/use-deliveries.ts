@@ -1,11 +1,11 @@
 import { deliveriesSchema, type Delivery } from '../../contracts/api/notifications.ts';
 import { withQuery } from '../api/api.ts';
-import { nowMs } from '../api/clock.ts';
+import { serverNowMs } from '../api/clock.ts';
 import { useApi } from '../api/use-api.ts';
 import { formatNumber } from '../format/measures.ts';
 import { roundDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/texts.ts';
-import { halfNotifiedAt } from './half-notified.ts';
+import { medianFirstDeliveryMs } from './half-notified.ts';
 
 const REFRESH_INTERVAL_MS = 5000;
 const MAX_DELIVERIES = 2000;
@@ -30,7 +30,7 @@ interface DeliveryStatistics {
  * instead.
  */
 export const isDeliveryScheduled = ({ state, attempts, due_at: dueAt }: Delivery): boolean =>
-  state === 'waiting' && attempts.length === 0 && dueAt !== null && Date.parse(dueAt) > nowMs();
+  state === 'waiting' && attempts.length === 0 && dueAt !== null && Date.parse(dueAt) > serverNowMs();
 
 /** Whether a delivery should have arrived by now. */
 export const isDeliveryDue = (delivery: Delivery): boolean =>
@@ -47,7 +47,7 @@ export function summariseDeliveries(deliveries: readonly Delivery[]): DeliverySt
 
 /** Like `halfNotifiedAt`, but undefined if the list was truncated and so lacks the oldest deliveries. */
 export const medianNotifiedAt = (deliveries: readonly Delivery[]): number | undefined =>
-  deliveries.length < MAX_DELIVERIES ? halfNotifiedAt(deliveries.filter(isDeliveryDue)) : undefined;
+  deliveries.length < MAX_DELIVERIES ? medianFirstDeliveryMs(deliveries.filter(isDeliveryDue)) : undefined;
 
 /** Formats a delay, with tenths of a second below 10 s. */
 export const formatDelay = (seconds: number, t: Texts, locale: string): string =>

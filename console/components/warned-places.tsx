@@ -2,7 +2,7 @@ import type { WarnedPlace } from '../../contracts/api/alerts.ts';
 import { intensityClass } from '../../core/seismology/intensity.ts';
 import { now } from '../api/clock.ts';
 import { texts } from '../i18n/texts.ts';
-import { formatCountdown, intensityNumeral, shakingPhase, shakingPeriod, type Earthquake } from './earthquake.ts';
+import { formatCountdown, intensityNumeral, shakingPhase, shakingPeriod, type EarthquakeAlert } from './earthquake.ts';
 import './warned-places.css';
 
 /** Expected intensity and countdown for each place. */
@@ -10,7 +10,7 @@ export function WarnedPlaces({
   alert,
   places,
 }: {
-  readonly alert: Earthquake;
+  readonly alert: EarthquakeAlert;
   readonly places: readonly WarnedPlace[];
 }) {
   const t = texts.value;
@@ -23,7 +23,7 @@ export function WarnedPlaces({
         return (
           <li key={place.id} class={period && `is-${shakingPhase(period, now.value)}`}>
             <span class="name">{place.name}</span>
-            <Intensity value={place.intensity} />
+            <IntensityBadge value={place.intensity} />
             {period !== undefined && <b>{formatCountdown(period, now.value, t)}</b>}
           </li>
         );
@@ -32,7 +32,7 @@ export function WarnedPlaces({
   );
 }
 
-export function Intensity({ value }: { readonly value: number }) {
+export function IntensityBadge({ value }: { readonly value: number }) {
   return (
     <span class="intensity">
       <i>{intensityNumeral(value)}</i> {texts.value.earthquake.className(intensityClass(value))}

@@ -72,7 +72,7 @@ export function formatKm(metres: number, locale: string): string {
 }
 
 /** Lists metric names without a common prefix: `acc_x`, `acc_y` and `acc_z` become `x y z`. */
-export function formatMetrics(names: readonly string[]): string {
+export function formatMetricNames(names: readonly string[]): string {
   const [kind] = names[0]?.split('_') ?? [];
   const isOneKind = names.length > 1 && names.every((name) => name.startsWith(`${kind}_`));
   return isOneKind ? names.map((name) => name.slice(name.indexOf('_') + 1)).join(' ') : names.join(', ');

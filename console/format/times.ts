@@ -22,7 +22,7 @@ function getFormatter({ locale, timeZone }: LocaleSettings, options: Intl.DateTi
 const CLOCK = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const;
 
 /** Formats the time of day: `17:39:59`, or `17:39:47.9` with tenths. */
-export function formatClock(
+export function formatTimeOfDay(
   ms: number,
   userLocale: LocaleSettings,
   precision: 'minute' | 'second' | 'tenth' = 'second',
@@ -48,7 +48,7 @@ export function formatLongDay(ms: number, userLocale: LocaleSettings): string {
 
 /** Formats a timestamp as `17:39` if it is today, otherwise as `16 Feb, 17:39`. */
 export function formatDateTime(ms: number, userLocale: LocaleSettings, now: number): string {
-  const clock = formatClock(ms, userLocale, 'minute');
+  const clock = formatTimeOfDay(ms, userLocale, 'minute');
   const day = getFormatter(userLocale, { dateStyle: 'short' });
   return day.format(ms) === day.format(now) ? clock : `${formatDay(ms, userLocale, now)}, ${clock}`;
 }

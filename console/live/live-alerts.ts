@@ -4,7 +4,7 @@ import { AlertClient, type AlertMessage } from '../../clients/js/src/index.ts';
 import { alertsTokenSchema } from '../../contracts/api/sessions.ts';
 import { evictOldest } from '../../core/memory/evict-oldest.ts';
 import { callApi } from '../api/api.ts';
-import { nowMs } from '../api/clock.ts';
+import { serverNowMs } from '../api/clock.ts';
 
 export type AlertStreamStatus =
   | { readonly state: 'connecting' }
@@ -15,13 +15,13 @@ export type AlertStreamStatus =
 export const alertStreamStatus = signal<AlertStreamStatus>({ state: 'connecting' });
 
 /** Incremented whenever alerts may have changed; alert lists reload in response. */
-export const alertChanges = signal(0);
+export const alertChangeCount = signal(0);
 
 /** The latest alert transition, for screen reader announcements. */
 export const latestTransition = signal<AlertMessage | undefined>(undefined);
 
 /** The latest frame of each recent alert, for when the API cannot list alerts. It changes with `alertChanges`. */
-export const latestFrames = new Map<string, AlertMessage>();
+export const latestAlertMessages = new Map<string, AlertMessage>();
 const MAX_FRAMES = 1000;
 
 const CHANGE_THROTTLE_MS = 500;
@@ -50,7 +50,7 @@ export function connectAlertStream(): void {
       timer = undefined;
       alertStreamStatus.value = { state: 'live' };
     } else if (alertStreamStatus.value.state !== 'disconnected' && timer === undefined) {
-      const since = alertStreamStatus.value.state === 'live' ? nowMs() : null;
+      const since = alertStreamStatus.value.state === 'live' ? serverNowMs() : null;
       timer = setTimeout(() => {
         timer = undefined;
         if (client === stream) alertStreamStatus.value = { state: 'disconnected', since };
@@ -70,7 +70,7 @@ export function connectAlertStream(): void {
       return;
     }
     notifiedAt = performance.now();
-    alertChanges.value++;
+    alertChangeCount.value++;
   };
   stream.on('state', (state) => {
     update();
@@ -83,13 +83,13 @@ export function connectAlertStream(): void {
   });
   stream.on('gap', () => {
     // An alert may have ended in the gap.
-    latestFrames.clear();
+    latestAlertMessages.clear();
     notifyChange();
   });
   stream.on('alert', (alert) => {
-    latestFrames.delete(alert.alert_id);
-    evictOldest(latestFrames, MAX_FRAMES);
-    latestFrames.set(alert.alert_id, alert);
+    latestAlertMessages.delete(alert.alert_id);
+    evictOldest(latestAlertMessages, MAX_FRAMES);
+    latestAlertMessages.set(alert.alert_id, alert);
     latestTransition.value = alert;
     notifyChange();
   });
@@ -99,7 +99,7 @@ export function connectAlertStream(): void {
 export function disconnectAlertStream(): void {
   client?.close();
   client = undefined;
-  latestFrames.clear();
+  latestAlertMessages.clear();
   alertStreamStatus.value = { state: 'connecting' };
 }
 

@@ -30,7 +30,7 @@ export async function generatePhoneKey(): Promise<PhoneKey> {
   return { signer: pair.privateKey, publicKey: toBase64Url(new Uint8Array(point)) };
 }
 
-export interface SigningOptions {
+export interface PhoneSigningOptions {
   readonly device: string;
   readonly signer: PhoneSigningKey;
   readonly nonce: number;
@@ -40,7 +40,7 @@ export interface SigningOptions {
 /** Signs samples as a JWS envelope, which can be resent unchanged. */
 export async function signSamples(
   samples: readonly MotionSample[],
-  { device, signer, nonce, atMs }: SigningOptions,
+  { device, signer, nonce, atMs }: PhoneSigningOptions,
 ): Promise<string> {
   const header = {
     ...{ alg: 'ES256', kid: `${device}/${PHONE_KEY_ID}`, created: Math.floor(atMs / 1000) },

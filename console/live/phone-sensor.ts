@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { addedDeviceSchema } from '../../contracts/api/devices.ts';
 import { packResultSchema } from '../../contracts/api/packs.ts';
 import { callApi } from '../api/api.ts';
-import { nowMs } from '../api/clock.ts';
+import { serverNowMs } from '../api/clock.ts';
 import { PHONE_KEY_ID, generatePhoneKey, signSamples, type MotionSample, type PhoneSigningKey } from './phone-packs.ts';
 
 /** Stores this browser's device credentials in IndexedDB, so that it can resume as the same device after a reload. */
@@ -126,11 +126,11 @@ function valuesOf({
 
 function startSending({ device, signer, apiKey }: PhoneCredentials): () => void {
   let samples: MotionSample[] = [];
-  let nonce = Math.floor(nowMs() / 1000) * NONCES_PER_S;
+  let nonce = Math.floor(serverNowMs() / 1000) * NONCES_PER_S;
   let isSending = false;
   const queue: string[] = [];
   const onMotion = (event: DeviceMotionEvent): void => {
-    const [values, atMs] = [valuesOf(event), nowMs()];
+    const [values, atMs] = [valuesOf(event), serverNowMs()];
     // Accept slightly early samples rather than dropping them.
     if (values === undefined || atMs - (samples.at(-1)?.atMs ?? 0) < SAMPLE_MS * 0.8) return;
     samples.push({ atMs, values });
@@ -139,7 +139,7 @@ function startSending({ device, signer, apiKey }: PhoneCredentials): () => void 
     if (samples.length > 0) {
       const taken = samples;
       samples = [];
-      queue.push(await signSamples(taken, { device, signer, nonce: (nonce += 1), atMs: nowMs() }));
+      queue.push(await signSamples(taken, { device, signer, nonce: (nonce += 1), atMs: serverNowMs() }));
       if (queue.length > MAX_QUEUED_ENVELOPES) queue.shift();
     }
     if (isSending) return;

@@ -9,7 +9,7 @@ const endpointKey = (username: string): string => `telltale-push:${username}`;
 export const isPushSupported = (): boolean => 'serviceWorker' in navigator && 'PushManager' in globalThis;
 
 /** iOS offers web push only to apps on the Home Screen. `standalone` exists only there, and is false in a browser tab. */
-export const needsHomeScreen = (): boolean =>
+export const needsHomeScreenInstall = (): boolean =>
   !isPushSupported() && navigator.maxTouchPoints > 0 && Reflect.get(navigator, 'standalone') === false;
 
 /** Call it directly from a click: WebKit shows the permission prompt only within the gesture. */

@@ -13,7 +13,7 @@ const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
  * @param nameOf looks up a device's display name
  * @param places previously loaded places, for recomputing which are warned
  */
-export function applyAlertFrames(
+export function applyAlertMessages(
   listed: readonly Alert[],
   frames: Iterable<AlertMessage>,
   nameOf: (device: string) => string,

@@ -3,7 +3,7 @@ import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { formatQuantity } from '../format/measures.ts';
 import { pointToPosition } from '../components/arrivals.ts';
-import { shakingPeriod, type Earthquake } from '../components/earthquake.ts';
+import { shakingPeriod, type EarthquakeAlert } from '../components/earthquake.ts';
 import type { ScenePlace, TriggeredStation } from './scene.ts';
 
 export function triggeredStationsOf(
@@ -35,7 +35,7 @@ function severityOf(peak: number, strongest: number, worst: Severity, initial: S
  * The places to label, in order of priority: named places, warned towns, other towns. Only warned places get a
  * countdown.
  */
-export function toScenePlaces(alert: Earthquake | undefined, others: readonly Place[]): readonly ScenePlace[] {
+export function toScenePlaces(alert: EarthquakeAlert | undefined, others: readonly Place[]): readonly ScenePlace[] {
   const warned = alert?.places ?? [];
   const periods = new Map(warned.map((place) => [place.id, alert && shakingPeriod(alert, place)]));
   return [...warned, ...others.filter(({ id }) => !periods.has(id))]

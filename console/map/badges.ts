@@ -1,4 +1,4 @@
-import type { ScreenPoint } from './ring-stroke.ts';
+import type { ScreenPoint } from './clipped-ring-path.ts';
 
 export const BADGE_RADIUS = 9;
 /** Minimum distance in pixels from the epicentre marker and from other badges. */

@@ -1,7 +1,7 @@
 import type { Point } from '../../contracts/api/common.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { pointToPosition } from '../components/arrivals.ts';
-import type { Earthquake } from '../components/earthquake.ts';
+import type { EarthquakeAlert } from '../components/earthquake.ts';
 import { intensityAreas } from './intensity-rings.ts';
 import { destinationPoint } from './ring.ts';
 
@@ -13,7 +13,7 @@ const MIN_RADIUS_M = 50_000;
 const RADIUS_STEP = 1.3;
 
 /** The area of intensity III around an earthquake; undefined for an alert without a position. */
-export function earthquakeBounds(alert: Earthquake & { readonly position?: Point | null }): Bounds | undefined {
+export function earthquakeBounds(alert: EarthquakeAlert & { readonly position?: Point | null }): Bounds | undefined {
   const discs = intensityAreas(alert.shaking)[0]?.discs ?? [];
   const point = alert.wave?.origin ?? alert.position;
   const centre = alert.shaking?.anchor ?? (point ? pointToPosition(point) : discs[0]?.centre);

@@ -1,7 +1,7 @@
 import type { PixelBox } from '../../core/geo/place-labels.ts';
 import { intensityNumeral } from '../components/earthquake.ts';
-import { CLASS_OPACITY, labelledRings, type Disc, type IntensityArea } from './intensity-rings.ts';
-import { polylinePath, type ScreenPoint, type ViewportSize } from './ring-stroke.ts';
+import { INTENSITY_CLASS_OPACITY, labelledRings, type GeoCircle, type IntensityArea } from './intensity-rings.ts';
+import { polylinePath, type ScreenPoint, type ViewportSize } from './clipped-ring-path.ts';
 import { destinationPoint, geodesicCircle } from './ring.ts';
 import { appendSvg } from './svg.ts';
 
@@ -12,7 +12,7 @@ const BEARINGS = [180, 135, 225, 90, 270, 45, 315, 0].map((degrees) => (degrees 
 const NUMERAL = { w: 24, h: 14 };
 
 export function drawIntensityAreas(svg: SVGElement, areas: readonly IntensityArea[], project: Project): void {
-  const outlineOf = ({ centre, radiusM }: Disc): string =>
+  const outlineOf = ({ centre, radiusM }: GeoCircle): string =>
     `${polylinePath(geodesicCircle(centre, radiusM).map(project))}Z`;
   for (const { intensityClass, discs } of areas) {
     const outlines = discs.map(outlineOf);
@@ -21,7 +21,7 @@ export function drawIntensityAreas(svg: SVGElement, areas: readonly IntensityAre
       class: 'mmi',
       'data-class': intensityClass,
       d: outlines.join(''),
-      opacity: CLASS_OPACITY,
+      opacity: INTENSITY_CLASS_OPACITY,
     });
   }
   for (const ring of labelledRings(areas)) appendSvg(svg, 'path', { class: 'mmi-line', d: outlineOf(ring) });

@@ -2,7 +2,7 @@ import type { Position } from '../../core/geo/position.ts';
 import { MAX_INTENSITY, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { expectedFootprints, radiusOfClassM, type Shaking } from '../../core/seismology/shaking.ts';
 
-export interface Disc {
+export interface GeoCircle {
   readonly centre: Position;
   readonly radiusM: number;
 }
@@ -10,14 +10,14 @@ export interface Disc {
 /** The area in which at least this intensity class is expected: the union of the discs. */
 export interface IntensityArea {
   readonly intensityClass: number;
-  readonly discs: readonly Disc[];
+  readonly discs: readonly GeoCircle[];
   readonly hasEpicentre: boolean;
 }
 
 const MAX_LABELLED_SITES = 8;
 
 /** Opacity of one class. Areas are stacked, so higher classes are darker. */
-export const CLASS_OPACITY = 0.085;
+export const INTENSITY_CLASS_OPACITY = 0.085;
 
 /** One area per intensity class from III upwards. Without a magnitude, the areas surround the triggered sites. */
 export function intensityAreas(shaking: Shaking | undefined): readonly IntensityArea[] {
@@ -39,8 +39,8 @@ export function intensityAreas(shaking: Shaking | undefined): readonly Intensity
  */
 export function labelledRings(
   areas: readonly IntensityArea[],
-): readonly (Disc & { readonly intensityClass: number })[] {
-  const rings = new Map<string, Disc & { readonly intensityClass: number }>();
+): readonly (GeoCircle & { readonly intensityClass: number })[] {
+  const rings = new Map<string, GeoCircle & { readonly intensityClass: number }>();
   for (const { intensityClass, discs, hasEpicentre } of areas) {
     for (const disc of discs.slice(0, hasEpicentre ? 1 : MAX_LABELLED_SITES)) {
       rings.set(`${disc.centre.lat} ${disc.centre.lon} ${disc.radiusM}`, { ...disc, intensityClass });

@@ -10,7 +10,7 @@ import { texts } from '../i18n/texts.ts';
 import { baseLayers, applyBaseMapColours, worldSource } from './base-map.ts';
 import { ClusterLayer } from './cluster-layer.ts';
 import { MIN_DEVICES_TO_CLUSTER } from './clustering.ts';
-import { CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
+import { INTENSITY_CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
 import { MapOverlay } from './overlay.ts';
 import type { MapScene } from './scene.ts';
 import 'maplibre-gl/dist/maplibre-gl.css';
@@ -252,7 +252,7 @@ function IntensityLegend({ areas }: { readonly areas: readonly IntensityArea[] }
       <ul>
         {areas.map(({ intensityClass }) => (
           <li key={intensityClass}>
-            <i style={{ '--opacity': 1 - (1 - CLASS_OPACITY) ** (intensityClass - WARNING_INTENSITY + 1) }} />
+            <i style={{ '--opacity': 1 - (1 - INTENSITY_CLASS_OPACITY) ** (intensityClass - WARNING_INTENSITY + 1) }} />
             <b>{intensityNumeral(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
           </li>
         ))}

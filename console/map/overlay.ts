@@ -1,7 +1,7 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import { placeLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
 import type { Position } from '../../core/geo/position.ts';
-import { now, nowMs } from '../api/clock.ts';
+import { now, serverNowMs } from '../api/clock.ts';
 import { pointToPosition } from '../components/arrivals.ts';
 import { formatCountdown, type ShakingPeriod } from '../components/earthquake.ts';
 import { texts } from '../i18n/texts.ts';
@@ -65,7 +65,7 @@ export class MapOverlay {
       ...places.map(({ shaking }) => shaking?.untilMs ?? 0),
     );
     // Allow one more tick, in which the countdown changes from "now" to "passed".
-    return nowMs() < untilMs + 2000;
+    return serverNowMs() < untilMs + 2000;
   }
 
   show(scene: MapScene, obstacles: readonly PixelBox[]): void {
@@ -74,7 +74,7 @@ export class MapOverlay {
   }
 
   tick(): void {
-    this.#front?.step(nowMs(), this.#project);
+    this.#front?.step(serverNowMs(), this.#project);
     for (const { node, period } of this.#countdowns) {
       const text = countdown(period);
       if (node.textContent !== text) node.textContent = text;
@@ -101,7 +101,7 @@ export class MapOverlay {
     drawIntensityAreas(svg, intensity, this.#project);
     if (area !== undefined) drawArea(svg, area, this.#project, taken);
     this.#front = wave !== null && this.isRunning ? new WaveFront(svg, wave, size) : undefined;
-    if (this.#front !== undefined) taken.push(this.#front.draw(nowMs(), this.#project));
+    if (this.#front !== undefined) taken.push(this.#front.draw(serverNowMs(), this.#project));
     // Separate layers let the stacking order of markers differ from the priority of their labels.
     const [deviceLayer, placeLayer, voteLayer] = [appendSvg(svg, 'g'), appendSvg(svg, 'g'), appendSvg(svg, 'g')];
     for (const alert of alerts) {

@@ -1,7 +1,7 @@
 import type { PixelBox } from '../../core/geo/place-labels.ts';
 import { sWaveRadiusM, pointToPosition, type SeismicWave } from '../components/arrivals.ts';
 import { texts } from '../i18n/texts.ts';
-import { polylinePath, clipRing, type ScreenPoint, type ViewportSize } from './ring-stroke.ts';
+import { polylinePath, clipRing, type ScreenPoint, type ViewportSize } from './clipped-ring-path.ts';
 import { destinationPoint, geodesicCircle } from './ring.ts';
 import { appendSvg } from './svg.ts';
 

@@ -1,6 +1,6 @@
 import type { Platform } from '../../contracts/api/platform.ts';
 import { deviceVisibleSql, type Actor } from '../actor.ts';
-import { RANKED_STATES, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
+import { DEVICE_STATES_BY_RANK, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
 
 /** Counts the devices visible to the actor, by state. */
 export async function countDevices({ database, contacts }: DeviceStores, actor: Actor): Promise<Platform['devices']> {
@@ -12,7 +12,7 @@ export async function countDevices({ database, contacts }: DeviceStores, actor: 
   );
   const counts = { total: 0, online: 0, late: 0, silent: 0, disabled: 0 };
   for (const { rank, devices } of rows) {
-    const state = RANKED_STATES[rank];
+    const state = DEVICE_STATES_BY_RANK[rank];
     if (state === undefined) continue;
     counts[state] = devices;
     counts.total += devices;

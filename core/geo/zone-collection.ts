@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../result.ts';
+import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
 import { explainCoordinateSystem } from './coordinate-system.ts';
 import { geoJsonField } from './geojson-field.ts';
 import type { ZoneArea } from './zone-area.ts';

@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../result.ts';
+import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
 
 const PLAIN = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 const WITH_COMMA = /^[+-]?\d+,\d+$/;

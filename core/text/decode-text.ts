@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../result.ts';
+import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 

@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../result.ts';
+import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
 
 /** Quoted excerpts are kept shorter than any secret. */
 const MAX_EXCERPT_LENGTH = 10;

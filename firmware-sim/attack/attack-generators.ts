@@ -10,7 +10,7 @@ import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
 import type { TelemetryPost } from '../transport/http-connection.ts';
 import type { AttackKind } from './attack-kind.ts';
-import type { AttackGenerator, Attack } from './attack.ts';
+import type { AttackGenerator, AttackRequest } from './attack-request.ts';
 import { ACCEPTED_OUTCOME, BLOCKED_OUTCOME, rejectionOutcome, type AttackOutcome } from './required-outcome.ts';
 import { createRestingPack, nowS } from './resting-pack.ts';
 
@@ -26,7 +26,7 @@ function createMalformedRequests(device: FleetDevice, encoding: Encoding, nonces
     headers: { 'X-API-Key': device.api_key, 'Content-Type': mediaType, 'Content-Length': String(TEXT.length) },
     content: TEXT,
   });
-  const variants: readonly (() => Attack)[] = [
+  const variants: readonly (() => AttackRequest)[] = [
     () => ({ post: textAs('text/plain'), required: [rejectionOutcome('unsupported-media-type')] }),
     () => ({ post: twoApiKeys(textAs(JWS_MEDIA_TYPE)), required: [rejectionOutcome('malformed-request')] }),
     () => ({ post: textAs(JWS_MEDIA_TYPE), required: [rejectionOutcome('malformed-body'), BLOCKED_OUTCOME] }),

@@ -1,7 +1,7 @@
 import { pause } from '../pause.ts';
 import type { HttpConnection } from '../transport/http-connection.ts';
 import type { TelemetryReply } from '../transport/parse-reply.ts';
-import type { Attack } from './attack.ts';
+import type { AttackRequest } from './attack-request.ts';
 import { ACCEPTED_OUTCOME, includesOutcome, attackOutcomeOf, type AttackOutcome } from './required-outcome.ts';
 
 /** Retries are needed because a 503 is not a verdict and a keep-alive connection can close mid-request. */
@@ -10,7 +10,7 @@ const RETRY_DELAY_MS = 300;
 const UNDECIDED_STATUS = 503;
 const NO_RESPONSE: AttackOutcome = { status: 0, code: 'no-answer' };
 
-export interface AttemptResult {
+export interface AttackAttemptResult {
   readonly outcome: AttackOutcome;
   /** Undefined if there was no response. */
   readonly reply: TelemetryReply | undefined;
@@ -21,10 +21,10 @@ export interface AttemptResult {
  */
 export async function sendAttack(
   connection: HttpConnection,
-  { post, required }: Attack,
+  { post, required }: AttackRequest,
   abandon: AbortSignal,
-): Promise<AttemptResult | undefined> {
-  let last: AttemptResult = { outcome: NO_RESPONSE, reply: undefined };
+): Promise<AttackAttemptResult | undefined> {
+  let last: AttackAttemptResult = { outcome: NO_RESPONSE, reply: undefined };
   let mayHaveArrived = false;
   for (let sends = 0; sends < MAX_SENDS; sends += 1) {
     if (sends > 0) await pause(RETRY_DELAY_MS, abandon);

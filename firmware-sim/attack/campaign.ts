@@ -10,9 +10,9 @@ import type { Transport, DeliveryResult } from '../transport/transport.ts';
 import { createAttackGenerator } from './attack-generators.ts';
 import type { AttackKind } from './attack-kind.ts';
 import type { AttackTally } from './attack-tally.ts';
-import type { AttackGenerator } from './attack.ts';
+import type { AttackGenerator } from './attack-request.ts';
 import { sendAttack } from './attempt.ts';
-import { FloodAllowance } from './flood-allowance.ts';
+import { RateLimitVerifier } from './rate-limit-verifier.ts';
 import type { PlannedAttacker } from './plan-attackers.ts';
 import { ACCEPTED_OUTCOME } from './required-outcome.ts';
 import { createRestingSample } from './resting-pack.ts';
@@ -48,7 +48,7 @@ const BETWEEN_BURSTS_MS = 4000;
 
 /** Sends bursts at full speed over many connections from one source address. */
 async function runFlooder(parts: AttackerOptions, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
-  const allowance = new FloodAllowance(performance.now());
+  const allowance = new RateLimitVerifier(performance.now());
   while (!stop.aborted) {
     const burst = new Burst(stop);
     const lanes = Array.from({ length: FLOOD_CONNECTIONS }, () => runLane(parts, allowance, burst, abandon));
@@ -76,7 +76,7 @@ class Burst {
 
 async function runLane(
   { kind, forge, connection, tally }: AttackerOptions,
-  allowance: FloodAllowance,
+  allowance: RateLimitVerifier,
   burst: Burst,
   abandon: AbortSignal,
 ): Promise<void> {

@@ -1,7 +1,7 @@
-import { createAccelerationPack, type Pack, type Sample } from '../pack.ts';
+import { createAccelerationPack, type Pack, type AccelerationSample } from '../pack.ts';
 
 /** A sample from a device at rest, stamped with the current time. */
-export function createRestingSample(): Sample {
+export function createRestingSample(): AccelerationSample {
   return { timeUs: Date.now() * 1000, acceleration: [0, 0, 9.81] };
 }
 

@@ -4,7 +4,7 @@ import type { PackSource } from '../pack-source.ts';
 import { ACCELERATION_METRICS } from '../pack.ts';
 import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
 import { ReplaySource } from '../replay/replay-source.ts';
-import type { RecordingSurvey } from '../replay/survey-recording.ts';
+import type { RecordingMetadata } from '../replay/scan-recording.ts';
 import { explainRunFailure, formatRunSummary } from '../report/format-summary.ts';
 import { openLedger } from '../report/ledger.ts';
 import { isRunSuccessful } from '../report/summary.ts';
@@ -16,7 +16,7 @@ import { createFieldScenario } from '../scenarios/field/field-scenario.ts';
 import { createQuakeScenario } from '../scenarios/quake.ts';
 import { ScenarioSource } from '../scenarios/scenario-source.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
-import { listenForStop } from '../stop-requests.ts';
+import { listenForStop } from '../shutdown-signals.ts';
 import type { RunOptions } from './option-values.ts';
 
 const DEFAULT_DURATION_S = 30;
@@ -39,7 +39,7 @@ function createScenarioSource(options: RunOptions, devices: readonly FleetDevice
   return new ScenarioSource({ ...plan, scenario, conditions: scenario });
 }
 
-function createReplaySource(options: RunOptions, path: string, survey: RecordingSurvey, startUs: number): PackSource {
+function createReplaySource(options: RunOptions, path: string, survey: RecordingMetadata, startUs: number): PackSource {
   const { speed = 1, duration: durationS = 0, skip: skipS = 0 } = options;
   const recordedIds = [...survey.deviceIds].sort();
   return new ReplaySource({ path, survey, recordedIds, startUs, speed, durationS, skipS });

@@ -17,7 +17,7 @@ export interface RetryState {
   clockWasSet: boolean;
 }
 
-export type DeliveryStep =
+export type NextDeliveryAction =
   | { readonly kind: 'acknowledged'; readonly outcome: 'accepted' | 'already-delivered' }
   | { readonly kind: 'dropped'; readonly code: string }
   /** Retry with the same bytes and nonce. */
@@ -25,7 +25,7 @@ export type DeliveryStep =
   /** Retry with a newly signed envelope and a fresh nonce. */
   | { readonly kind: 'sign-again'; readonly reason: string; readonly waitMs: number; readonly trueTimeMs?: number };
 
-export function nextDeliveryStep(delivery: DeliveryResult, history: RetryState, random: Random): DeliveryStep {
+export function nextDeliveryStep(delivery: DeliveryResult, history: RetryState, random: Random): NextDeliveryAction {
   switch (delivery.kind) {
     case 'accepted':
       return delivery.readings === history.readings
@@ -49,7 +49,7 @@ function stepAfterRejection(
   trueTimeMs: number | undefined,
   history: RetryState,
   random: Random,
-): DeliveryStep {
+): NextDeliveryAction {
   switch (code) {
     case 'replay-detected':
       // A replay means a lost 202 only if this envelope may have arrived before. Otherwise another sender used the

@@ -4,7 +4,7 @@ import type { Pack } from '../pack.ts';
 import { pause } from '../pause.ts';
 import type { Random } from '../random.ts';
 import type { Transport } from '../transport/transport.ts';
-import { nextDeliveryStep, type RetryState, type DeliveryStep } from './decide-step.ts';
+import { nextDeliveryStep, type RetryState, type NextDeliveryAction } from './decide-step.ts';
 import type { DeviceClock } from './device-clock.ts';
 import type { OutboxObserver } from './outbox-observer.ts';
 
@@ -108,7 +108,7 @@ export class Outbox {
     return false;
   }
 
-  #signAgain(pack: Pack, history: RetryState, step: Extract<DeliveryStep, { kind: 'sign-again' }>): Envelope {
+  #signAgain(pack: Pack, history: RetryState, step: Extract<NextDeliveryAction, { kind: 'sign-again' }>): Envelope {
     const { clock, nonces } = this.#options;
     if (step.trueTimeMs !== undefined) {
       clock.set(step.trueTimeMs);

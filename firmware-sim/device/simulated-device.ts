@@ -1,4 +1,4 @@
-import { createAccelerationPack, type Sample } from '../pack.ts';
+import { createAccelerationPack, type AccelerationSample } from '../pack.ts';
 import type { DeviceClock } from './device-clock.ts';
 import type { Outbox } from './outbox.ts';
 
@@ -20,7 +20,7 @@ export class SimulatedDevice {
     return this.#outbox.unacknowledgedReadings;
   }
 
-  report(samples: readonly Sample[]): void {
+  report(samples: readonly AccelerationSample[]): void {
     const { offsetUs } = this.#clock;
     const stamped = samples.map((sample) => ({ ...sample, timeUs: sample.timeUs + offsetUs }));
     this.#outbox.post(createAccelerationPack(this.#id, stamped, this.#packReadings));

@@ -12,7 +12,7 @@ const CROSSOVER_KM = 40;
 const KAPPA_S = 0.03;
 
 /** Geometric spreading, 1/m. */
-export function spreadingAt(distanceKm: number): number {
+export function geometricSpreadingAt(distanceKm: number): number {
   return 1 / (1000 * (distanceKm < CROSSOVER_KM ? distanceKm : Math.sqrt(CROSSOVER_KM * distanceKm)));
 }
 

@@ -1,15 +1,15 @@
 /** A complex series whose length is a power of two. */
-export interface Complex {
+export interface ComplexArray {
   readonly re: Float64Array;
   readonly im: Float64Array;
 }
 
-export function createComplex(length: number): Complex {
+export function createComplex(length: number): ComplexArray {
   return { re: new Float64Array(length), im: new Float64Array(length) };
 }
 
 /** In-place radix-2 discrete Fourier transform. */
-export function fft({ re, im }: Complex): void {
+export function fft({ re, im }: ComplexArray): void {
   const { length } = re;
   for (let index = 1, reversed = 0; index < length; index += 1) {
     let bit = length >> 1;
@@ -45,7 +45,7 @@ export function fft({ re, im }: Complex): void {
 }
 
 /** In-place inverse transform, without the division by the length. */
-export function inverseFft({ re, im }: Complex): void {
+export function inverseFft({ re, im }: ComplexArray): void {
   fft({ re: im, im: re });
 }
 

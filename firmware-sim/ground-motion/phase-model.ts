@@ -1,5 +1,5 @@
-import type { Vector } from '../pack.ts';
-import { amplificationAt, logAttenuationAt, spreadingAt } from './attenuation.ts';
+import type { Vector3 } from '../pack.ts';
+import { amplificationAt, logAttenuationAt, geometricSpreadingAt } from './attenuation.ts';
 import type { PhaseModel } from './synthesis.ts';
 
 export const P_SPEED_KM_S = 6;
@@ -10,10 +10,10 @@ export interface SeismicPhase {
   /** Radiation pattern, averaged over all directions. */
   readonly radiation: number;
   /** Partition of the amplitude onto x, y and z (vertical). */
-  readonly partition: Vector;
+  readonly partition: Vector3;
 }
 
-export const PHASES: readonly SeismicPhase[] = [
+export const SEISMIC_PHASES: readonly SeismicPhase[] = [
   { speedKmS: P_SPEED_KM_S, radiation: 0.33, partition: [0.4, 0.4, 0.82] },
   { speedKmS: S_SPEED_KM_S, radiation: 0.55, partition: [0.71, 0.71, 0.4] },
 ];
@@ -39,7 +39,7 @@ export function modelPhase(phase: SeismicPhase, magnitude: number, distanceKm: n
   // Most of a large rupture is far from any one site, so amplitudes saturate near it.
   const effectiveKm = Math.hypot(distanceKm, 10 ** (0.235 * magnitude - 0.405));
   const radiated = (phase.radiation * FREE_SURFACE) / (4 * Math.PI * DENSITY_KG_M3 * (phase.speedKmS * 1000) ** 3);
-  const plateau = radiated * momentNm * (2 * Math.PI * cornerHz) ** 2 * spreadingAt(effectiveKm);
+  const plateau = radiated * momentNm * (2 * Math.PI * cornerHz) ** 2 * geometricSpreadingAt(effectiveKm);
   const durationS = 0.5 / ruptureHz + PATH_S_PER_KM * distanceKm;
   return {
     cornerHz,

@@ -1,10 +1,10 @@
 import type { Position } from '../../core/geo/position.ts';
-import type { Vector } from '../pack.ts';
+import type { Vector3 } from '../pack.ts';
 import { gaussianAt, hash32 } from '../random.ts';
 import { hypocentralDistanceKm } from './attenuation.ts';
-import { modelPhase, PHASES, type SeismicPhase } from './phase-model.ts';
+import { modelPhase, SEISMIC_PHASES, type SeismicPhase } from './phase-model.ts';
 import type { Quake } from './quake.ts';
-import { synthesize, type Waveform } from './synthesis.ts';
+import { synthesiseWaveform, type Waveform } from './synthesis.ts';
 
 export { P_SPEED_KM_S, S_SPEED_KM_S } from './phase-model.ts';
 /** After this long a quake is below the noise everywhere in its network. */
@@ -49,16 +49,16 @@ export function arrivalMs(distanceKm: number, quake: Quake, speedKmS: number): n
  * Acceleration of the ground in m/s2, without noise; nothing before the P wave arrives.
  * Waveforms are cached by the identity of `site` and `quake`: pass the same objects for every sample.
  */
-export function shakingAt(site: SensorSite, quake: Quake, timeUs: number): Vector {
+export function shakingAt(site: SensorSite, quake: Quake, timeUs: number): Vector3 {
   const { distanceKm, sampleUs, gain, arrivals } = recordingOf(site, quake);
   let [x, y, z] = [0, 0, 0];
   for (const arrival of arrivals) {
     if (timeUs < arrival.atUs) break;
     const { phase } = arrival;
-    arrival.waveform ??= synthesize(
+    arrival.waveform ??= synthesiseWaveform(
       modelPhase(phase, quake.magnitude, distanceKm),
       sampleUs / 1e6,
-      hash32(quake.seed, site.index, PHASES.indexOf(phase)),
+      hash32(quake.seed, site.index, SEISMIC_PHASES.indexOf(phase)),
     );
     const index = Math.floor((timeUs - arrival.atUs) / sampleUs);
     x += gain * phase.partition[0] * (arrival.waveform[0][index] ?? 0);
@@ -89,7 +89,7 @@ function recordingOf(site: SensorSite, quake: Quake): Recording {
     distanceKm,
     sampleUs: Math.min(SAMPLE_US.max, Math.max(SAMPLE_US.min, sampleUs)),
     gain: 10 ** (SCATTER.site * siteTerm + SCATTER.record * gaussianAt(quake.seed, SITE_SALT, index)),
-    arrivals: PHASES.map((phase) => ({
+    arrivals: SEISMIC_PHASES.map((phase) => ({
       phase,
       atUs: arrivalMs(distanceKm, quake, phase.speedKmS) * 1000,
       waveform: undefined,

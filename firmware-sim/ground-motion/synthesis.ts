@@ -1,5 +1,5 @@
 import { uniformAt } from '../random.ts';
-import { createComplex, fft, inverseFft, type Complex } from './fft.ts';
+import { createComplex, fft, inverseFft, type ComplexArray } from './fft.ts';
 
 /** One seismic phase at one site, as the stochastic method describes it. */
 export interface PhaseModel {
@@ -21,7 +21,7 @@ const BANDWIDTH = 0.4;
 const FADE = { from: 0.7, to: 0.9 };
 
 /** Windowed white noise through a causal filter with the model's spectrum; each axis has its own noise. */
-export function synthesize(model: PhaseModel, sampleS: number, seed: number): Waveform {
+export function synthesiseWaveform(model: PhaseModel, sampleS: number, seed: number): Waveform {
   const length = 2 ** Math.ceil(Math.log2(model.lengthS / sampleS));
   // The filter is real, so x and y share one transform as its real and imaginary parts.
   const horizontal = createComplex(length);
@@ -50,7 +50,7 @@ function whiteNoiseAt(seed: number, index: number): number {
 }
 
 /** Minimum-phase frequency response (by the folded cepstrum), so that nothing precedes the arrival. */
-function responseOf(model: PhaseModel, length: number, sampleS: number, scale: number): Complex {
+function responseOf(model: PhaseModel, length: number, sampleS: number, scale: number): ComplexArray {
   const response = createComplex(length);
   const { re, im } = response;
   const half = length / 2;
@@ -78,7 +78,7 @@ function responseOf(model: PhaseModel, length: number, sampleS: number, scale: n
   return response;
 }
 
-function multiply({ re, im }: Complex, bin: number, byRe: number, byIm: number): void {
+function multiply({ re, im }: ComplexArray, bin: number, byRe: number, byIm: number): void {
   const real = re[bin] ?? 0;
   const imaginary = im[bin] ?? 0;
   re[bin] = real * byRe - imaginary * byIm;

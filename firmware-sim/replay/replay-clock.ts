@@ -1,4 +1,4 @@
-import type { Sample } from '../pack.ts';
+import type { AccelerationSample } from '../pack.ts';
 import type { RecordedSecond } from './recording.ts';
 
 /**
@@ -37,7 +37,7 @@ export class ReplayClock {
     return this.#shift(Math.round(recordedSendTimeS(record) * 1e6)) / 1000;
   }
 
-  samplesOf({ device_t, sr, x, y, z }: RecordedSecond): readonly Sample[] {
+  samplesOf({ device_t, sr, x, y, z }: RecordedSecond): readonly AccelerationSample[] {
     const lastUs = Math.round(device_t * 1e6);
     return x.map((gal, index) => ({
       timeUs: this.#shift(lastUs - Math.round(((x.length - 1 - index) * 1e6) / sr)),

@@ -3,11 +3,11 @@ import type { PackSource, SampleCallback } from '../pack-source.ts';
 import { pauseUntil } from '../pause.ts';
 import { readRecording } from './recording.ts';
 import { recordedSendTimeS, ReplayClock } from './replay-clock.ts';
-import type { RecordingSurvey } from './survey-recording.ts';
+import type { RecordingMetadata } from './scan-recording.ts';
 
 export interface ReplaySourceOptions {
   readonly path: string;
-  readonly survey: RecordingSurvey;
+  readonly survey: RecordingMetadata;
   readonly recordedIds: readonly string[];
   /** Unix microseconds. */
   readonly startUs: number;

@@ -1,5 +1,5 @@
 import type { SensorSite } from '../ground-motion/shaking.ts';
-import type { Sample, Vector } from '../pack.ts';
+import type { AccelerationSample, Vector3 } from '../pack.ts';
 import type { PackSource, SampleCallback } from '../pack-source.ts';
 import { pauseUntil } from '../pause.ts';
 import type { Scenario } from './scenario.ts';
@@ -75,7 +75,7 @@ export class ScenarioSource implements PackSource {
     return Math.round(this.#options.startUs + ((packIndex + 1) * this.#periodUs) / this.#options.sites.length);
   }
 
-  #samples(site: SensorSite, dueUs: number): readonly Sample[] {
+  #samples(site: SensorSite, dueUs: number): readonly AccelerationSample[] {
     const { scenario, samplesPerPack, conditions } = this.#options;
     const clockErrorUs = conditions?.sensorAt(site.index).clockErrorUs ?? 0;
     return Array.from({ length: samplesPerPack }, (_, index) => {
@@ -85,7 +85,7 @@ export class ScenarioSource implements PackSource {
   }
 }
 
-function quantise([x, y, z]: Vector): Vector {
+function quantise([x, y, z]: Vector3): Vector3 {
   const step = (value: number) => Math.round(value * STEPS_PER_MS2) / STEPS_PER_MS2;
   return [step(x), step(y), step(z)];
 }

@@ -8,7 +8,7 @@ import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
 import { addPackRoutes } from '../../services/api/fleet/pack-routes.ts';
 import { serveOpenApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
-import { Operations } from '../../services/api/http/operation.ts';
+import { OperationRouter } from '../../services/api/http/operation.ts';
 import { addQueueRoutes } from '../../services/api/system/jobs/queue-pages.ts';
 import { addUnsubscribeRoutes } from '../../services/api/notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from '../../services/api/notifications/notification-routes.ts';
@@ -38,7 +38,7 @@ export async function createApiDocument(): Promise<ApiDocument> {
   const server = await createServer(pino({ enabled: false }));
   await serveOpenApi(server);
   const stores = stub as never;
-  const operations = new Operations(server, stores);
+  const operations = new OperationRouter(server, stores);
   addSessionRoutes(operations, stores);
   addProfileRoutes(operations, stores, stores);
   addSsoRoutes(operations, stores);

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
-import { openTerminal } from './terminal.ts';
+import { openScriptedTerminal } from './terminal.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 
 /** Generous, because the embedded database alone needs ten seconds of an idle core to start. */
@@ -23,7 +23,7 @@ const DEFAULT_PORTS = {
  * Generates docs/first-alert.md by running the README's commands on a temporary platform.
  * @param settings overrides for that platform's default settings
  */
-export async function writeFirstAlert(
+export async function generateFirstAlertPage(
   readme: string,
   settings: Readonly<Record<string, string>> = {},
 ): Promise<string> {
@@ -38,7 +38,7 @@ export async function writeFirstAlert(
   try {
     const { environment, ports } = await choosePorts(join(folder, 'platform'));
     const open = (name: string, commands: readonly string[], cwd: string, more: NodeJS.ProcessEnv = {}) =>
-      openTerminal({ name, commands, cwd, environment: { ...environment, ...more } }, guard);
+      openScriptedTerminal({ name, commands, cwd, environment: { ...environment, ...more } }, guard);
     await using platform = await open('npm start', [START], process.cwd(), settings);
     await platform.until(/^Ctrl-C stops everything\.$/m, READY_DEADLINE_MS);
     await using listener = await open('the second terminal', listen, workFolder);

@@ -8,7 +8,7 @@ const STOP_DEADLINE_MS = 20_000;
 /** Separator printed before each command's output. */
 const BORDER = '\u001e';
 
-export interface TerminalOptions {
+export interface ScriptedTerminalOptions {
   readonly name: string;
   readonly commands: readonly string[];
   readonly cwd: string;
@@ -57,8 +57,8 @@ export class ScriptedTerminal {
   }
 }
 
-export async function openTerminal(
-  { name, commands, cwd, environment }: TerminalOptions,
+export async function openScriptedTerminal(
+  { name, commands, cwd, environment }: ScriptedTerminalOptions,
   guard: ProcessGuard,
 ): Promise<ScriptedTerminal> {
   const lines: string[] = [];

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { writeFirstAlert } from './first-alert.ts';
+import { generateFirstAlertPage } from './first-alert.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 
 /** Regenerates docs/first-alert.md; a test fails if it is out of date. */
 await runMain(async () => {
-  writeFileSync('docs/first-alert.md', await writeFirstAlert(readFileSync('README.md', 'utf8')));
+  writeFileSync('docs/first-alert.md', await generateFirstAlertPage(readFileSync('README.md', 'utf8')));
   return 0;
 });

@@ -10,7 +10,7 @@ import { describeSettings } from '../docs/configuration-table.ts';
 import { describeMetrics } from '../docs/metrics-page.ts';
 
 /** One line for each name, so that two releases compare as sets. */
-export interface PublicNames {
+export interface PublicApiSurface {
   /** What programs may use. A later release may only add lines. */
   readonly provided: readonly string[];
   /** What programs must supply, as `<provided line>: <input>`. A later release adds none for an existing line. */
@@ -18,7 +18,7 @@ export interface PublicNames {
 }
 
 /** The commands, flags, settings, metrics, npm scripts and client exports of this source tree. */
-export function listPublicNames(): PublicNames {
+export function listPublicNames(): PublicApiSurface {
   const parts = [
     ...listCommand(createProgram(), 'command telltale'),
     ...listCommand(createAdminProgram(), 'command admin'),
@@ -45,7 +45,7 @@ export function listPublicNames(): PublicNames {
   };
 }
 
-function listCommand(command: Command, path: string): readonly PublicNames[] {
+function listCommand(command: Command, path: string): readonly PublicApiSurface[] {
   const inputs = [
     ...command.registeredArguments.map(({ required, variadic, argChoices }, index) => ({
       name: `argument ${index + 1}`,
@@ -75,7 +75,7 @@ function listCommand(command: Command, path: string): readonly PublicNames[] {
   ];
 }
 
-function listService({ name, settings }: (typeof configurations)[number]): PublicNames {
+function listService({ name, settings }: (typeof configurations)[number]): PublicApiSurface {
   const service = `service ${name}`;
   const missing = z.object(settings).safeParse({}).error?.issues ?? [];
   return {

@@ -10,7 +10,7 @@ import { createLogger } from '../../platform/log/logger.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard, type ProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess } from '../../runtime/process/running-process.ts';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
@@ -59,7 +59,7 @@ async function replayOnPlatform(
         const [, address] = CONSOLE.exec(line) ?? [];
         if (address !== undefined) resolve(address);
       };
-      const args = [compiledProgram('scripts/start.js'), '--no-sim'];
+      const args = [compiledProgramPath('scripts/start.js'), '--no-sim'];
       startProcess({ ...program, name: 'start', args, onLine }, guard).then((running) => {
         resources.defer('start', async () => {
           await running.stop(STOP_DEADLINE_MS);
@@ -71,7 +71,7 @@ async function replayOnPlatform(
     if (run === undefined) throw new Error('the platform wrote no run file');
     const [fleet, manifest] = [join(folder, 'fleet'), join(folder, 'manifest.json')];
     const simulator = { ...program, env: withoutTelltaleSettings(process.env), name: 'firmware-sim' };
-    const main = compiledProgram('firmware-sim/main.js');
+    const main = compiledProgramPath('firmware-sim/main.js');
     await runProcess(
       { ...simulator, args: [main, 'manifest', '--replay', recording, '--fleet', fleet, '--out', manifest] },
       guard,

@@ -28,7 +28,7 @@ export const FAULT_DURATIONS: FaultDurations = {
   disturbedMs: 12_000,
 };
 
-export const QUICK_DURATIONS: FaultDurations = {
+export const QUICK_FAULT_DURATIONS: FaultDurations = {
   deadMs: 1000,
   frozenMs: 5000,
   postgresAwayMs: 12_000,

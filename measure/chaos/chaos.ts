@@ -17,7 +17,7 @@ import { simulatePowerCut, formatPowerCut } from './power-cut/cut-power.ts';
 import type { Fault } from './faults/fault.ts';
 import { FAULTS, KILL_FAULTS } from './faults/faults.ts';
 import { runNotifierFaults, NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
-import { FAULT_DURATIONS, ChaosRunner, QUICK_DURATIONS } from './chaos-runner.ts';
+import { FAULT_DURATIONS, ChaosRunner, QUICK_FAULT_DURATIONS } from './chaos-runner.ts';
 
 const PAIRS = 8;
 const INTERRUPTED = 130;
@@ -31,7 +31,7 @@ await runMain(async () => {
   const random = () => uniformAt(options.seed, (drawn += 1));
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
-  const durations = options.quick ? QUICK_DURATIONS : FAULT_DURATIONS;
+  const durations = options.quick ? QUICK_FAULT_DURATIONS : FAULT_DURATIONS;
   const context = { guard, folder: folder.path, stop, progress: console.error };
   if (options.powerCut !== undefined) {
     const cut = await simulatePowerCut({ fsync: options.powerCut, isQuick: options.quick }, random, context);

@@ -1,6 +1,6 @@
 import type { FuzzTarget } from './fuzz-target.ts';
 import { cborTarget } from './targets/cbor.ts';
-import { chunkCodec } from './targets/chunks.ts';
+import { chunkCodecTarget } from './targets/chunks.ts';
 import { coseTarget, jwsTarget } from './targets/envelopes.ts';
 import { headersTarget, mediaTypeTarget } from './targets/headers.ts';
 import { httpSignatureTarget } from './targets/http-signature.ts';
@@ -26,5 +26,5 @@ export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   addressTarget,
   registryRequestTarget,
   streamEntryTarget,
-  chunkCodec,
+  chunkCodecTarget,
 ];

@@ -1,7 +1,7 @@
 import { isInSample, type MutantSample } from './sample.ts';
 
 /** `counting` is the dry run, which records each test's mutant coverage; `trying` activates one mutant. */
-export type RunPurpose = 'counting' | 'trying';
+export type MutationRunMode = 'counting' | 'trying';
 
 /** Variable name through which instrumented code accesses the probes. */
 export const PROBES_VARIABLE = 'mutationProbes';
@@ -39,8 +39,8 @@ export class MutationProbes {
 }
 
 /** Strips Stryker-instrumented source down to the probes that this run needs for the sampled mutants. */
-export function withProbes(source: string, purpose: RunPurpose, sample: MutantSample): string {
-  const isNeeded = (id: string, by: RunPurpose): boolean => {
+export function withProbes(source: string, purpose: MutationRunMode, sample: MutantSample): string {
+  const isNeeded = (id: string, by: MutationRunMode): boolean => {
     if (Number(id) >= MAX_MUTANTS) throw new Error(`more than ${MAX_MUTANTS} changes: name a part of the sources`);
     return purpose === by && isInSample(sample, { id });
   };

@@ -37,6 +37,6 @@ export function takeRecordedTests(file: string): readonly RecordedTest[] {
   return taken;
 }
 
-export function fileOf(id: string): string {
+export function fileOfTestId(id: string): string {
   return id.slice(0, id.indexOf(SEPARATOR));
 }

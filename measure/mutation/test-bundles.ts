@@ -7,9 +7,9 @@ import { build, type Plugin } from 'esbuild';
 import fastCheck, { type IAsyncProperty, type IProperty, type Parameters } from 'fast-check';
 import * as recorder from './recorded-tests.ts';
 import type { MutantSample } from './sample.ts';
-import { PROBES_VARIABLE, withProbes, type MutationProbes, type RunPurpose } from './probes.ts';
+import { PROBES_VARIABLE, withProbes, type MutationProbes, type MutationRunMode } from './probes.ts';
 
-const pathOf = (purpose: RunPurpose): string => `bundled-tests-${purpose}.js`;
+const pathOf = (purpose: MutationRunMode): string => `bundled-tests-${purpose}.js`;
 /**
  * Cap on inputs per property test: a surviving mutant must run them all, and the first few find nearly every failure.
  */
@@ -46,7 +46,7 @@ function loadPackage(name: string): unknown {
   return packages.get(name);
 }
 
-function adaptSources(purpose: RunPurpose, sample: MutantSample): Plugin {
+function adaptSources(purpose: MutationRunMode, sample: MutantSample): Plugin {
   return {
     name: 'adapt-sources',
     setup(bundler) {
@@ -61,7 +61,11 @@ function adaptSources(purpose: RunPurpose, sample: MutantSample): Plugin {
 }
 
 /** Bundles all test files with the product code they import. Each test file loads on demand. */
-export async function bundleTests(files: readonly string[], purpose: RunPurpose, sample: MutantSample): Promise<void> {
+export async function bundleTests(
+  files: readonly string[],
+  purpose: MutationRunMode,
+  sample: MutantSample,
+): Promise<void> {
   const loaders = files.map((file) => `${JSON.stringify(file)}: () => require(${JSON.stringify(`./${file}`)})`);
   await build({
     stdin: { contents: `module.exports = {\n${loaders.join(',\n')}\n};`, resolveDir: process.cwd() },
@@ -84,7 +88,7 @@ export class TestBundle {
   readonly #run: ReturnType<typeof compileFunction>;
   readonly #probes: MutationProbes;
 
-  constructor(purpose: RunPurpose, probes: MutationProbes) {
+  constructor(purpose: MutationRunMode, probes: MutationProbes) {
     // No filename, or Node would read and parse the bundle to build the message of each failed assertion.
     this.#run = compileFunction(readFileSync(pathOf(purpose), 'utf8'), ['require', 'module', PROBES_VARIABLE]);
     this.#probes = probes;

@@ -18,7 +18,7 @@ import {
 import { z } from 'zod';
 import { findCoveringTests, ownTestFiles } from './find-test-files.ts';
 import { MutationProbes } from './probes.ts';
-import { fileOf, type RecordedTest } from './recorded-tests.ts';
+import { fileOfTestId, type RecordedTest } from './recorded-tests.ts';
 import { sampleOf, type MutantSample } from './sample.ts';
 import { bundleTests, TestBundle } from './test-bundles.ts';
 
@@ -170,7 +170,7 @@ class InProcessTestRunner implements TestRunner {
 
   #loadTests(ids: readonly string[]): readonly RecordedTest[] {
     const wanted = new Set(ids);
-    return [...new Set(ids.map(fileOf))].flatMap((file) => this.#load(file).filter(({ id }) => wanted.has(id)));
+    return [...new Set(ids.map(fileOfTestId))].flatMap((file) => this.#load(file).filter(({ id }) => wanted.has(id)));
   }
 
   #load(file: string): readonly RecordedTest[] {
@@ -190,7 +190,7 @@ function addFilesOfTests(
   perTest: Readonly<Record<string, Readonly<Record<string, number>>>>,
 ): void {
   for (const [test, hits] of Object.entries(perTest)) {
-    const file = fileOf(test);
+    const file = fileOfTestId(test);
     for (const mutant of Object.keys(hits)) {
       const files = loadedBy[mutant];
       if (files !== undefined && !files.includes(file)) files.push(file);

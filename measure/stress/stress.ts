@@ -4,13 +4,13 @@ import { openProcessGuard } from '../../runtime/process/guard.ts';
 import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
-import { isBroadcastPassed as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
-import { isDiskPassed, stressDisk } from './disk/stress-disk.ts';
-import { isIngestPassed, reportIngestStress } from './ingest/stress-report.ts';
+import { isBroadcastStressPassed as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
+import { isDiskStressPassed, stressDisk } from './disk/stress-disk.ts';
+import { isIngestStressPassed, reportIngestStress } from './ingest/stress-report.ts';
 import { stressIngest } from './ingest/stress-ingest.ts';
-import { isNotifyPassed as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
+import { isNotifyStressPassed as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
 import { stressPublicPage } from './public-page/stress-public-page.ts';
-import { isReconnectPassed as isReconnectProven, stressReconnect } from './reconnect/stress-reconnect.ts';
+import { isReconnectStressPassed as isReconnectProven, stressReconnect } from './reconnect/stress-reconnect.ts';
 import {
   parseStressOptions,
   type BroadcastStressOptions,
@@ -69,7 +69,7 @@ async function runDisk({ minutes, cap, json }: DiskStressOptions, context: Bench
     `the folder peaked at ${Math.max(...report.folder_mb)} MB; the last third's peak was ${report.peak_ratio} times the middle third's; ` +
     `a start took ${report.start_after_kill_s} s after kill -9 and ${report.clean_start_s} s after a clean stop`;
   console.log(json ? JSON.stringify(report) : text);
-  return isDiskPassed(report);
+  return isDiskStressPassed(report);
 }
 
 async function runIngest(options: IngestStressOptions, context: BenchContext): Promise<boolean> {
@@ -77,7 +77,7 @@ async function runIngest(options: IngestStressOptions, context: BenchContext): P
   if (outcome.problem !== undefined) console.error(`Problem: ${outcome.problem}.`);
   const report = reportIngestStress(outcome.summary, outcome.statistics);
   console.log(options.json ? JSON.stringify(report) : outcome.text);
-  return isIngestPassed(report);
+  return isIngestStressPassed(report);
 }
 
 async function runBroadcast(options: BroadcastStressOptions, context: BenchContext): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { reject } from '../../core/result.ts';
+import { reject } from '../../core/mqtt-closed-loop-load.ts';
 import { explainUnreadable } from '../files/read-text-file.ts';
 import type { Logger } from '../log/logger.ts';
 import {

@@ -17,7 +17,7 @@ export interface AcknowledgedReading {
   readonly value: number;
 }
 
-export interface AcknowledgedKeys {
+export interface AcknowledgedReadingKeys {
   /** Number of acknowledged readings, including repeats. */
   readonly count: number;
   /** Distinct timestamps (Unix microseconds) by device and metric. */
@@ -48,13 +48,13 @@ export function parseLedgerLine(text: string): readonly AcknowledgedReading[] {
   });
 }
 
-export async function loadAcknowledged(path: string): Promise<AcknowledgedKeys> {
+export async function loadAcknowledged(path: string): Promise<AcknowledgedReadingKeys> {
   return await collectAcknowledged(readLedger(path));
 }
 
 export async function collectAcknowledged(
   readings: Iterable<AcknowledgedReading> | AsyncIterable<AcknowledgedReading>,
-): Promise<AcknowledgedKeys> {
+): Promise<AcknowledgedReadingKeys> {
   const keys = new Map<string, Map<string, Set<number>>>();
   let count = 0;
   let distinct = 0;

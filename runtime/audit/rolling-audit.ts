@@ -4,7 +4,7 @@ import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { listSeries } from '../../platform/postgres/readings/read-series.ts';
 import { streamReadings } from '../../platform/postgres/readings/stream-readings.ts';
-import { type AcknowledgedKeys, collectAcknowledged, parseLedgerLine } from './ledger.ts';
+import { type AcknowledgedReadingKeys, collectAcknowledged, parseLedgerLine } from './ledger.ts';
 import type { RunCounts } from './run-summary.ts';
 
 const POLL_MS = 500;
@@ -12,7 +12,7 @@ const POLL_MS = 500;
 /** Counts the acknowledged readings that are in the database, polling until all are found or the deadline passes. */
 export async function countStoredReadings(
   databaseUrl: string,
-  acknowledged: AcknowledgedKeys,
+  acknowledged: AcknowledgedReadingKeys,
   deadlineMs: number,
 ): Promise<number> {
   const client = new pg.Client({ connectionString: databaseUrl, options: '-c TimeZone=UTC -c jit=off' });

@@ -4,7 +4,7 @@ import { canConnect } from './can-connect.ts';
 import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
-import { compiledProgram } from '../settings/compiled.ts';
+import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
 
 /** Startup needs about 3 s of CPU time; the deadline allows for a heavily loaded machine. */
@@ -28,7 +28,7 @@ export async function startPglite(
     {
       name: 'pglite',
       command: process.execPath,
-      args: [compiledProgram('runtime/database/pglite-server.js'), options.folder, String(options.port)],
+      args: [compiledProgramPath('runtime/database/pglite-server.js'), options.folder, String(options.port)],
       env: withoutTelltaleSettings(process.env),
       logPath: options.logPath,
     },

@@ -6,9 +6,9 @@ import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../
 import { scopedChannel } from '../../platform/redis/scoped-channel.ts';
 import { NO_READINGS, RollingAudit, type ReadingCounts } from '../audit/rolling-audit.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
-import { compiledProgram } from '../settings/compiled.ts';
+import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings, type StackConnections } from '../settings/environment.ts';
-import type { PlatformStack } from '../stack.ts';
+import type { LocalStack } from '../stack.ts';
 
 const HEARTBEAT_INTERVAL_MS = (DEMO_STATUS_TTL_S * 1000) / 3;
 
@@ -98,7 +98,7 @@ export class DemoFleet {
   }
 }
 
-export async function startDemoFleet(stack: PlatformStack, options: DemoFleetOptions): Promise<DemoFleet> {
+export async function startDemoFleet(stack: LocalStack, options: DemoFleetOptions): Promise<DemoFleet> {
   const audit = options.counted ? new RollingAudit(options.stores.databaseUrl) : undefined;
   if (audit !== undefined) stack.onClose(audit);
   const running = await stack.startSupervised((guard) =>
@@ -107,7 +107,7 @@ export async function startDemoFleet(stack: PlatformStack, options: DemoFleetOpt
         name: 'firmware-sim',
         command: process.execPath,
         args: [
-          compiledProgram('firmware-sim/main.js'),
+          compiledProgramPath('firmware-sim/main.js'),
           ...['run', '--json', '--url', options.ingestUrl, '--fleet', options.fleetFolder],
           ...[...DEMO_FLEET_ARGS, '--rate', '1', '--duration', '0'],
           ...['--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_INTERVAL_S)],

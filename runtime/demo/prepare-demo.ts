@@ -12,26 +12,22 @@ import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
-import { projectFile } from '../settings/compiled.ts';
+import { projectFilePath } from '../settings/compiled.ts';
 import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
 import type { StackConnections } from '../settings/environment.ts';
-import type { PlatformStack } from '../stack.ts';
+import type { LocalStack } from '../stack.ts';
 import { deleteRule } from '../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../control/alerting/rules/visible-rules.ts';
 
 /** `auto` runs the demo where it is installed, and installs it only in an empty installation. */
-export type DemoChoice = 'auto' | 'on' | 'off';
+export type DemoMode = 'auto' | 'on' | 'off';
 
 export type DemoPlan = { readonly fleetFolder: string } | { readonly skippedBecause: string };
 
 const ACTOR = createLocalOperator('start', 'localhost');
 
 /** Decides whether the demo runs, and registers it if so. */
-export async function prepareDemo(
-  stack: PlatformStack,
-  stores: StackConnections,
-  choice: DemoChoice,
-): Promise<DemoPlan> {
+export async function prepareDemo(stack: LocalStack, stores: StackConnections, choice: DemoMode): Promise<DemoPlan> {
   const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
   const manifestPath = join(fleetFolder, 'manifest.json');
   const log = createLogger('start', 'silent');
@@ -59,14 +55,11 @@ export async function prepareDemo(
 function readManifest(path: string): DemoManifest {
   return {
     devices: existsSync(path) ? parseManifest(readTextFile(path)) : [],
-    rules: readNewRules(projectFile('deploy/demo/rules.json')),
+    rules: readNewRules(projectFilePath('deploy/demo/rules.json')),
   };
 }
 
-export async function findReasonToSkipDemo(
-  { database }: DatabaseStore,
-  choice: DemoChoice,
-): Promise<string | undefined> {
+export async function findReasonToSkipDemo({ database }: DatabaseStore, choice: DemoMode): Promise<string | undefined> {
   if (choice === 'on') return undefined;
   const record = await loadDemoRecord(database);
   if (record !== undefined && record.state !== 'installed') return 'it was removed; --demo installs it again';

@@ -14,7 +14,7 @@ import type { ProcessGuard } from '../process/guard.ts';
 const STOP_DEADLINE_MS = 10_000;
 
 /** Locks the source installation until disposed. Throws if it is missing or running. */
-export async function lockSource(settings: StackSettings): Promise<AsyncDisposable> {
+export async function lockSourceInstallation(settings: StackSettings): Promise<AsyncDisposable> {
   const folder = settings.TELLTALE_DEV_DIR;
   if (!existsSync(join(folder, 'pglite', INITIALISED_MARKER_FILE))) {
     throw new CommandFailure(

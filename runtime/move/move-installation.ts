@@ -11,10 +11,10 @@ import { CommandFailure } from '../process/failure.ts';
 import { openProcessGuard } from '../process/guard.ts';
 import { copyDatabase } from './copy-database.ts';
 import { copyRedis } from './copy-redis.ts';
-import { hasEmbeddedRedis, lockSource, openSourceDatabase, openSourceRedis } from './embedded-source.ts';
+import { hasEmbeddedRedis, lockSourceInstallation, openSourceDatabase, openSourceRedis } from './embedded-source.ts';
 import { openTargetDatabase, releaseRedis, reserveRedis } from './targets.ts';
 
-export interface TargetUrls {
+export interface MoveTargetUrls {
   readonly databaseUrl: string;
   readonly redisUrl: string;
 }
@@ -32,9 +32,9 @@ export interface MoveResult {
  */
 export async function moveInstallation(
   settings: StackSettings,
-  { databaseUrl, redisUrl }: TargetUrls,
+  { databaseUrl, redisUrl }: MoveTargetUrls,
 ): Promise<MoveResult> {
-  await using _lock = await lockSource(settings);
+  await using _lock = await lockSourceInstallation(settings);
   await using database = await openTargetDatabase(databaseUrl);
   const moved = await withRedis(redisUrl, async (redis) => {
     if (hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) await reserveRedis(redis, settings.TELLTALE_DEV_DIR);

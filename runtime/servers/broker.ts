@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
-import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
+import { refreshBrokerLogins, type BrokerLoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
 import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../process/free-port.ts';
 import type { ProcessGuard } from '../process/guard.ts';
@@ -26,7 +26,7 @@ export interface LocalBroker {
   readonly process: RunningProcess;
   readonly url: string;
   readonly ingest: IngestBroker;
-  readonly logins: LoginsTarget;
+  readonly logins: BrokerLoginsTarget;
 }
 
 export const hasSavedLogins = (devDir: string): boolean =>
@@ -38,7 +38,7 @@ export async function startBroker(options: BrokerOptions, guard: ProcessGuard): 
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const password = await loadSecret(devDir, 'mqtt-ingest-password');
   const logins = { databaseUrl, folder, ingestHash: hashForMosquitto(password) };
-  if (options.useSavedLogins !== true) await refreshLogins(logins);
+  if (options.useSavedLogins !== true) await refreshBrokerLogins(logins);
   const ingestPort = await findFreePort();
   const running = await startMosquitto({ host, port, folder, logins: { folder, ingestPort }, logPath }, guard);
   return {

@@ -7,13 +7,13 @@ import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { ACL_FILE, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
-import { projectFile } from '../settings/compiled.ts';
+import { projectFilePath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
 
 const READY_DEADLINE_MS = 10_000;
 /** Debian installs Mosquitto outside an ordinary user's PATH. */
 const DAEMON_FOLDERS = ['/usr/sbin', '/usr/local/sbin', '/opt/homebrew/sbin'];
-const DEPLOYED_CONFIG = projectFile('deploy/mosquitto/mosquitto.conf');
+const DEPLOYED_CONFIG = projectFilePath('deploy/mosquitto/mosquitto.conf');
 const WITHOUT_LOGINS = [
   ['use_username_as_clientid true', ''],
   ['listener 1885 127.0.0.1', ''],

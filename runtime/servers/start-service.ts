@@ -3,7 +3,7 @@ import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import type { ProcessGuard } from '../process/guard.ts';
 import { startProcess, type ProcessSpec, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
-import { compiledProgram } from '../settings/compiled.ts';
+import { compiledProgramPath } from '../settings/compiled.ts';
 
 const READY_DEADLINE_MS = 30_000;
 const PROBE_TIMEOUT_MS = 2000;
@@ -42,7 +42,7 @@ export async function startService(options: ServiceOptions, guard?: ProcessGuard
       args: [
         ...nodeOptions,
         '--enable-source-maps',
-        tree === undefined ? compiledProgram(program) : join(tree, program),
+        tree === undefined ? compiledProgramPath(program) : join(tree, program),
       ],
       env: { ...env, [setting]: String(adminPort) },
       ...(logPath !== undefined && { logPath }),

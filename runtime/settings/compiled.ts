@@ -5,11 +5,11 @@ import { programIn } from '../../scripts/bootstrap/sources.mjs';
 /** Root of the compiled tree that this module runs from. */
 const COMPILED = fileURLToPath(new URL('../..', import.meta.url));
 
-export function compiledProgram(path: string): string {
+export function compiledProgramPath(path: string): string {
   return programIn(COMPILED, path);
 }
 
 /** Resolves a path relative to the project root, for uncompiled files such as configuration. */
-export function projectFile(path: string): string {
+export function projectFilePath(path: string): string {
   return join(COMPILED, '..', path);
 }

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { acknowledgeAlert, cancelAlert, printAlerts } from '../../cli/alerting/alerts/operate-alerts.ts';
 import { revokeApiKey, rotateApiKey } from '../../cli/fleet/api-keys/change-api-keys.ts';
-import { blockNetwork, printBlocked, unblockNetwork } from '../../cli/security/blocks/block-network.ts';
+import { blockNetwork, printIngestBlocks, unblockNetwork } from '../../cli/security/blocks/block-network.ts';
 import { writeBrokerLogins } from '../../cli/fleet/broker-logins/write-broker-logins.ts';
 import { addDevice } from '../../cli/fleet/devices/add-device.ts';
-import { describeDevice } from '../../cli/fleet/devices/describe-device.ts';
-import { printClocks } from '../../cli/fleet/devices/print-clocks.ts';
+import { runUpdateDevice } from '../../cli/fleet/devices/run-update-device.ts';
+import { printClockOffsets } from '../../cli/fleet/devices/print-clock-offsets.ts';
 import { disableDevices, enableDevices, type DeviceStateOptions } from '../../cli/fleet/devices/set-device-state.ts';
 import { printEnrolmentToken } from '../../cli/fleet/enrolment/create-enrolment-token.ts';
 import { registerFleet } from '../../cli/fleet/manifests/register-fleet.ts';
@@ -57,7 +57,7 @@ export function createAdminProgram(): Command {
     .option('--tag <tag...>', 'tags that rules can select; replaces all tags')
     .option('--no-tags', 'remove all tags')
     .description('change the name, status or tags of a device')
-    .action(describeDevice);
+    .action(runUpdateDevice);
 
   program
     .command('devices')
@@ -65,7 +65,7 @@ export function createAdminProgram(): Command {
     .command('clocks')
     .option('--count <number>', 'number of devices to list', '20')
     .description('list the devices with the largest clock offsets, in milliseconds behind the server')
-    .action(printClocks);
+    .action(printClockOffsets);
 
   program
     .command('enrolment-token')
@@ -120,7 +120,7 @@ export function createAdminProgram(): Command {
     .command('blocked')
     .option('--json', 'print JSON', false)
     .description('list manual and automatic blocks')
-    .action(printBlocked);
+    .action(printIngestBlocks);
 
   program
     .command('rules')

@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { printableLines } from '../../core/text/printable.ts';
-import { runWithTerminal, terminal, type Terminal } from '../../cli/terminal.ts';
+import { runWithCommandIo, currentCommandIo, type CommandIo } from '../../cli/terminal.ts';
 
 /** Creates a legacy command-line program, whose commands now also exist in `telltale`. */
 export function createLegacyProgram(name: string, description: string): Command {
@@ -8,22 +8,22 @@ export function createLegacyProgram(name: string, description: string): Command 
     .description(description)
     .exitOverride()
     .configureOutput({
-      writeOut: (text) => terminal().stdout.write(text),
-      writeErr: (text) => terminal().stderr.write(text),
+      writeOut: (text) => currentCommandIo().stdout.write(text),
+      writeErr: (text) => currentCommandIo().stderr.write(text),
     });
 }
 
 /** Returns the exit code: 0 on success, 1 on a rejection, failure or usage error. */
-export function runLegacyProgram(program: Command, args: readonly string[], at: Terminal = process): Promise<number> {
-  return runWithTerminal(at, async () => {
+export function runLegacyProgram(program: Command, args: readonly string[], at: CommandIo = process): Promise<number> {
+  return runWithCommandIo(at, async () => {
     try {
       await program.parseAsync([...args], { from: 'user' });
-      return Number(terminal().exitCode ?? 0);
+      return Number(currentCommandIo().exitCode ?? 0);
     } catch (error) {
       // Commander has already printed the error.
       if (error instanceof CommanderError) return error.exitCode;
       const message = error instanceof Error ? error.message : String(error);
-      terminal().stderr.write(`${program.name()}: ${printableLines(message)}\n`);
+      currentCommandIo().stderr.write(`${program.name()}: ${printableLines(message)}\n`);
       return 1;
     }
   });

@@ -16,7 +16,7 @@ async function query(url: string, sql: string): Promise<void> {
 }
 
 /** Creates the template for test databases and returns its name. Copying it is five times faster than migrating. */
-export async function createTemplate(cluster: TemporaryPostgres): Promise<string> {
+export async function createTemplateDatabase(cluster: TemporaryPostgres): Promise<string> {
   await query(cluster.url('postgres'), `CREATE DATABASE ${TEMPLATE}`);
   await migrate(cluster.url(TEMPLATE), () => undefined);
   await query(cluster.url(TEMPLATE), await readFile(new URL('kept-database.sql', import.meta.url), 'utf8'));

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 
 /** A span of the run, as fractions from its start (0) to its end (1). */
 interface RunSpan {
@@ -67,7 +67,7 @@ export interface TestConcurrency {
   readonly spare: number;
 }
 
-const urlOf = (program: string): string => JSON.stringify(pathToFileURL(compiledProgram(program)).href);
+const urlOf = (program: string): string => JSON.stringify(pathToFileURL(compiledProgramPath(program)).href);
 
 /**
  * Writes one runner per test process and returns their paths. Starting a process and loading the product costs 3 s of

@@ -11,7 +11,7 @@ import { addCredentialRoutes } from './fleet/credential-routes.ts';
 import { addDeviceChangeRoutes } from './fleet/device-changes.ts';
 import { addDeviceFileRoutes } from './fleet/device-files.ts';
 import { addDeviceRoutes } from './fleet/device-routes.ts';
-import type { Operations } from './http/operation.ts';
+import type { OperationRouter } from './http/operation.ts';
 import { IdempotencyStore } from './http/idempotency.ts';
 import { addAuditRoutes } from './security/audit-routes.ts';
 import { addCoverageRoutes } from './fleet/coverage-routes.ts';
@@ -35,7 +35,11 @@ export interface ResourceStores extends Stores {
 }
 
 /** Registers the routes for devices, zones, rules, tokens, jobs, health and statistics. */
-export function addResourceRoutes(operations: Operations, given: ResourceStores, access: BroadcasterAuthCheck): void {
+export function addResourceRoutes(
+  operations: OperationRouter,
+  given: ResourceStores,
+  access: BroadcasterAuthCheck,
+): void {
   const { database, redis, keyRing, jobs } = given;
   const stores = { database, redis, contacts: new PresenceReader(redis), rules: new ActiveRuleCache(database) };
   addPlatformRoutes(operations, stores, access);

@@ -22,9 +22,9 @@ import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres
 import { reportExposure } from '../../platform/redis/exposure.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { AccessTokens } from './access/access-tokens.ts';
-import { AttemptLimiter } from './access/attempt-limiter.ts';
+import { AuthAttemptLimiter } from './access/auth-attempt-limiter.ts';
 import { createAuthentication, createQueuesAuthentication, type AuthenticationOptions } from './access/authenticate.ts';
-import { isExposed, RequestGuard } from './access/request-guard.ts';
+import { isNonLoopbackUrl, HostOriginGuard } from './access/host-origin-guard.ts';
 import { PermissionsCache } from './access/permissions-cache.ts';
 import { sendDenial } from './access/send-denial.ts';
 import { addAccountRoutes } from './identity/accounts/account-routes.ts';
@@ -39,10 +39,10 @@ import { addPackRoutes } from './fleet/pack-routes.ts';
 import { serveOpenApi } from './http/api-document.ts';
 import { createServer } from './http/create-server.ts';
 import { serveHealthChecks } from './http/health-checks.ts';
-import { Operations } from './http/operation.ts';
+import { OperationRouter } from './http/operation.ts';
 import { addSecurityHeaders } from './http/security-headers.ts';
 import { BroadcasterAuthCheck } from './system/alert-access.ts';
-import { openQueuesCookie, serveQueueDashboard, addQueueRoutes } from './system/jobs/queue-pages.ts';
+import { createQueueDashboardCookie, serveQueueDashboard, addQueueRoutes } from './system/jobs/queue-pages.ts';
 import { createApiMetrics, observeDatabase, observeRequests, registerApiGauges } from './metrics.ts';
 import { addUnsubscribeRoutes } from './notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from './notifications/notification-routes.ts';
@@ -50,9 +50,9 @@ import { PublicPageCache } from './notifications/public/page-cache.ts';
 import { addPublicRoutes } from './notifications/public/public-routes.ts';
 import { addResourceRoutes } from './resources.ts';
 import { OidcProvider } from './identity/sessions/provider.ts';
-import { ProviderFlow } from './identity/sessions/provider-flow.ts';
-import { addProviderRoutes } from './identity/sessions/provider-routes.ts';
-import { openSessionCookie, addSessionRoutes } from './identity/sessions/session-routes.ts';
+import { OidcSignInFlow } from './identity/sessions/oidc-sign-in-flow.ts';
+import { addOidcRedirectRoutes } from './identity/sessions/provider-routes.ts';
+import { createSessionCookie, addSessionRoutes } from './identity/sessions/session-routes.ts';
 import { startTrafficControl } from './security/traffic/traffic-control.ts';
 import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
 
@@ -111,9 +111,9 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     watchEveryMs: pausesMs?.['watch visitors'],
   });
   const { TELLTALE_API_HOST: host, TELLTALE_API_PORT: port, TELLTALE_API_PUBLIC_URL: publicUrl } = config;
-  const guard = new RequestGuard({ publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl) });
+  const guard = new HostOriginGuard({ publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl) });
   const origin = { port, isSecure: publicUrl?.startsWith('https:') ?? false };
-  const cookie = openSessionCookie(origin);
+  const cookie = createSessionCookie(origin);
   const explainDenial = (request: IncomingMessage) => guard.explainDenial(request, cookie.name);
 
   const server = await createServer(log);
@@ -129,10 +129,10 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   await serveOpenApi(server);
   const access: AuthenticationOptions = {
     ...{ stores, tokens, permissions, addressOf: ({ raw }) => addressOf(raw) },
-    adminsNeedTwoFactors: isExposed(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
+    adminsNeedTwoFactors: isNonLoopbackUrl(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
-  const operations = new Operations(server, traffic.guard.limited(createAuthentication(access)));
-  const attempts = new AttemptLimiter({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
+  const operations = new OperationRouter(server, traffic.guard.limited(createAuthentication(access)));
+  const attempts = new AuthAttemptLimiter({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
   const maySignUp = config.TELLTALE_API_SIGN_UP === 'open';
   const provider = openProvider(config, log);
   const identityOptions = {
@@ -145,14 +145,14 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   addSessionRoutes(operations, { ...identityOptions, tokens, permissions, cookie, attempts, providerMaxAgeS });
   const flow =
     provider &&
-    new ProviderFlow({
+    new OidcSignInFlow({
       provider,
       keyRing: stores.keyRing,
       port,
       log,
       publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl),
     });
-  if (flow !== undefined) addProviderRoutes(server, { ...identityOptions, flow, log });
+  if (flow !== undefined) addOidcRedirectRoutes(server, { ...identityOptions, flow, log });
   addProfileRoutes(operations, stores, { attempts, permissions });
   addSsoRoutes(operations, { ...identityOptions, flow, attempts });
   addAccountRoutes(operations, stores);
@@ -179,7 +179,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     ingest: ingestUrl === undefined ? undefined : new URL(ingestUrl),
     addressOf: addressOfRequest,
   });
-  const queuesCookie = openQueuesCookie(origin);
+  const queuesCookie = createQueueDashboardCookie(origin);
   addQueueRoutes(operations, tokens, queuesCookie);
   const mayOpenQueues = traffic.guard.limited(createQueuesAuthentication(access, queuesCookie));
   await serveQueueDashboard(server, [jobs.queue, notifications.queue], mayOpenQueues);

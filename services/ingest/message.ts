@@ -1,6 +1,6 @@
 import type { EnvelopeClaim, EnvelopeRejection, StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
 import type { DeviceId } from '../../core/identity/ids.ts';
-import type { Result } from '../../core/result.ts';
+import type { Result } from '../../core/mqtt-closed-loop-load.ts';
 
 /**
  * The claimed sender: the holder of an API key, or the client that the broker allowed to publish on a device's topic.

@@ -10,7 +10,7 @@ import { importDevices } from '../../control/fleet/device-files/import-devices.t
 import { findPermissionsByName } from '../../control/identity/sessions/find-permissions.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import type { Stores } from '../../control/stores.ts';
-import { warnAboutFleet } from '../../control/system/health/save-warnings.ts';
+import { findFleetWarnings } from '../../control/system/health/save-warnings.ts';
 import type { JobRunContext } from '../../control/system/jobs/job-context.ts';
 import { jobDataSchema, type JobData, type JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
@@ -60,14 +60,14 @@ const JOB_HANDLERS: Readonly<Record<JobKind, JobHandler>> = {
       savePlan: async (plan) => await payloads.write('plan', id, plan),
     });
     if (imported?.ok !== true || imported.value.mistake_count > 0) return imported;
-    const warnings = await warnAboutFleet(stores, actor).catch(() => []);
+    const warnings = await findFleetWarnings(stores, actor).catch(() => []);
     return warnings.length === 0 ? imported : { ok: true, value: { ...imported.value, warnings } };
   },
 };
 
 const STOP_POLL_INTERVAL_MS = 1000;
 
-export interface JobsContext {
+export interface JobWorkerDependencies {
   readonly stores: Stores;
   readonly payloads: JobPayloadStore;
   readonly pace: DatabaseBudget;
@@ -78,11 +78,11 @@ export interface JobsContext {
 }
 
 export class JobWorker {
-  readonly #context: JobsContext;
+  readonly #context: JobWorkerDependencies;
   readonly #shutdown = new AbortController();
   #running = 0;
 
-  constructor(context: JobsContext) {
+  constructor(context: JobWorkerDependencies) {
     this.#context = context;
   }
 

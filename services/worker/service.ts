@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { WORKER_ID_PREFIX } from '../../control/system/chunks/older-processes.ts';
+import { CHUNK_CAPABLE_WORKER_PREFIX } from '../../control/system/chunks/older-processes.ts';
 import type { Registry } from 'prom-client';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
@@ -158,7 +158,7 @@ async function openContext(
   const leases = new Leases(
     redis,
     {
-      worker: WORKER_ID_PREFIX + randomUUID(),
+      worker: CHUNK_CAPABLE_WORKER_PREFIX + randomUUID(),
       tags: [...shards, 'alerts', 'registry', 'security', 'triggers'],
       durationMs: config.TELLTALE_WORKER_LEASE_MS,
     },

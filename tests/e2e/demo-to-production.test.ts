@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import pg from 'pg';
 import { readLedger, type AcknowledgedReading } from '../../runtime/audit/ledger.ts';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { readMetrics, sumMetric } from '../../runtime/terminal/read-metrics.ts';
 import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { runTelltale } from '../support/command-line.ts';
@@ -101,7 +101,7 @@ test(
     await using database = await createEmptyDatabase();
     await using stores = await openWorkerStores(database.url);
     const moved = { ...settings, DATABASE_URL: database.url, REDIS_URL: stores.server.url };
-    const move = await runTelltale(['move'], moved, { program: compiledProgram('scripts/move.js') });
+    const move = await runTelltale(['move'], moved, { program: compiledProgramPath('scripts/move.js') });
     assert.equal(move.code, 0, move.stderr);
 
     await using production = await npmStart([], moved);

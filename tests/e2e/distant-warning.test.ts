@@ -6,7 +6,7 @@ import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
 import { S_SPEED_KM_S, shakingAt, type SensorSite } from '../../firmware-sim/ground-motion/shaking.ts';
-import { createAccelerationPack, type Sample } from '../../firmware-sim/pack.ts';
+import { createAccelerationPack, type AccelerationSample } from '../../firmware-sim/pack.ts';
 import { AlarmScreen } from '../support/alarm-screen.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
 import { eventually } from '../support/eventually.ts';
@@ -52,7 +52,7 @@ async function registerNetwork(admin: ApiClient, name: string, centre: Position)
 }
 
 async function sendMotion(port: number, station: Station, quake: Quake, fromUs: number, toUs: number): Promise<void> {
-  const samples: Sample[] = [];
+  const samples: AccelerationSample[] = [];
   for (let timeUs = fromUs; timeUs < toUs; timeUs += SAMPLE_US) {
     const sinceUs = timeUs - quake.originMs * 1000;
     const [x, y, z] = shakingAt(station, quake, timeUs);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { claimShardCount } from '../../platform/redis/check-redis.ts';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { openSourceRedis } from '../../runtime/move/embedded-source.ts';
 import { moveInstallation } from '../../runtime/move/move-installation.ts';
@@ -57,7 +57,7 @@ test('an embedded installation moves to PostgreSQL and Redis, also after an inte
   const move = (databaseUrl = database.url) =>
     moveInstallation(parseStackSettings(settings), { databaseUrl, redisUrl: stores.server.url });
   const runMove = () =>
-    runTelltale(['move'], { ...settings, ...target }, { program: compiledProgram('scripts/move.js') });
+    runTelltale(['move'], { ...settings, ...target }, { program: compiledProgramPath('scripts/move.js') });
   await assert.rejects(move(), /has no embedded database/);
 
   await using embedded = await startProgram('scripts/start.js', ['--no-sim'], settings);
@@ -84,7 +84,7 @@ test('an embedded installation moves to PostgreSQL and Redis, also after an inte
   assert.match(moved.stdout, /devices: 8, alerts: 1, accounts: 2/);
   assert.ok(!moved.stdout.includes(new URL(stores.server.url).password));
   const stale = await runTelltale(['--no-sim', '--exit-after', '1'], settings, {
-    program: compiledProgram('scripts/start.js'),
+    program: compiledProgramPath('scripts/start.js'),
   });
   assert.equal(stale.code, 1);
   assert.match(stale.stderr, /was moved to PostgreSQL and Redis, but DATABASE_URL and REDIS_URL are not set/);

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { writeLogins } from '../../cli/fleet/broker-logins/write-logins.ts';
+import { writeBrokerLoginFiles } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { loadSecret } from '../../runtime/settings/secrets.ts';
@@ -36,7 +36,7 @@ test('npm start sends a pending all-clear while PostgreSQL is down, and becomes 
   // The state that a previous run leaves: broker logins, and a siren that is on.
   await mkdir(join(folder, 'mosquitto'));
   const ingestHash = hashForMosquitto(await loadSecret(folder, 'mqtt-ingest-password'));
-  await writeLogins(join(folder, 'mosquitto'), { ingestHash, devices: [] });
+  await writeBrokerLoginFiles(join(folder, 'mosquitto'), { ingestHash, devices: [] });
   await platform.addChannel({ kind: 'webhook', name: 'Siren', url: siren.url });
   await platform.addRoute({ channels: ['siren'] });
   const notifier = await platform.startNotifier();

@@ -5,7 +5,7 @@ import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { startMosquitto, type RunningMosquitto } from '../../runtime/servers/start-mosquitto.ts';
-import { refreshLogins, type LoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
+import { refreshBrokerLogins, type BrokerLoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
 import { INGEST_LOGIN } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { endWithTests } from './end-with-tests.ts';
@@ -15,12 +15,12 @@ export const INGEST_PASSWORD = 'a password of ingest alone';
 
 /** A private Mosquitto that asks for logins, and the clients of a test. */
 export class BrokerWithLogins {
-  readonly logins: LoginsTarget;
+  readonly logins: BrokerLoginsTarget;
   readonly ingestUrl: string;
   readonly running: RunningMosquitto;
   readonly #clients: MqttClient[] = [];
 
-  constructor(running: RunningMosquitto, logins: LoginsTarget, ingestUrl: string) {
+  constructor(running: RunningMosquitto, logins: BrokerLoginsTarget, ingestUrl: string) {
     this.running = running;
     this.logins = logins;
     this.ingestUrl = ingestUrl;
@@ -28,7 +28,7 @@ export class BrokerWithLogins {
 
   /** Without waiting for Mosquitto to have read them. */
   async refresh(): Promise<void> {
-    await refreshLogins(this.logins);
+    await refreshBrokerLogins(this.logins);
     process.kill(this.running.process.pid, 'SIGHUP');
   }
 
@@ -59,7 +59,7 @@ export class BrokerWithLogins {
 export async function startBrokerWithLogins(databaseUrl: string): Promise<BrokerWithLogins> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-logins-'));
   const logins = { databaseUrl, folder, ingestHash: hashForMosquitto(INGEST_PASSWORD) };
-  await refreshLogins(logins);
+  await refreshBrokerLogins(logins);
   const [port, ingestPort] = [await findFreePort(), await findFreePort()];
   const running = await startMosquitto({ port, folder, logins: { folder, ingestPort } });
   endWithTests(running.process);

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { runCommandLine } from '../../cli/run-command-line.ts';
-import type { Terminal } from '../../cli/terminal.ts';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import type { CommandIo } from '../../cli/terminal.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { createAdminProgram } from '../../scripts/operate/admin-program.ts';
 import { createDeadLetterProgram } from '../../scripts/operate/dlq-program.ts';
@@ -28,9 +28,9 @@ function userEnvironment(settings: ServiceSettings): NodeJS.ProcessEnv {
 }
 
 /** What a command line answers and says in this process: to start one takes longer than most commands. */
-async function runHere(run: (at: Terminal) => Promise<number>, settings: ServiceSettings): Promise<CommandRun> {
+async function runHere(run: (at: CommandIo) => Promise<number>, settings: ServiceSettings): Promise<CommandRun> {
   const said = { stdout: '', stderr: '' };
-  const at: Terminal = {
+  const at: CommandIo = {
     env: userEnvironment(settings),
     stdout: { write: (text) => (said.stdout += text) },
     stderr: { write: (text) => (said.stderr += text) },
@@ -64,7 +64,7 @@ export function runDeadLetters(args: readonly string[], settings: ServiceSetting
 async function runThere(
   args: readonly string[],
   settings: ServiceSettings,
-  { program = compiledProgram('cli/main.js'), cwd }: CommandPlace,
+  { program = compiledProgramPath('cli/main.js'), cwd }: CommandPlace,
 ): Promise<CommandRun> {
   const child = spawn(process.execPath, ['--enable-source-maps', program, ...args], {
     env: userEnvironment(settings),
@@ -91,7 +91,7 @@ export async function runTelltaleAtTerminal(
   settings: ServiceSettings,
   { prompt, answer }: { readonly prompt: RegExp; readonly answer: string },
 ): Promise<{ readonly code: number | null; readonly shown: string }> {
-  const command = [process.execPath, compiledProgram('cli/main.js'), ...args].map((word) => `'${word}'`).join(' ');
+  const command = [process.execPath, compiledProgramPath('cli/main.js'), ...args].map((word) => `'${word}'`).join(' ');
   const child = spawn('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
     env: { ...userEnvironment(settings), TERM: 'dumb' },
     stdio: ['pipe', 'pipe', 'inherit'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createLocalOperator, type Actor } from '../../control/actor.ts';
-import type { RegistryWrite } from '../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../control/change-registry.ts';
 import type { Outcome, OperationError } from '../../control/outcome.ts';
 
 export const ADMIN = createLocalOperator('ana', 'test');
@@ -11,7 +11,7 @@ export function actorWith(rights: Pick<Actor, 'role' | 'zones'>): Actor {
 }
 
 /** What a change has answered; fails when it was refused. */
-export function resultOf<T>(outcome: Outcome<RegistryWrite<T>>): T {
+export function resultOf<T>(outcome: Outcome<RegistryWriteResult<T>>): T {
   return valueOf(outcome).result;
 }
 

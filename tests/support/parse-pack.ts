@@ -1,4 +1,4 @@
-import type { Result } from '../../core/result.ts';
+import type { Result } from '../../core/mqtt-closed-loop-load.ts';
 import type { Reading, ReadingWarning } from '../../core/telemetry/reading.ts';
 import { resolvePack } from '../../core/telemetry/senml/resolve-pack.ts';
 import type { PackContext, PackError, ResolvedPack } from '../../core/telemetry/senml/resolver.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { ServiceName } from '../../contracts/services.ts';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { startService as startCompiledService } from '../../runtime/servers/start-service.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
@@ -22,7 +22,7 @@ export interface TestProcess extends AsyncDisposable {
 }
 
 function findProgram(program: string, tree: string): string {
-  return tree === THIS_BUILD ? compiledProgram(program) : join(tree, program);
+  return tree === THIS_BUILD ? compiledProgramPath(program) : join(tree, program);
 }
 
 /** Programs reach only servers of their test; to read the certificates of this machine takes a tenth of each start. */

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { z } from 'zod';
 import { deviceChangeSchema } from '../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../contracts/operations/enrolment.ts';
-import type { RegistryWrite } from '../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../control/change-registry.ts';
 import { revokeApiKey, rotateApiKey } from '../../control/fleet/credentials/change-api-keys.ts';
 import { updateDevice, disableDevice, enableDevice, retireDevice } from '../../control/fleet/devices/change-device.ts';
 import { registerDevices, type DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
@@ -70,6 +70,6 @@ export class Registry {
   }
 }
 
-function versionOf(outcome: Outcome<RegistryWrite<unknown>>): string {
+function versionOf(outcome: Outcome<RegistryWriteResult<unknown>>): string {
   return valueOf(outcome).registryVersion;
 }

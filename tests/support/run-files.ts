@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe } from 'node:test';
 import fc from 'fast-check';
-import { compiledProgram } from '../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { measureIdleCores } from '../../scripts/test/idle-cores.ts';
 import { pathToFileURL } from 'node:url';
 import { closeShared } from './end-with-tests.ts';
@@ -66,7 +66,7 @@ function runFiles(files: readonly string[], deadline: FileDeadline, onEnd: () =>
         closeAccount = openFileAccount(file);
       });
       try {
-        await import(pathToFileURL(compiledProgram(file.replace(/\.ts$/, '.js'))).href);
+        await import(pathToFileURL(compiledProgramPath(file.replace(/\.ts$/, '.js'))).href);
       } finally {
         after(async () => {
           closeAccount();

@@ -7,7 +7,7 @@ import { LocalPlane } from '../../core/geo/local-plane.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import { shakingAt } from '../../firmware-sim/ground-motion/shaking.ts';
-import type { Vector } from '../../firmware-sim/pack.ts';
+import type { Vector3 } from '../../firmware-sim/pack.ts';
 import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
 
 export const START_US = 1_700_000_000e6;
@@ -22,7 +22,7 @@ export const earthquakeRules = (): readonly Rule[] => readRules('deploy/rules/ea
 export type Station = RunDevice & { readonly position: Position; readonly index: number };
 
 /** Acceleration at a station, seconds after the start. */
-export type Motion = (station: Station, elapsedS: number) => Vector;
+export type Motion = (station: Station, elapsedS: number) => Vector3;
 
 export function stationsAt(places: readonly (readonly [eastKm: number, northKm: number])[]): Station[] {
   return places.map(([east, north], index) => {

@@ -13,7 +13,7 @@ interface HistoryOptions extends OutputOptions {
   readonly limit: string;
 }
 
-export async function printHistory(options: HistoryOptions): Promise<void> {
+export async function printAlertHistory(options: HistoryOptions): Promise<void> {
   const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
   const query = { device: options.device, rule: options.rule, limit };
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
-import type { printHistory } from './alert-history.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
+import type { printAlertHistory } from './alert-history.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { acknowledgeAlert } from './operate-alerts.ts';
 import type { tailAlerts } from './tail-alerts.ts';
 
 export function addAlertCommands(program: Command): void {
-  const alerts = addGroup(program, 'alerts', 'list and manage alerts');
+  const alerts = addCommandGroup(program, 'alerts', 'list and manage alerts');
   addCommand(alerts, {
     usage: 'list',
     description: 'list active alerts',
@@ -20,8 +20,8 @@ export function addAlertCommands(program: Command): void {
     .option('--device <device>', 'only alerts about this device')
     .option('--rule <rule>', 'only alerts of this rule')
     .option('--limit <number>', 'maximum number of results', '50')
-    .action(async (options: Parameters<typeof printHistory>[0]) =>
-      (await import('./alert-history.ts')).printHistory(options),
+    .action(async (options: Parameters<typeof printAlertHistory>[0]) =>
+      (await import('./alert-history.ts')).printAlertHistory(options),
     );
   addCommand(alerts, {
     usage: 'tail',
@@ -86,6 +86,6 @@ export function addAlertCommands(program: Command): void {
   })
     .requiredOption('--by <name>', 'your name')
     .action(async (id: string, text: string, options: Parameters<typeof acknowledgeAlert>[1]) =>
-      (await import('./operate-alerts.ts')).explainAlert(id, text, options),
+      (await import('./operate-alerts.ts')).recordAlertCause(id, text, options),
     );
 }

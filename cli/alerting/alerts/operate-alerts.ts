@@ -13,7 +13,7 @@ import { printConfirmation, printResult, type OutputOptions } from '../../output
 import { requireRedisUrl } from '../../stores/find-stores.ts';
 import { withRedis, withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { describeSubject } from './describe-subject.ts';
+import { describeAlertSubject } from './describe-alert-subject.ts';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9@_.-]{0,63}$/;
 
@@ -44,7 +44,7 @@ export async function commentAlert(alertId: string, text: string, options: Actio
   printConfirmation(options, comment, `${options.by} commented on ${alertId}`);
 }
 
-export async function explainAlert(alertId: string, text: string, options: ActionOptions): Promise<void> {
+export async function recordAlertCause(alertId: string, text: string, options: ActionOptions): Promise<void> {
   const input = unwrapOutcome(parseInput(alertCauseSchema, { text: text === '' ? null : text }), { text: 'the text' });
   await withDatabaseAndRedis((stores) => explain(stores, operatorOf(options), alertId, input.text));
   const line = input.text === null ? `removed the cause of ${alertId}` : `cause of ${alertId}: ${input.text}`;
@@ -59,7 +59,7 @@ export async function printAlerts(options: OutputOptions): Promise<void> {
     const { alert_id: id, severity, status, headline, rule_kind: kind, evidence, acknowledged_by: by } = alert;
     const size = kind === 'quorum' ? `  ${describeEvidence(evidence, kind).join(', ')}` : '';
     const who = by === undefined ? '' : `, acknowledged by ${by}`;
-    return `${id}  ${severity} (${status})  ${headline}: ${describeSubject(alert)}${size}${who}`;
+    return `${id}  ${severity} (${status})  ${headline}: ${describeAlertSubject(alert)}${size}${who}`;
   });
   printResult(options, { alerts: active }, lines.length === 0 ? ['no active alerts'] : lines);
 }

@@ -16,7 +16,7 @@ import { DEFAULT_ALERTS_URL, findAlertsUrl } from '../../stores/find-service-url
 import { loadLocalPlatform, resolveStoreUrls } from '../../stores/find-stores.ts';
 import { withStores } from '../../stores/with-stores.ts';
 import { createLocalTokenSource } from '../../identity/tokens/sign-token.ts';
-import { describeSubject } from './describe-subject.ts';
+import { describeAlertSubject } from './describe-alert-subject.ts';
 
 type Token = string | (() => Promise<string>);
 
@@ -149,5 +149,5 @@ function formatAlert(alert: AlertMessage): string {
     ...(actor === 'detection' ? [] : [actor]),
     ...(note === undefined ? [] : [note]),
   ].join(', ');
-  return `${at}  ${kind}  ${severity} (${status})  ${headline}: ${describeSubject(alert)}${reason === '' ? '' : `  ${reason}`}`;
+  return `${at}  ${kind}  ${severity} (${status})  ${headline}: ${describeAlertSubject(alert)}${reason === '' ? '' : `  ${reason}`}`;
 }

@@ -1,6 +1,10 @@
 import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
-import { historyFilterOf, readHistory, loadBacktestFleet } from '../../../control/alerting/backtest/read-history.ts';
-import { type DryRunResult, runRules } from '../../../control/alerting/backtest/run-rules.ts';
+import {
+  historyFilterOf,
+  streamStoredPacks,
+  loadBacktestFleet,
+} from '../../../control/alerting/backtest/stream-stored-packs.ts';
+import { type DryRunResult, dryRunRules } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
@@ -12,7 +16,7 @@ import { openProgressBar } from '../../output/progress.ts';
 import { formatTable } from '../../output/table.ts';
 import { readBacktestRules } from '../../rules-file.ts';
 import { withStores } from '../../stores/with-stores.ts';
-import { terminal } from '../../terminal.ts';
+import { currentCommandIo } from '../../terminal.ts';
 import { validatePeriod, type BacktestOptions } from './backtest-options.ts';
 
 const HEADERS = ['time', 'delay', 'transition', 'severity', 'rule', 'subject', 'evidence'] as const;
@@ -68,14 +72,14 @@ export async function backtestStoredReadings(
   const actor = localOperator();
   await withStores(async (stores) => {
     const { devices, areas, withoutPosition } = await loadBacktestFleet(stores, actor);
-    const packs = readHistory(stores, actor, period, historyFilterOf(rules));
+    const packs = streamStoredPacks(stores, actor, period, historyFilterOf(rules));
     using progress = openProgressBar('seconds', Math.round((period.toUs - period.fromUs) / 1e6));
     const onPack = ({ arrivedUs }: RunPack): Promise<void> =>
       progress.advance(Math.round((arrivedUs - period.fromUs) / 1e6));
-    const result = await runRules({ rules, devices, areas, packs, toUs: period.toUs }, { interrupt, onPack });
+    const result = await dryRunRules({ rules, devices, areas, packs, toUs: period.toUs }, { interrupt, onPack });
     progress[Symbol.dispose]();
     if (result === undefined) {
-      terminal().exitCode = INTERRUPTED;
+      currentCommandIo().exitCode = INTERRUPTED;
       return;
     }
     printResult(options, result, formatBacktest(result));

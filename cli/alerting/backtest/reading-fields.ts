@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../../../core/result.ts';
+import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
 import type { TableNumberParser } from '../../../core/text/decimal-comma.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 

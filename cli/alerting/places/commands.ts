@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { PlaceOptions } from './places.ts';
 
 export function addPlaceCommands(program: Command): void {
-  const places = addGroup(program, 'places', 'named places, which earthquake warnings mention first');
+  const places = addCommandGroup(program, 'places', 'named places, which earthquake warnings mention first');
   addCommand(places, {
     usage: 'add <name>',
     description: 'add a named place',
@@ -12,7 +12,7 @@ export function addPlaceCommands(program: Command): void {
   })
     .requiredOption('--lat <degrees>', 'latitude')
     .requiredOption('--lon <degrees>', 'longitude')
-    .action(async (name: string, options: PlaceOptions) => (await import('./places.ts')).add(name, options));
+    .action(async (name: string, options: PlaceOptions) => (await import('./places.ts')).runAddPlace(name, options));
   addCommand(places, {
     usage: 'change <place>',
     description: 'rename or move a named place',
@@ -21,15 +21,15 @@ export function addPlaceCommands(program: Command): void {
     .option('--name <name>', 'new name')
     .option('--lat <degrees>', 'latitude')
     .option('--lon <degrees>', 'longitude')
-    .action(async (id: string, options: PlaceOptions) => (await import('./places.ts')).change(id, options));
+    .action(async (id: string, options: PlaceOptions) => (await import('./places.ts')).runChangePlace(id, options));
   addCommand(places, {
     usage: 'delete <place>',
     description: 'delete a named place',
     examples: ['places delete norcia'],
-  }).action(async (id: string, options: OutputOptions) => (await import('./places.ts')).remove(id, options));
+  }).action(async (id: string, options: OutputOptions) => (await import('./places.ts')).runRemovePlace(id, options));
   addCommand(places, {
     usage: 'list',
     description: 'list named places',
     examples: ['places list'],
-  }).action(async (options: OutputOptions) => (await import('./places.ts')).list(options));
+  }).action(async (options: OutputOptions) => (await import('./places.ts')).runListPlaces(options));
 }

@@ -7,23 +7,23 @@ import { parsePosition, type PositionOptions } from '../../fleet/devices/positio
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { applyChange, withStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 export interface PlaceOptions extends PositionOptions, OutputOptions {
   readonly name?: string;
 }
 
-export async function add(name: string, options: PlaceOptions): Promise<void> {
+export async function runAddPlace(name: string, options: PlaceOptions): Promise<void> {
   const { lat, lon } = parsePosition(options);
   const input = unwrapOutcome(parseInput(placeInputSchema, { name, lat, lon }), { name: 'the name' });
-  const place = await applyChange((stores) => addPlace(stores, localOperator(), input));
+  const place = await applyRegistryChange((stores) => addPlace(stores, localOperator(), input));
   printConfirmation(options, toJson(place), `added the place ${place.id}`);
 }
 
-export async function change(id: string, options: PlaceOptions): Promise<void> {
+export async function runChangePlace(id: string, options: PlaceOptions): Promise<void> {
   const moved = parsePosition(options);
-  const place = await applyChange(async (stores) => {
+  const place = await applyRegistryChange(async (stores) => {
     const stored = (await listNamedPlaces(stores.database, localOperator())).find((each) => each.id === id);
     if (stored === undefined) return placeNotFound(id);
     const { lat = stored.position.lat, lon = stored.position.lon } = moved;
@@ -33,12 +33,12 @@ export async function change(id: string, options: PlaceOptions): Promise<void> {
   printConfirmation(options, toJson(place), `changed the place ${place.id}`);
 }
 
-export async function remove(id: string, options: OutputOptions): Promise<void> {
-  await applyChange((stores) => deletePlace(stores, localOperator(), id));
+export async function runRemovePlace(id: string, options: OutputOptions): Promise<void> {
+  await applyRegistryChange((stores) => deletePlace(stores, localOperator(), id));
   printConfirmation(options, { place: id, deleted: true }, `deleted the place ${id}`);
 }
 
-export async function list(options: OutputOptions): Promise<void> {
+export async function runListPlaces(options: OutputOptions): Promise<void> {
   const named = await withStores(({ database }) => listNamedPlaces(database, localOperator()));
   const places = named.map(describeNamedPlace).map(toJson);
   const rows = places.map(({ place, name, lat, lon }) => [place, name, String(lat), String(lon)]);

@@ -11,7 +11,7 @@ import { parseDuration } from '../../options/duration.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { readNewRules } from '../../rules-file.ts';
-import { waitForProjection, withConfiguredStores, applyChange } from '../../stores/with-stores.ts';
+import { waitForProjection, withConfiguredStores, applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome, unwrapOutcome } from '../../unwrap-outcome.ts';
 
 export async function applyRules(file: string, options: OutputOptions): Promise<void> {
@@ -78,7 +78,7 @@ export async function muteRule(id: string, options: MuteOptions): Promise<void> 
     throw new UsageFailure(detail, { code: 'schema-invalid' });
   }
   const mute = unwrapOutcome(parsed, { for_s: '--for' });
-  const { devices, muted_until, unknown_devices } = await applyChange((stores) =>
+  const { devices, muted_until, unknown_devices } = await applyRegistryChange((stores) =>
     control.muteRule(stores, localOperator(), id, mute),
   );
   const scope = devices === null ? '' : ` for ${devices.join(', ')}`;
@@ -87,6 +87,6 @@ export async function muteRule(id: string, options: MuteOptions): Promise<void> 
 }
 
 export async function unmuteRule(id: string, options: OutputOptions): Promise<void> {
-  await applyChange((stores) => control.unmuteRule(stores, localOperator(), id));
+  await applyRegistryChange((stores) => control.unmuteRule(stores, localOperator(), id));
   printConfirmation(options, { rule: id, muted_until: null }, `${id} is not muted`);
 }

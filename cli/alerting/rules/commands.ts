@@ -1,12 +1,12 @@
 import { Option, type Command } from 'commander';
 import { parseTime } from '../backtest/backtest-options.ts';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { deleteRule, muteRule } from './change-rules.ts';
 import type { testRules } from './test-rules.ts';
 
 export function addRuleCommands(program: Command): void {
-  const rules = addGroup(program, 'rules', 'manage alert rules');
+  const rules = addCommandGroup(program, 'rules', 'manage alert rules');
   addCommand(rules, {
     usage: 'apply <file>',
     description: 'create or update rules from a JSON file, such as the output of "rules list --json"',

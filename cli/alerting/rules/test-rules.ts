@@ -1,5 +1,5 @@
-import { loadBacktestFleet, type BacktestFleet } from '../../../control/alerting/backtest/read-history.ts';
-import { runRules } from '../../../control/alerting/backtest/run-rules.ts';
+import { loadBacktestFleet, type BacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
+import { dryRunRules } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { backtestStoredReadings, formatBacktest } from '../backtest/backtest.ts';
@@ -34,7 +34,7 @@ export async function testRules(file: string, options: TestOptions): Promise<voi
   const run = { rules, ...(await loadDevicesAndZones(packs)), packs: toAsyncIterable(packs), toUs: undefined };
   // No cleanup is needed, so this signal never aborts and Ctrl-C terminates the process directly.
   const { signal: interrupt } = new AbortController();
-  const result = await runRules(run, { interrupt, onPack: () => Promise.resolve() });
+  const result = await dryRunRules(run, { interrupt, onPack: () => Promise.resolve() });
   if (result !== undefined) printResult(options, result, formatBacktest(result));
 }
 

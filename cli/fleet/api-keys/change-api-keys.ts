@@ -2,7 +2,7 @@ import * as control from '../../../control/fleet/credentials/change-api-keys.ts'
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { applyChange } from '../../stores/with-stores.ts';
+import { applyRegistryChange } from '../../stores/with-stores.ts';
 
 /** Prints only the new API key on stdout. The key cannot be retrieved again. */
 export async function rotateApiKey(
@@ -10,13 +10,13 @@ export async function rotateApiKey(
   options: OutputOptions & { readonly overlap: string },
 ): Promise<void> {
   const overlapS = parseDuration(options.overlap) / 1000;
-  await applyChange(
+  await applyRegistryChange(
     (stores) => control.rotateApiKey(stores, localOperator(), deviceId, { overlap_s: overlapS }),
     (created) => printResult(options, created, [created.api_key]),
   );
 }
 
 export async function revokeApiKey(id: string, options: OutputOptions): Promise<void> {
-  await applyChange((stores) => control.revokeApiKey(stores, localOperator(), id));
+  await applyRegistryChange((stores) => control.revokeApiKey(stores, localOperator(), id));
   printConfirmation(options, { api_key_id: id, revoked: true }, `the API key ${id} is revoked`);
 }

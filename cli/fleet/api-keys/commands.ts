@@ -1,10 +1,14 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { rotateApiKey } from './change-api-keys.ts';
 
 export function addApiKeyCommands(program: Command): void {
-  const apiKeys = addGroup(program, 'api-keys', 'API keys, which identify devices before their signature is checked');
+  const apiKeys = addCommandGroup(
+    program,
+    'api-keys',
+    'API keys, which identify devices before their signature is checked',
+  );
   addCommand(apiKeys, {
     usage: 'rotate <device>',
     description: 'print a new API key for a device; it is not shown again',

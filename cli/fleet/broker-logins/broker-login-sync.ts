@@ -6,9 +6,9 @@ import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
 import type { BrokerLoginMetrics } from './logins-metrics.ts';
-import { writeLogins } from './write-logins.ts';
+import { writeBrokerLoginFiles } from './write-logins.ts';
 
-export interface LoginsTarget {
+export interface BrokerLoginsTarget {
   readonly databaseUrl: string;
   /** Directory from which Mosquitto reads the password and ACL files. */
   readonly folder: string;
@@ -23,12 +23,16 @@ interface RefreshedLogins {
 }
 
 /** Regenerates the broker's password and ACL files from the registry. */
-export async function refreshLogins({ databaseUrl, folder, ingestHash }: LoginsTarget): Promise<RefreshedLogins> {
+export async function refreshBrokerLogins({
+  databaseUrl,
+  folder,
+  ingestHash,
+}: BrokerLoginsTarget): Promise<RefreshedLogins> {
   const log = createLogger('broker-logins', 'silent');
   const database = openPostgres({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);
   try {
     const devices = await loadBrokerLogins(database);
-    return { devices: devices.length, changed: await writeLogins(folder, { ingestHash, devices }) };
+    return { devices: devices.length, changed: await writeBrokerLoginFiles(folder, { ingestHash, devices }) };
   } finally {
     await database.end();
   }
@@ -40,7 +44,7 @@ const POLL_MS = 500;
 const MAX_REFRESH_INTERVAL_MS = 10_000;
 
 interface BrokerLoginSyncOptions {
-  readonly target: LoginsTarget;
+  readonly target: BrokerLoginsTarget;
   /** Signals the broker to reload its files. Returns false if it could not be signalled; the reload is then retried. */
   readonly reload: () => boolean;
   readonly redisUrl: string;
@@ -100,7 +104,7 @@ export class BrokerLoginSync {
     const version = await this.#redis.get(redisKeys.registryVersion);
     const isDue = performance.now() - this.#refreshedAtMs >= MAX_REFRESH_INTERVAL_MS;
     if (version !== this.#version || isDue) {
-      const { devices, changed } = await refreshLogins(this.#options.target);
+      const { devices, changed } = await refreshBrokerLogins(this.#options.target);
       this.#needsReload ||= changed;
       this.#version = version;
       this.#refreshedAtMs = performance.now();

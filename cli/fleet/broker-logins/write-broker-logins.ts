@@ -3,7 +3,7 @@ import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { requireStoreUrls } from '../../stores/find-stores.ts';
-import { refreshLogins } from './broker-login-sync.ts';
+import { refreshBrokerLogins } from './broker-login-sync.ts';
 import { readPidFile, signalBrokerReload } from './signal-broker.ts';
 
 const MIN_PASSWORD_LENGTH = 16;
@@ -24,7 +24,7 @@ export async function writeBrokerLogins(folder: string, options: BrokerLoginsOpt
   // Validate the PID file first, so that a wrong path fails before anything is written.
   if (pidFile !== undefined) readPidFile(pidFile);
   const { databaseUrl } = await requireStoreUrls();
-  const { devices } = await refreshLogins({ databaseUrl, folder, ingestHash: hashForMosquitto(password) });
+  const { devices } = await refreshBrokerLogins({ databaseUrl, folder, ingestHash: hashForMosquitto(password) });
   if (pidFile !== undefined) reloadBroker(pidFile);
   const next = pidFile === undefined ? 'reload Mosquitto: kill -HUP <pid>' : 'Mosquitto is reloading';
   printConfirmation(options, { devices, told: pidFile !== undefined }, `${devices} devices can log in; ${next}`);

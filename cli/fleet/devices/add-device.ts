@@ -4,7 +4,7 @@ import { addDevice as addNew, reregisterDevice } from '../../../control/fleet/de
 import { parseInput } from '../../../control/outcome.ts';
 import { localOperator } from '../../operator.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { applyChange, ProjectionFailure } from '../../stores/with-stores.ts';
+import { applyRegistryChange, ProjectionFailure } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { readKeyOption, type KeyFileOptions } from './key-file.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
@@ -37,7 +37,7 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
   const publicKey = Buffer.from(readKeyOption(options)).toString('base64url');
   const withKey = { ...device, keys: [{ key_id: keyId, public_key: publicKey }] };
   try {
-    await applyChange(
+    await applyRegistryChange(
       async (stores) => {
         const added = await addNew(stores, localOperator(), withKey);
         const isKnown = !added.ok && added.error.code === 'device-exists';

@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { addDevice } from './add-device.ts';
-import type { describeDevice } from './describe-device.ts';
+import type { runUpdateDevice } from './run-update-device.ts';
 import type { listDevices } from './list-devices.ts';
-import type { printClocks } from './print-clocks.ts';
+import type { printClockOffsets } from './print-clock-offsets.ts';
 import type { DeviceStateOptions } from './set-device-state.ts';
 import type { OutputOptions } from '../../output/print.ts';
 
 export function addDeviceCommands(program: Command): void {
-  const devices = addGroup(program, 'devices', 'manage devices');
+  const devices = addCommandGroup(program, 'devices', 'manage devices');
   addCommand(devices, {
     usage: 'add <device>',
     description: 'register a device and print its API key, which is not shown again',
@@ -103,8 +103,8 @@ export function addDeviceCommands(program: Command): void {
     .option('--tag <tag...>', 'tags that rules can select; replaces all tags')
     .option('--no-tags', 'remove all tags')
     .option('--report-interval <duration>', 'how often it reports, such as 30s, 15m or 1d; "auto" learns it')
-    .action(async (device: string, options: Parameters<typeof describeDevice>[1]) =>
-      (await import('./describe-device.ts')).describeDevice(device, options),
+    .action(async (device: string, options: Parameters<typeof runUpdateDevice>[1]) =>
+      (await import('./run-update-device.ts')).runUpdateDevice(device, options),
     );
   addCommand(devices, {
     usage: 'correct-unit <device> <metric> <unit>',
@@ -119,8 +119,8 @@ export function addDeviceCommands(program: Command): void {
     examples: ['devices clocks --count 5'],
   })
     .option('--count <number>', 'maximum number of results', '20')
-    .action(async (options: Parameters<typeof printClocks>[0]) =>
-      (await import('./print-clocks.ts')).printClocks(options),
+    .action(async (options: Parameters<typeof printClockOffsets>[0]) =>
+      (await import('./print-clock-offsets.ts')).printClockOffsets(options),
     );
 }
 

@@ -1,4 +1,4 @@
-import type { RegistryWrite } from '../../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { listDevices, type DeviceListEntry } from '../../../control/fleet/devices/device-directory.ts';
 import * as control from '../../../control/fleet/devices/change-device.ts';
 import type { Outcome } from '../../../control/outcome.ts';
@@ -8,7 +8,7 @@ import { localOperator } from '../../operator.ts';
 import { confirm } from '../../options/confirm.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { applyChange, waitForProjection, withStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, waitForProjection, withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 const PAGE_SIZE = 10_000;
@@ -63,7 +63,7 @@ interface StateChange {
   readonly state: 'disabled' | 'enabled' | 'retired';
   readonly result: object;
   readonly note?: string;
-  readonly write: (stores: DatabaseStore, id: string) => Promise<Outcome<RegistryWrite<unknown>>>;
+  readonly write: (stores: DatabaseStore, id: string) => Promise<Outcome<RegistryWriteResult<unknown>>>;
 }
 
 export function disableDevices(ids: readonly string[], options: DeviceStateOptions): Promise<void> {
@@ -96,7 +96,7 @@ async function setDeviceState(ids: readonly string[], options: DeviceStateOption
   const { state, result, note = '', write } = change;
   const [device] = ids;
   if (device !== undefined && ids.length === 1) {
-    await applyChange((stores) => write(stores, device));
+    await applyRegistryChange((stores) => write(stores, device));
     printConfirmation(options, { device, ...result }, `${device} is ${state}${note}`);
     return;
   }

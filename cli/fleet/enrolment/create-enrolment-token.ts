@@ -5,7 +5,7 @@ import { parsePosition, type PositionOptions } from '../devices/position-option.
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
-import { applyChange } from '../../stores/with-stores.ts';
+import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface EnrolmentTokenOptions extends PositionOptions, OutputOptions {
@@ -27,7 +27,7 @@ export async function printEnrolmentToken(options: EnrolmentTokenOptions): Promi
     ...parsePosition(options),
   };
   const request = unwrapOutcome(parseInput(newEnrolmentTokenSchema, input), { device: '', ttl_s: '--ttl' });
-  await applyChange(
+  await applyRegistryChange(
     (stores) => issueEnrolmentToken(stores, localOperator(), request),
     (created) => printResult(options, created, [created.token]),
   );

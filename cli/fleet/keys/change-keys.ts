@@ -1,13 +1,13 @@
 import { rmSync } from 'node:fs';
 import * as control from '../../../control/fleet/credentials/change-keys.ts';
-import type { RegistryWrite } from '../../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { readKeyOption, type KeyFileOptions } from '../devices/key-file.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { applyChange, ProjectionFailure } from '../../stores/with-stores.ts';
+import { applyRegistryChange, ProjectionFailure } from '../../stores/with-stores.ts';
 
 interface NewKeyOptions extends KeyFileOptions, OutputOptions {
   readonly keyId: string;
@@ -34,7 +34,7 @@ export async function rotateKey(
 }
 
 export async function revokeKey(deviceId: string, keyId: string, options: OutputOptions): Promise<void> {
-  await applyChange((stores) => control.revokeKey(stores, localOperator(), deviceId, keyId));
+  await applyRegistryChange((stores) => control.revokeKey(stores, localOperator(), deviceId, keyId));
   printConfirmation(
     options,
     { device: deviceId, key_id: keyId, revoked: true },
@@ -48,11 +48,11 @@ async function withNewKey<T>(
   write: (
     stores: DatabaseStore,
     key: { readonly key_id: string; readonly public_key: string },
-  ) => Promise<Outcome<RegistryWrite<T>>>,
+  ) => Promise<Outcome<RegistryWriteResult<T>>>,
 ): Promise<void> {
   const key = { key_id: options.keyId, public_key: Buffer.from(readKeyOption(options)).toString('base64url') };
   try {
-    await applyChange((stores) => write(stores, key));
+    await applyRegistryChange((stores) => write(stores, key));
   } catch (error) {
     if (options.newKey !== undefined && !(error instanceof ProjectionFailure)) rmSync(options.newKey, { force: true });
     throw error;

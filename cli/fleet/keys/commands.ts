@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { addKey, rotateKey } from './change-keys.ts';
 
 export function addKeyCommands(program: Command): void {
-  const keys = addGroup(program, 'keys', 'manage device signing keys (P-256)');
+  const keys = addCommandGroup(program, 'keys', 'manage device signing keys (P-256)');
   const withNewKey = (command: Command): Command =>
     command
       .requiredOption('--key-id <id>', 'id of the new key')

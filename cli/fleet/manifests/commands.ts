@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 
 export function addFleetCommands(program: Command): void {
-  const fleet = addGroup(program, 'fleet', 'register devices in bulk');
+  const fleet = addCommandGroup(program, 'fleet', 'register devices in bulk');
   addCommand(fleet, {
     usage: 'import <manifest>',
     description: 'register the devices in a JSON manifest (all or nothing); "firmware-sim manifest" writes one',

@@ -7,7 +7,7 @@ import { localOperator } from '../../operator.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { openProgressBar } from '../../output/progress.ts';
-import { applyChange } from '../../stores/with-stores.ts';
+import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { printFleetWarnings } from '../devices/warn-about-fleet.ts';
 
@@ -26,7 +26,7 @@ export async function registerFleet(file: string, options: OutputOptions): Promi
     devices.push(unwrapOutcome(createRegistration(device)));
     await progress.advance();
   }
-  const registered = await applyChange((stores) => registerDevices(stores, localOperator(), devices));
+  const registered = await applyRegistryChange((stores) => registerDevices(stores, localOperator(), devices));
   progress[Symbol.dispose]();
   const { added, placed } = registered;
   const changed = registered.changed.map(({ device }) => device);

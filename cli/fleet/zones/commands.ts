@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { importZones } from './zones.ts';
 
 export function addZoneCommands(program: Command): void {
-  const zones = addGroup(program, 'zones', 'named areas for rules, subscribers and devices');
+  const zones = addCommandGroup(program, 'zones', 'named areas for rules, subscribers and devices');
   addCommand(zones, {
     usage: 'import <file>',
     description: 'add or replace the zones in a GeoJSON file (all or nothing)',

@@ -6,7 +6,7 @@ import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions, printResult } from '../../output/print.ts';
-import { waitForProjection, withStores, applyChange } from '../../stores/with-stores.ts';
+import { waitForProjection, withStores, applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome } from '../../unwrap-outcome.ts';
 import { deleteZone as remove } from '../../../control/fleet/zones/delete-zone.ts';
 import { listZones as list } from '../../../control/fleet/zones/visible-zones.ts';
@@ -36,7 +36,7 @@ export async function importZones(file: string, options: ImportOptions): Promise
 const MAX_NAMED = 10;
 
 export async function deleteZone(id: string, options: OutputOptions): Promise<void> {
-  const { zone } = await applyChange((stores) => remove(stores, localOperator(), id));
+  const { zone } = await applyRegistryChange((stores) => remove(stores, localOperator(), id));
   printConfirmation(options, { zone, deleted: true }, `the zone ${zone} is deleted`);
 }
 

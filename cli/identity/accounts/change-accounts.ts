@@ -55,7 +55,7 @@ export async function addAccount(handle: string, options: AccountOptions): Promi
   });
 }
 
-export async function setAccount(handle: string, options: AccountOptions): Promise<void> {
+export async function runUpdateAccount(handle: string, options: AccountOptions): Promise<void> {
   const change = unwrapOutcome(parseInput(accountChangeSchema, readAccountFields(options)), OPTION_NAMES);
   if (Object.keys(change).length === 0)
     throw new UsageFailure('nothing to change: pass an option such as --role operator');

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { collect, addCommand, addGroup } from '../../command.ts';
+import { collectRepeatedOption, addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { AccountOptions } from './change-accounts.ts';
 
@@ -8,12 +8,12 @@ function addAccountOptions(command: Command): Command {
     .option('--name <text>', 'display name')
     .option('--email <address>', 'email address, for notifications and sign-in')
     .option('--role <role>', 'viewer, operator or admin')
-    .option('--zone <id>', 'grant access to a zone; repeatable', collect)
+    .option('--zone <id>', 'grant access to a zone; repeatable', collectRepeatedOption)
     .option('--everywhere', 'grant access to all zones');
 }
 
 export function addAccountCommands(program: Command): void {
-  const accounts = addGroup(program, 'accounts', 'manage user accounts');
+  const accounts = addCommandGroup(program, 'accounts', 'manage user accounts');
   addCommand(accounts, {
     usage: 'list',
     description: 'list accounts with their roles and zones',
@@ -42,7 +42,7 @@ export function addAccountCommands(program: Command): void {
       'reset two-factor authentication for a user who has lost the authenticator and recovery codes',
     )
     .action(async (handle: string, options: AccountOptions) =>
-      (await import('./change-accounts.ts')).setAccount(handle, options),
+      (await import('./change-accounts.ts')).runUpdateAccount(handle, options),
     );
   for (const [name, disabled] of [
     ['disable', true],

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { collect, addCommand, addGroup } from '../../command.ts';
+import { collectRepeatedOption, addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { addApiToken } from './api-tokens.ts';
 
 export function addApiTokenCommands(program: Command): void {
-  const tokens = addGroup(program, 'machine-tokens', 'manage API tokens');
+  const tokens = addCommandGroup(program, 'machine-tokens', 'manage API tokens');
   addCommand(tokens, {
     usage: 'list',
     description: 'list API tokens with their scopes and last use',
@@ -17,7 +17,11 @@ export function addApiTokenCommands(program: Command): void {
   })
     .requiredOption('--account <handle>', 'owning account, whose permissions the token cannot exceed')
     .option('--scope <scope>', 'read, operate or administer', 'read')
-    .option('--zone <id>', 'limit the token to a zone; repeatable (default: the zones of the account)', collect)
+    .option(
+      '--zone <id>',
+      'limit the token to a zone; repeatable (default: the zones of the account)',
+      collectRepeatedOption,
+    )
     .option('--ttl <duration>', 'how long it is valid, such as 90d (default: until you revoke it)')
     .action(async (name: string, options: Parameters<typeof addApiToken>[1]) =>
       (await import('./api-tokens.ts')).addApiToken(name, options),

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { collect, addCommand, addGroup } from '../../command.ts';
+import { collectRepeatedOption, addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { addInvitation } from './change-invitations.ts';
 
 export function addInvitationCommands(program: Command): void {
-  const invitations = addGroup(program, 'invitations', 'manage invitation links');
+  const invitations = addCommandGroup(program, 'invitations', 'manage invitation links');
   addCommand(invitations, {
     usage: 'list',
     description: 'list unused invitations',
@@ -16,7 +16,7 @@ export function addInvitationCommands(program: Command): void {
     examples: ['invitations add --role operator --zone oaxaca'],
   })
     .option('--role <role>', 'viewer, operator or admin', 'viewer')
-    .option('--zone <id>', 'grant access to a zone; repeatable', collect)
+    .option('--zone <id>', 'grant access to a zone; repeatable', collectRepeatedOption)
     .option('--everywhere', 'grant access to all zones')
     .action(async (options: Parameters<typeof addInvitation>[0]) =>
       (await import('./change-invitations.ts')).addInvitation(options),

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
-import { addTokenOptions, type TokenOptions } from './token-options.ts';
+import { addTokenOptions, type AlertTokenOptions } from './alert-token-options.ts';
 
 export function addTokenCommands(program: Command): void {
   addTokenOptions(
@@ -9,5 +9,5 @@ export function addTokenCommands(program: Command): void {
       description: 'print an alert subscriber token; the first call also generates the signing key',
       examples: ['token --ttl 1h --account app', 'token --zone north --zone coast'],
     }),
-  ).action(async (options: TokenOptions) => (await import('./sign-token.ts')).mintToken(options));
+  ).action(async (options: AlertTokenOptions) => (await import('./sign-token.ts')).printAlertToken(options));
 }

@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { SignJWT } from 'jose';
 import type { RunFile } from '../../../platform/config/run-file.ts';
 import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
-import { terminal } from '../../terminal.ts';
-import type { TokenOptions } from './token-options.ts';
+import { currentCommandIo } from '../../terminal.ts';
+import type { AlertTokenOptions } from './alert-token-options.ts';
 
 const LOCAL_TOKEN_TTL_S = 3600;
 
@@ -40,7 +40,7 @@ export function createLocalTokenSource(
 }
 
 /** Signs an alert subscriber token and prints only the token on stdout. */
-export async function mintToken(options: TokenOptions): Promise<void> {
+export async function printAlertToken(options: AlertTokenOptions): Promise<void> {
   const { ttl, account, audience, issuer, zone, dir, newKey, json } = options;
   const keys = await openSigningKeys(resolve(dir), newKey);
   const { keyId, jwksPath } = keys;
@@ -50,11 +50,11 @@ export async function mintToken(options: TokenOptions): Promise<void> {
   const expiresAt = new Date((nowS + ttl) * 1000).toISOString();
   if (json) {
     const minted = { token, account, audience, zones, key_id: keyId, expires_at: expiresAt, jwks_path: jwksPath };
-    terminal().stdout.write(`${JSON.stringify(minted)}\n`);
+    currentCommandIo().stdout.write(`${JSON.stringify(minted)}\n`);
     return;
   }
-  terminal().stderr.write(
+  currentCommandIo().stderr.write(
     `for ${account}${zones ? `, limited to ${zones.join(', ')}` : ''}, until ${expiresAt}; the broadcaster needs TELLTALE_BROADCASTER_JWKS_PATH=${jwksPath}\n`,
   );
-  terminal().stdout.write(`${token}\n`);
+  currentCommandIo().stdout.write(`${token}\n`);
 }

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { printAuditEntries } from './audit-log.ts';
 
 export function addAuditCommands(program: Command): void {
-  const audit = addGroup(program, 'audit', 'inspect the audit log');
+  const audit = addCommandGroup(program, 'audit', 'inspect the audit log');
   addCommand(audit, {
     usage: 'list',
     description: 'list changes, newest first',

@@ -8,7 +8,7 @@ import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDuration } from '../../options/duration.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { applyChange, waitForProjection, withConfiguredStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, waitForProjection, withConfiguredStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface BlockOptions extends OutputOptions {
@@ -28,7 +28,7 @@ export async function blockNetwork(text: string, options: BlockOptions): Promise
     throw new UsageFailure(`${parsed.error.detail}: add --force to block it anyway`, { code: parsed.error.code });
   }
   const block = unwrapOutcome(parsed, OPTION_NAMES);
-  const blocked = await applyChange((stores) => control.blockNetwork(stores, localOperator(), block));
+  const blocked = await applyRegistryChange((stores) => control.blockNetwork(stores, localOperator(), block));
   const period = duration === undefined ? '' : ` for ${duration}`;
   printConfirmation(options, blocked, `${blocked.network} is blocked${period}`);
 }
@@ -43,7 +43,7 @@ export async function unblockNetwork(text: string, options: OutputOptions): Prom
   });
 }
 
-export async function printBlocked(options: OutputOptions): Promise<void> {
+export async function printIngestBlocks(options: OutputOptions): Promise<void> {
   const blocks = unwrapOutcome(await withConfiguredStores((stores) => listIngestBlocks(stores, localOperator())));
   printResult(options, blocks, formatLines(blocks.networks, blocks.sources));
 }

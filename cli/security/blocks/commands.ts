@@ -26,5 +26,5 @@ export function addBlockCommands(program: Command): void {
     usage: 'blocked',
     description: 'list manual blocks, and automatic blocks after repeated failures',
     examples: ['blocked --json'],
-  }).action(async (options: OutputOptions) => (await import('./block-network.ts')).printBlocked(options));
+  }).action(async (options: OutputOptions) => (await import('./block-network.ts')).printIngestBlocks(options));
 }

@@ -8,7 +8,7 @@ import {
   loadChunkUsage,
 } from '../../../control/system/chunks/chunk-statistics.ts';
 import { expandStoredChunks } from '../../../control/system/chunks/expand-chunks.ts';
-import { countOlderWorkers, listOlderProcesses } from '../../../control/system/chunks/older-processes.ts';
+import { countOutdatedWorkers, listOutdatedProcesses } from '../../../control/system/chunks/older-processes.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader } from '../../../platform/redis/stream-backlog.ts';
@@ -44,7 +44,7 @@ export async function showChunkStatus(options: OutputOptions): Promise<void> {
 export async function enableChunks(options: OutputOptions & { readonly assumeUpgraded: boolean }): Promise<void> {
   await withDatabaseAndRedis(async (database, redis) => {
     const older = options.assumeUpgraded ? [] : await describeOlderProcesses(redis);
-    if (older.length === 0 && (await countOlderWorkers(redis)) > 0) older.push('worker, by its last heartbeat');
+    if (older.length === 0 && (await countOutdatedWorkers(redis)) > 0) older.push('worker, by its last heartbeat');
     if (older.length > 0) {
       throw new CommandFailure(
         `processes of an older release are running, and cannot read chunks: ${older.join(', ')}. Upgrade or stop them, then try again`,
@@ -94,7 +94,7 @@ async function withDatabaseAndRedis(use: (database: Pool, redis: Redis) => Promi
 
 async function describeOlderProcesses(redis: Redis): Promise<string[]> {
   try {
-    return (await listOlderProcesses(redis)).map(({ service, host }) => `${service} at ${host}`);
+    return (await listOutdatedProcesses(redis)).map(({ service, host }) => `${service} at ${host}`);
   } catch (error) {
     if (!(error instanceof Error) || error.name !== 'ReplyError') throw error;
     throw new CommandFailure(

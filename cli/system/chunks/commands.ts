@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 
 export function addChunkCommands(program: Command): void {
-  const chunks = addGroup(
+  const chunks = addCommandGroup(
     program,
     'chunks',
     'compact storage for waveforms: one row per message instead of per sample',

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { discardDeadLetters, listDeadLetters, replayDeadLetters } from './actions.ts';
 
 export function addDeadLetterCommands(program: Command): void {
-  const dlq = addGroup(program, 'dlq', 'dead letters: accepted messages that could not be stored');
+  const dlq = addCommandGroup(program, 'dlq', 'dead letters: accepted messages that could not be stored');
   addCommand(dlq, {
     usage: 'list',
     description: 'list dead letters by shard, oldest first',

@@ -12,12 +12,12 @@ import { confirm } from '../../options/confirm.ts';
 import { printConfirmation, type OutputOptions, printNotice, printResult } from '../../output/print.ts';
 import { readNewRules } from '../../rules-file.ts';
 import { requireRedisUrl } from '../../stores/find-stores.ts';
-import { applyChange, withRedis, withStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, withRedis, withStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 export async function runInstallDemo(manifestPath: string, rulesPath: string, options: OutputOptions): Promise<void> {
   const manifest = { devices: parseManifest(readTextFile(manifestPath)), rules: readNewRules(rulesPath) };
-  await applyChange((stores) => installDemo(stores, localOperator(), manifest));
+  await applyRegistryChange((stores) => installDemo(stores, localOperator(), manifest));
   printConfirmation(options, { devices: manifest.devices.map(({ id }) => id) }, 'The demo is installed.');
 }
 

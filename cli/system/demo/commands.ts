@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { RemoveDemoOptions } from './change-demo.ts';
 
 export function addDemoCommands(program: Command): void {
-  const demo = addGroup(program, 'demo', 'install or remove the simulated demo fleet');
+  const demo = addCommandGroup(program, 'demo', 'install or remove the simulated demo fleet');
   addCommand(demo, {
     usage: 'remove',
     description:

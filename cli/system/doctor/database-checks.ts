@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import type { Pool } from 'pg';
 import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
-import { RULES_WITH_EXTENSIONS } from '../../../control/alerting/rules/rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
 import { adviseOnEarthquakeRule } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
@@ -9,26 +9,26 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
-import { explainCertificate, explainFailure, errorMessageOf } from '../../explain-failure.ts';
+import { explainCertificateError, explainFailure, errorMessageOf } from '../../explain-failure.ts';
 import { checkChunks, checkStorage } from './storage-check.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { checkChannels } from './health-check.ts';
 import { checkClockOffset } from './clock-check.ts';
-import { isProblem, ok, problem, warning, type Finding } from './finding.ts';
+import { isProblem, okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 const MIN_POSTGRES_VERSION = 15;
 const MIGRATE = 'run "telltale migrate" with this DATABASE_URL';
 
-export interface DatabaseCheck {
-  readonly findings: readonly Finding[];
+export interface DatabaseCheckResult {
+  readonly findings: readonly DoctorFinding[];
   /** Reads the registry version. Undefined if the schema has not been created. */
   readonly readVersion: (() => Promise<string | undefined>) | undefined;
   /**
    * Checks rules and zones. Undefined without the schema or PostGIS.
    * @param redisUrl undefined if Redis is unreachable
    */
-  readonly checkRules: ((redisUrl: string | undefined) => Promise<readonly Finding[]>) | undefined;
+  readonly checkRules: ((redisUrl: string | undefined) => Promise<readonly DoctorFinding[]>) | undefined;
   /** The connection pool, if all migrations of this version are applied. */
   readonly usable: Pool | undefined;
   readonly close: () => Promise<void>;
@@ -37,10 +37,10 @@ export interface DatabaseCheck {
 export async function checkDatabase(
   url: string | undefined,
   readingsDays: Promise<number | undefined>,
-): Promise<DatabaseCheck> {
+): Promise<DatabaseCheckResult> {
   if (url === undefined) {
     const found = 'no database is configured: no platform is running here, and DATABASE_URL is not set';
-    return unreachable(problem('database', found, 'start one with "npm start", or set DATABASE_URL'));
+    return unreachable(problemFinding('database', found, 'start one with "npm start", or set DATABASE_URL'));
   }
   const database = openPostgres({ url, name: 'telltale-doctor', maxConnections: 1 }, createLogger('doctor', 'silent'));
   const close = (): Promise<void> => endPostgres(database);
@@ -51,8 +51,8 @@ export async function checkDatabase(
     const { number = 0, version = '' } = rows[0] ?? {};
     const reachable =
       number >= MIN_POSTGRES_VERSION
-        ? ok('database', `PostgreSQL is reachable: ${version}`)
-        : problem(
+        ? okFinding('database', `PostgreSQL is reachable: ${version}`)
+        : problemFinding(
             'database',
             `PostgreSQL ${version} is too old`,
             `upgrade to PostgreSQL ${MIN_POSTGRES_VERSION} or newer`,
@@ -83,7 +83,7 @@ export async function checkDatabase(
   }
 }
 
-function unreachable(finding: Finding): DatabaseCheck {
+function unreachable(finding: DoctorFinding): DatabaseCheckResult {
   return {
     findings: [finding],
     readVersion: undefined,
@@ -93,29 +93,33 @@ function unreachable(finding: Finding): DatabaseCheck {
   };
 }
 
-function explainConnectionFailure(url: string, error: unknown): Finding {
+function explainConnectionFailure(url: string, error: unknown): DoctorFinding {
   const { host, pathname } = new URL(url);
   const where = `${host}${pathname}`;
   if (error instanceof Error && 'severity' in error) {
-    return problem(
+    return problemFinding(
       'database',
       `PostgreSQL at ${where} rejected the connection: ${explainFailure(error)}`,
       'correct DATABASE_URL, or fix the error above',
     );
   }
   const reason = error instanceof Error ? errorMessageOf(error) : String(error);
-  const certificate = explainCertificate(error);
+  const certificate = explainCertificateError(error);
   if (certificate !== undefined) {
-    return problem('database', `the certificate of PostgreSQL at ${where} is not trusted: ${reason}`, certificate);
+    return problemFinding(
+      'database',
+      `the certificate of PostgreSQL at ${where} is not trusted: ${reason}`,
+      certificate,
+    );
   }
-  return problem(
+  return problemFinding(
     'database',
     `PostgreSQL at ${where} is unreachable: ${reason}`,
     'start it, or correct DATABASE_URL; meanwhile readings are buffered in Redis',
   );
 }
 
-async function checkClock(database: Pool): Promise<Finding> {
+async function checkClock(database: Pool): Promise<DoctorFinding> {
   const sentMs = Date.now();
   const { rows } = await database.query<{ ms: number }>(
     'SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS ms',
@@ -127,21 +131,21 @@ async function checkClock(database: Pool): Promise<Finding> {
   });
 }
 
-async function checkPostgis(database: Pool, number: number): Promise<Finding> {
+async function checkPostgis(database: Pool, number: number): Promise<DoctorFinding> {
   const { rows } = await database.query<{ available: string | null; installed: string | null }>(
     `SELECT (SELECT default_version FROM pg_available_extensions WHERE name = 'postgis') AS available,
             (SELECT extversion FROM pg_extension WHERE extname = 'postgis') AS installed`,
   );
   const { available = null, installed = null } = rows[0] ?? {};
-  if (installed !== null) return ok('postgis', `PostGIS ${installed}`);
+  if (installed !== null) return okFinding('postgis', `PostGIS ${installed}`);
   if (available !== null) {
-    return problem(
+    return problemFinding(
       'postgis',
       'PostGIS is not enabled in this database',
       'run "CREATE EXTENSION postgis" in it as a superuser, then "telltale migrate"',
     );
   }
-  return problem(
+  return problemFinding(
     'postgis',
     'PostGIS is not installed on the database server',
     `install it there, such as with "apt-get install postgresql-${number}-postgis-3"`,
@@ -150,7 +154,7 @@ async function checkPostgis(database: Pool, number: number): Promise<Finding> {
 
 async function checkMigrations(
   database: Pool,
-): Promise<{ readonly findings: readonly Finding[]; readonly isMigrated: boolean }> {
+): Promise<{ readonly findings: readonly DoctorFinding[]; readonly isMigrated: boolean }> {
   const expected = readdirSync(migrationsDirectory())
     .filter((file) => file.endsWith('.sql'))
     .map((file) => file.slice(0, -'.sql'.length))
@@ -159,18 +163,23 @@ async function checkMigrations(
     `SELECT to_regclass('schema_migrations') IS NOT NULL AS there`,
   );
   if (rows[0]?.there !== true) {
-    return { findings: [problem('migrations', 'the database has no Telltale tables', MIGRATE)], isMigrated: false };
+    return {
+      findings: [problemFinding('migrations', 'the database has no Telltale tables', MIGRATE)],
+      isMigrated: false,
+    };
   }
   const applied = await database.query<{ name: string }>('SELECT name FROM schema_migrations');
   const names = new Set(applied.rows.map(({ name }) => name));
   const missing = expected.filter((name) => !names.has(name));
   const unknown = [...names].filter((name) => !expected.includes(name));
   const findings = [
-    ...(missing.length === 0 ? [] : [problem('migrations', `migrations are missing: ${missing.join(', ')}`, MIGRATE)]),
+    ...(missing.length === 0
+      ? []
+      : [problemFinding('migrations', `migrations are missing: ${missing.join(', ')}`, MIGRATE)]),
     ...(unknown.length === 0
       ? []
       : [
-          warning(
+          warningFinding(
             'migrations',
             `the database is from a newer version: ${unknown.join(', ')}`,
             'run the newest version that has run on it',
@@ -178,7 +187,8 @@ async function checkMigrations(
         ]),
   ];
   return {
-    findings: findings.length > 0 ? findings : [ok('migrations', `all ${expected.length} migrations are applied`)],
+    findings:
+      findings.length > 0 ? findings : [okFinding('migrations', `all ${expected.length} migrations are applied`)],
     isMigrated: true,
   };
 }
@@ -189,15 +199,15 @@ async function readVersion(database: Pool): Promise<string | undefined> {
 }
 
 /** Warns about enabled rules that cannot fire or are likely to be misconfigured. */
-async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly Finding[]> {
+async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly DoctorFinding[]> {
   const { rows } = await database.query<{ id: string; definition: object }>(
     `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
-     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
+     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
   );
   const rules: Rule[] = [];
-  const findings: Finding[] = [];
+  const findings: DoctorFinding[] = [];
   const warn = (id: string, found: string): void => {
-    findings.push(warning('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
+    findings.push(warningFinding('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
   };
   for (const { id, definition } of rows) {
     const parsed = ruleSchema.safeParse(definition);
@@ -214,16 +224,16 @@ async function checkRules(database: Pool, redisUrl: string | undefined): Promise
     if (rule.kind !== 'quorum') continue;
     for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {
       const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
-      findings.push(warning('rules', `rule ${rule.id}: ${found}`, fix));
+      findings.push(warningFinding('rules', `rule ${rule.id}: ${found}`, fix));
     }
   }
   return findings.length > 0
     ? findings
-    : [ok('rules', `${countWithVerb(rules.length, 'rule')} enabled, with no configuration warnings`)];
+    : [okFinding('rules', `${countWithVerb(rules.length, 'rule')} enabled, with no configuration warnings`)];
 }
 
 /** Finds zones that an earlier release stored unsplit across the antimeridian, which swaps their inside and outside. */
-async function checkZones(database: Pool): Promise<readonly Finding[]> {
+async function checkZones(database: Pool): Promise<readonly DoctorFinding[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT id FROM zones
      WHERE ST_XMax(area) - ST_XMin(area) > 180 AND EXISTS (
@@ -232,7 +242,7 @@ async function checkZones(database: Pool): Promise<readonly Finding[]> {
      ORDER BY id`,
   );
   return rows.map(({ id }) =>
-    warning(
+    warningFinding(
       'zones',
       `zone ${id} goes around the world the long way: if it is meant to lie across 180°, its inside and outside are swapped`,
       'import its file again; zones are now split at the antimeridian',

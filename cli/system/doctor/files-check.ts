@@ -7,7 +7,7 @@ import { validateTlsFiles } from '../../../platform/http/tls-files.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { requireCompleteTls, tlsFilesFromSettings } from '../../../services/ingest/config.ts';
-import { problem, warning, type Finding } from './finding.ts';
+import { problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 /** Settings ending in `_PATH` name a file. `_FILE` variants are already read when settings are loaded. */
 const PATH_SUFFIX = /_PATH$/;
@@ -20,9 +20,9 @@ const GEOIP = 'TELLTALE_API_GEOIP_PATH';
 const TLS = /^TELLTALE_INGEST_TLS_/;
 const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
-export function checkFiles(environment: Environment): readonly Finding[] {
+export function checkFiles(environment: Environment): readonly DoctorFinding[] {
   const { values } = readSettingValues(PATH_SETTINGS, environment);
-  const unreadable = new Map<string, Finding>();
+  const unreadable = new Map<string, DoctorFinding>();
   for (const [setting, path] of Object.entries(values)) {
     const finding = checkReadable(setting, path);
     if (finding !== undefined) unreadable.set(setting, finding);
@@ -38,7 +38,7 @@ export function checkFiles(environment: Environment): readonly Finding[] {
   ];
 }
 
-function checkReadable(setting: string, path: string): Finding | undefined {
+function checkReadable(setting: string, path: string): DoctorFinding | undefined {
   try {
     readFileSync(path);
     return undefined;
@@ -46,9 +46,13 @@ function checkReadable(setting: string, path: string): Finding | undefined {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     const make = setting === JWKS ? `; ${JWKS_FIX}` : '';
     if (code === 'ENOENT') {
-      return problem('settings', `${setting}: there is no file ${path}`, `create it, or correct ${setting}${make}`);
+      return problemFinding(
+        'settings',
+        `${setting}: there is no file ${path}`,
+        `create it, or correct ${setting}${make}`,
+      );
     }
-    return problem(
+    return problemFinding(
       'settings',
       `${setting}: ${path} cannot be read (${explainUnreadable(error)})`,
       `make it readable by the service user, or correct ${setting}`,
@@ -56,30 +60,30 @@ function checkReadable(setting: string, path: string): Finding | undefined {
   }
 }
 
-function checkJwks(path: string): readonly Finding[] {
+function checkJwks(path: string): readonly DoctorFinding[] {
   try {
     readJwksFile(path);
     return [];
   } catch (error) {
     const found = `${JWKS}: ${path} is not a JWKS of P-256 keys with a kid each (${messageOf(error)})`;
-    return [problem('settings', found, `correct ${JWKS} or the file; ${JWKS_FIX}`)];
+    return [problemFinding('settings', found, `correct ${JWKS} or the file; ${JWKS_FIX}`)];
   }
 }
 
-function checkGeoIp(path: string): readonly Finding[] {
+function checkGeoIp(path: string): readonly DoctorFinding[] {
   const parsed = parseGeoIpDatabase(readFileSync(path));
-  if (!parsed.ok) return [problem('settings', `${GEOIP}: ${path} ${parsed.error}`, GEOIP_FIX)];
+  if (!parsed.ok) return [problemFinding('settings', `${GEOIP}: ${path} ${parsed.error}`, GEOIP_FIX)];
   const gap = parsed.value.warning;
-  return gap === undefined ? [] : [warning('settings', `${GEOIP}: ${path} ${gap}`, GEOIP_FIX)];
+  return gap === undefined ? [] : [warningFinding('settings', `${GEOIP}: ${path} ${gap}`, GEOIP_FIX)];
 }
 
-function checkTls(values: Readonly<Record<string, string>>): readonly Finding[] {
+function checkTls(values: Readonly<Record<string, string>>): readonly DoctorFinding[] {
   try {
     const files = requireCompleteTls(tlsFilesFromSettings(values));
     const unusable = files && validateTlsFiles(files);
     if (unusable === undefined) return [];
     return [
-      problem(
+      problemFinding(
         'settings',
         `${CERT} and related settings: the TLS files cannot be used: ${unusable}`,
         'provide a certificate and its key as PEM files; ingest cannot start until then',
@@ -87,7 +91,9 @@ function checkTls(values: Readonly<Record<string, string>>): readonly Finding[] 
     ];
   } catch (error) {
     if (!(error instanceof StartupError)) throw error;
-    return [problem('settings', `ingest: ${CERT} and TELLTALE_INGEST_TLS_KEY_PATH must both be set`, error.message)];
+    return [
+      problemFinding('settings', `ingest: ${CERT} and TELLTALE_INGEST_TLS_KEY_PATH must both be set`, error.message),
+    ];
   }
 }
 

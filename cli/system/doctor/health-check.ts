@@ -7,14 +7,21 @@ import type { Finding as HealthFinding, FindingCode } from '../../../core/health
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { countWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
-import { ok, problem, warning, type CheckName, type Finding, isProblem } from './finding.ts';
+import {
+  okFinding,
+  problemFinding,
+  warningFinding,
+  type DoctorCheckName,
+  type DoctorFinding,
+  isProblem,
+} from './doctor-finding.ts';
 
 /** Grace period for lease handover, which takes up to 2 s, or 4 s if the previous owner died. */
 const HAND_OVER_MS = 5000;
 const MAX_FINDINGS = 100;
 
 /** Maps finding codes to the check names of earlier releases. These findings are printed without a title. */
-const CHECK_OF: Partial<Record<FindingCode, CheckName>> = {
+const CHECK_OF: Partial<Record<FindingCode, DoctorCheckName>> = {
   'no-worker': 'leases',
   'shards-unowned': 'leases',
   'stream-unowned': 'leases',
@@ -34,10 +41,10 @@ export async function checkHealth(
   database: Pool | undefined,
   redisUrl: string,
   handOverMs = HAND_OVER_MS,
-): Promise<readonly Finding[]> {
+): Promise<readonly DoctorFinding[]> {
   return await withRedis(redisUrl, async (redis) => {
     const monitor = new HealthMonitor({ database, redis });
-    const runCheck = async (): Promise<readonly Finding[]> =>
+    const runCheck = async (): Promise<readonly DoctorFinding[]> =>
       toFindings(await monitor.invalidate().report(), database !== undefined);
     return await retryCheck(
       handOverMs,
@@ -47,7 +54,7 @@ export async function checkHealth(
   });
 }
 
-function toFindings(report: HealthReport, hasDatabase: boolean): readonly Finding[] {
+function toFindings(report: HealthReport, hasDatabase: boolean): readonly DoctorFinding[] {
   // The database check has already reported why the database is unusable.
   const all = report.findings.filter(({ code }) => hasDatabase || code !== 'database-down');
   const found = all.slice(0, MAX_FINDINGS).map(toFinding);
@@ -55,11 +62,11 @@ function toFindings(report: HealthReport, hasDatabase: boolean): readonly Findin
   return [
     ...describeHealthy(report, hasDatabase).filter(({ check }) => !all.some((finding) => checkOf(finding) === check)),
     ...found,
-    ...(more > 0 ? [warning('health', `${more} more findings are not listed`, 'fix these first')] : []),
+    ...(more > 0 ? [warningFinding('health', `${more} more findings are not listed`, 'fix these first')] : []),
   ];
 }
 
-function checkOf({ code, subject }: HealthFinding): CheckName {
+function checkOf({ code, subject }: HealthFinding): DoctorCheckName {
   return (
     CHECK_OF[code] ??
     (subject?.type === 'route' ? 'routes' : subject?.type === 'zone' || code === 'zone-offline' ? 'devices' : 'health')
@@ -68,16 +75,16 @@ function checkOf({ code, subject }: HealthFinding): CheckName {
 
 const PREFIXES = { problem: '', warning: '', setup: 'setup step: ', unknown: 'unknown: ' } as const;
 
-function toFinding(finding: HealthFinding): Finding {
+function toFinding(finding: HealthFinding): DoctorFinding {
   const { title, cause, fix } = describeFinding(finding);
   const found = finding.code in CHECK_OF ? cause : `${PREFIXES[finding.level]}${title}: ${cause}`;
-  return (finding.level === 'problem' ? problem : warning)(checkOf(finding), found, fix);
+  return (finding.level === 'problem' ? problemFinding : warningFinding)(checkOf(finding), found, fix);
 }
 
 function describeHealthy(
   { snapshot: { pipeline, routing }, rules }: HealthReport,
   hasDatabase: boolean,
-): readonly Finding[] {
+): readonly DoctorFinding[] {
   if (pipeline === undefined) return [];
   const { workers, storing } = pipeline;
   const actual = rules.filter(({ rule }) => rule.status === 'Actual');
@@ -87,12 +94,21 @@ function describeHealthy(
   const channels = routing?.channels.size ?? 0;
   const waiting = `${countWithVerb(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
   return [
-    ok('leases', `${countWithVerb(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
-    ok('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
-    ...(hasDatabase ? [ok('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)] : []),
-    ...(channels > 0 ? [ok('channels', `${countWithVerb(channels, 'channel')} enabled, and none is failing`)] : []),
+    okFinding('leases', `${countWithVerb(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
+    okFinding('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
+    ...(hasDatabase
+      ? [okFinding('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)]
+      : []),
+    ...(channels > 0
+      ? [okFinding('channels', `${countWithVerb(channels, 'channel')} enabled, and none is failing`)]
+      : []),
     ...(isWorking && actual.length > 0
-      ? [ok('health', `every rule for real alerts (${actual.length}) can fire, and its alerts would be delivered`)]
+      ? [
+          okFinding(
+            'health',
+            `every rule for real alerts (${actual.length}) can fire, and its alerts would be delivered`,
+          ),
+        ]
       : []),
   ];
 }
@@ -101,12 +117,12 @@ function describeHealthy(
  * Warns about shared channels whose destination no global admin has confirmed. Delivery failures are covered by
  * `checkHealth`.
  */
-export async function checkChannels(database: Pool): Promise<readonly Finding[]> {
+export async function checkChannels(database: Pool): Promise<readonly DoctorFinding[]> {
   const { rows } = await database.query<{ id: string }>(
     'SELECT id FROM channels WHERE needs_review AND NOT disabled ORDER BY id',
   );
   return rows.map(({ id }) =>
-    warning(
+    warningFinding(
       'channels',
       `a zone admin set the destination of the shared channel ${id}: it delivers alerts, but no sign-in links`,
       `check its destination and replace its credentials, then confirm it with {"zones": null} in "telltale channels set ${id} <file>"`,
@@ -122,9 +138,9 @@ const RETRY_INTERVAL_MS = 250;
  */
 export async function retryCheck(
   timeoutMs: number,
-  check: () => Promise<readonly Finding[]>,
-  isTransient: (finding: Finding) => boolean = isProblem,
-): Promise<readonly Finding[]> {
+  check: () => Promise<readonly DoctorFinding[]>,
+  isTransient: (finding: DoctorFinding) => boolean = isProblem,
+): Promise<readonly DoctorFinding[]> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     const findings = await check();

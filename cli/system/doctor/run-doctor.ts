@@ -8,10 +8,10 @@ import { readRules } from '../../../platform/redis/read-projection.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { resolveStoreUrls, type StoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
-import { commandEnvironment, terminal } from '../../terminal.ts';
+import { commandEnvironment, currentCommandIo } from '../../terminal.ts';
 import { loadEffectiveRetention } from '../retention/find-retention.ts';
 import { checkDatabase } from './database-checks.ts';
-import { isProblem, ok, problem, type Finding, warning } from './finding.ts';
+import { isProblem, okFinding, problemFinding, type DoctorFinding, warningFinding } from './doctor-finding.ts';
 import { checkHealth, retryCheck } from './health-check.ts';
 import { checkRedis } from './redis-checks.ts';
 import { checkSettings } from './settings-check.ts';
@@ -23,13 +23,13 @@ const SET_KEYS = 'set TELLTALE_BROADCASTER_JWKS_PATH';
  * Reports what anonymous clients can access, according to the running services, whose settings may differ from this
  * shell's.
  */
-async function checkExposure(redisUrl: string | undefined): Promise<readonly Finding[]> {
+async function checkExposure(redisUrl: string | undefined): Promise<readonly DoctorFinding[]> {
   if (redisUrl === undefined) return [];
   const read = await withRedis(redisUrl, (redis) => Promise.all([readExposures(redis), readRules(redis)])).catch(
     () => undefined,
   );
   if (read === undefined)
-    return [warning('exposure', 'cannot read what the services expose', 'check Redis and its ACL')];
+    return [warningFinding('exposure', 'cannot read what the services expose', 'check Redis and its ACL')];
   const [exposures, rules] = read;
   const ids = [...rules.values()]
     .filter(isEarthquakeRule)
@@ -39,57 +39,57 @@ async function checkExposure(redisUrl: string | undefined): Promise<readonly Fin
   const findings = exposures.map((exposure) => describe(exposure, earthquakes));
   if (!exposures.some(({ service }) => service === 'broadcaster')) {
     findings.push(
-      ok('exposure', 'public access to alerts is unknown: no broadcaster is running, or only an older version'),
+      okFinding('exposure', 'public access to alerts is unknown: no broadcaster is running, or only an older version'),
     );
   }
   // Replicas of a service report identical findings; deduplicate them.
   return [...new Map(findings.map((finding) => [finding.found, finding])).values()];
 }
 
-function describe(exposure: Exposure, earthquakes: string): Finding {
+function describe(exposure: Exposure, earthquakes: string): DoctorFinding {
   const where = `${exposure.service} on ${exposure.host} port ${exposure.port}`;
   if (exposure.service === 'api') {
-    return ok(
+    return okFinding(
       'exposure',
       `${where}: the public page ${exposure.public_page ? `shows anyone ${earthquakes}` : 'is off'}`,
     );
   }
-  if (exposure.mode === false) return ok('exposure', `${where}: every alert needs a token`);
+  if (exposure.mode === false) return okFinding('exposure', `${where}: every alert needs a token`);
   if (exposure.mode === 'earthquakes') {
     const found = `${where}: clients without a token get only ${earthquakes}`;
     return exposure.verifies_tokens
-      ? ok('exposure', found)
-      : warning('exposure', `${found}, and so do token holders and the console's live updates`, SET_KEYS);
+      ? okFinding('exposure', found)
+      : warningFinding('exposure', `${found}, and so do token holders and the console's live updates`, SET_KEYS);
   }
   const found = `${where}: clients without a token get every alert, with device ids, exact positions and readings`;
   if (!LOOPBACK.test(exposure.host)) {
-    return warning(
+    return warningFinding(
       'exposure',
       found,
       `unless you intend that, ${SET_KEYS} and TELLTALE_BROADCASTER_PUBLIC=earthquakes`,
     );
   }
   return exposure.verifies_tokens
-    ? ok('exposure', `${found} (loopback only, unless a proxy forwards to it)`)
-    : warning('exposure', `${found}, and so do console users who are limited to zones`, SET_KEYS);
+    ? okFinding('exposure', `${found} (loopback only, unless a proxy forwards to it)`)
+    : warningFinding('exposure', `${found}, and so do console users who are limited to zones`, SET_KEYS);
 }
 
 const TIMEOUT_MS = 4000;
 
-async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly Finding[]> {
-  if (mqttUrl === undefined) return [ok('broker', 'no MQTT broker is set (MQTT_URL): devices send over HTTP')];
+async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly DoctorFinding[]> {
+  if (mqttUrl === undefined) return [okFinding('broker', 'no MQTT broker is set (MQTT_URL): devices send over HTTP')];
   const { host } = new URL(mqttUrl);
   const result = await probeBroker(mqttUrl, TIMEOUT_MS);
   switch (result.is) {
     case 'connected':
-      return [ok('broker', `the broker at ${host} accepts the login`)];
+      return [okFinding('broker', `the broker at ${host} accepts the login`)];
     case 'refused':
       // For the local platform only the broker's address is known, not ingest's credentials, so a rejected login is
       // expected.
       if (running !== undefined && running.mqtt_url === mqttUrl)
-        return [ok('broker', `the broker at ${host} is reachable`)];
+        return [okFinding('broker', `the broker at ${host} is reachable`)];
       return [
-        problem(
+        problemFinding(
           'broker',
           `the broker at ${host} rejected the credentials in MQTT_URL: ${result.why}`,
           'correct user and password in MQTT_URL, or regenerate the logins with "telltale broker-logins"',
@@ -97,7 +97,7 @@ async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly Fi
       ];
     case 'away':
       return [
-        problem(
+        problemFinding(
           'broker',
           `the broker at ${host} is unreachable: ${result.why}`,
           'start it, or correct MQTT_URL; HTTP ingest is not affected',
@@ -118,10 +118,10 @@ export async function runDoctor(options: OutputOptions): Promise<void> {
   const checks = [...checkSettings(commandEnvironment(), stores), ...checkBinding(), ...stored, ...broker, ...ingest];
   const isHealthy = !checks.some(isProblem);
   printResult(options, { ok: isHealthy, checks }, checks.map(formatFinding));
-  if (!isHealthy) terminal().exitCode = EXIT_FAILURE;
+  if (!isHealthy) currentCommandIo().exitCode = EXIT_FAILURE;
 }
 
-async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promise<readonly Finding[]> {
+async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promise<readonly DoctorFinding[]> {
   // Running services have already verified their shard count against Redis.
   const shards =
     running?.settings === undefined
@@ -163,18 +163,22 @@ async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promi
 }
 
 /** Checks ingest only for the local platform, since the URL of a remote one is unknown. */
-async function checkIngest({ running }: StoreUrls): Promise<readonly Finding[]> {
+async function checkIngest({ running }: StoreUrls): Promise<readonly DoctorFinding[]> {
   if (running === undefined) return [];
   const url = new URL('/v1/time', running.ingest_url);
   try {
     const { status } = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-    if (status === 200) return [ok('ingest', `ingest is reachable at ${running.ingest_url}`)];
+    if (status === 200) return [okFinding('ingest', `ingest is reachable at ${running.ingest_url}`)];
     return [
-      problem('ingest', `ingest at ${running.ingest_url} returned HTTP ${status}`, 'see its log in .telltale/logs'),
+      problemFinding(
+        'ingest',
+        `ingest at ${running.ingest_url} returned HTTP ${status}`,
+        'see its log in .telltale/logs',
+      ),
     ];
   } catch {
     return [
-      problem(
+      problemFinding(
         'ingest',
         `ingest at ${running.ingest_url} is unreachable`,
         'see .telltale/logs, or start the platform again: npm start',
@@ -183,29 +187,29 @@ async function checkIngest({ running }: StoreUrls): Promise<readonly Finding[]> 
   }
 }
 
-function formatFinding(finding: Finding): string {
+function formatFinding(finding: DoctorFinding): string {
   const fix = finding.level === 'ok' ? '' : ` -> ${finding.fix}`;
   return `${finding.level.padEnd(8)} ${finding.found}${fix}`;
 }
 
 /** Reports which HTTP and WebSocket server implementation ingest and the broadcaster use. */
-function checkBinding(): readonly Finding[] {
+function checkBinding(): readonly DoctorFinding[] {
   const fault = describeUwsFallback(loadUwsBinding());
-  if (fault !== undefined) return [ok('binding', fault)];
+  if (fault !== undefined) return [okFinding('binding', fault)];
   const limit = 'it returns HTTP 505 if a request line is split across TCP packets';
-  return [ok('binding', `uWebSockets.js is the native binding (${formatPlatform()}); ${limit}`)];
+  return [okFinding('binding', `uWebSockets.js is the native binding (${formatPlatform()}); ${limit}`)];
 }
 
 /**
  * Checks that the registry version in Redis matches the database.
  * @param projected version in Redis; null if there is none
  */
-function checkProjection(projected: string | null, version: string): Finding {
+function checkProjection(projected: string | null, version: string): DoctorFinding {
   if (projected === version)
-    return ok('projection', `the device and rule registry in Redis is up to date (version ${version})`);
+    return okFinding('projection', `the device and rule registry in Redis is up to date (version ${version})`);
   const known = projected === null ? 'no registry' : `the registry at version ${projected}`;
   const isAhead = projected !== null && BigInt(projected) > BigInt(version);
-  return problem(
+  return problemFinding(
     'projection',
     `Redis has ${known}, but the database has version ${version}`,
     isAhead

@@ -14,7 +14,7 @@ import { isProcessAlive } from '../../../platform/lifecycle/is-alive.ts';
 import { configurations } from '../../../services/configurations.ts';
 import type { StoreUrls } from '../../stores/find-stores.ts';
 import { checkFiles } from './files-check.ts';
-import { ok, problem, warning, type Finding } from './finding.ts';
+import { okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 const SETTINGS_REFERENCE = 'see docs/configuration.md';
 /** Placeholder URLs that satisfy validation. Other checks cover the real store URLs. */
@@ -24,24 +24,28 @@ const PLACEHOLDER_URLS = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgr
 const GENERATED_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 
 /** Checks the settings of the running `npm start` installation if there is one, or else this command's environment. */
-export function checkSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
+export function checkSettings(environment: Environment, stores: StoreUrls): readonly DoctorFinding[] {
   const { running } = stores;
   if (running?.settings === undefined || !isProcessAlive(running.pid)) return validateSettings(environment, stores);
   const files = checkFiles(running.settings.paths);
-  const findings = files.length === 0 ? [ok('settings', 'the running services accepted their settings')] : files;
+  const findings = files.length === 0 ? [okFinding('settings', 'the running services accepted their settings')] : files;
   const folder = dataFolderOf(environment);
   if (digestSettingsFile(folder) === running.settings.file_digest) return findings;
   const pending = validateSettings({ ...readSettingsFile(folder), TELLTALE_DEV_DIR: folder }, stores);
   return [
     ...findings,
-    warning('settings', `${settingsFileIn(folder)} has changed since the start`, 'restart "npm start" to apply it'),
+    warningFinding(
+      'settings',
+      `${settingsFileIn(folder)} has changed since the start`,
+      'restart "npm start" to apply it',
+    ),
     ...pending.filter(({ level }) => level !== 'ok'),
   ];
 }
 
-function validateSettings(environment: Environment, stores: StoreUrls): readonly Finding[] {
+function validateSettings(environment: Environment, stores: StoreUrls): readonly DoctorFinding[] {
   const complete = completeEnvironment(environment, stores);
-  const findings = new Map<string, Finding>();
+  const findings = new Map<string, DoctorFinding>();
   for (const { name, load } of configurations) {
     // The API, jobs and notifier services are optional and may run on another machine.
     if (SERVICES[name].plane === 'people' && !hasSettings(environment, SERVICES[name].settingsPrefix)) continue;
@@ -56,8 +60,8 @@ function validateSettings(environment: Environment, stores: StoreUrls): readonly
   }
   const all = [...findings.values(), ...checkFiles(complete)];
   const unread = explainIgnoredDotenv();
-  const notes = unread === undefined ? [] : [ok('settings', unread)];
-  return [...(all.length === 0 ? [ok('settings', 'every service starts with these settings')] : all), ...notes];
+  const notes = unread === undefined ? [] : [okFinding('settings', unread)];
+  return [...(all.length === 0 ? [okFinding('settings', 'every service starts with these settings')] : all), ...notes];
 }
 
 function completeEnvironment(environment: Environment, { running, databaseUrl, redisUrl }: StoreUrls): Environment {
@@ -93,22 +97,22 @@ function problemsOf(load: () => unknown): readonly string[] {
   }
 }
 
-function describe(text: string, service: string, isElsewhere: boolean): Finding {
+function describe(text: string, service: string, isElsewhere: boolean): DoctorFinding {
   const [, found, fix] = /^(no client could subscribe): (.*)$/.exec(text) ?? [];
   if (found !== undefined && fix !== undefined) {
     return isElsewhere
-      ? warning('settings', `the settings of the broadcaster are not here, and with none ${found}`, fix)
-      : problem('settings', `broadcaster: ${found}`, fix);
+      ? warningFinding('settings', `the settings of the broadcaster are not here, and with none ${found}`, fix)
+      : problemFinding('settings', `broadcaster: ${found}`, fix);
   }
   const [, unknown, hint = ''] = /^(\w+): no such setting(?:; (did you mean \w+\?))?$/.exec(text) ?? [];
   if (unknown !== undefined) {
-    return problem(
+    return problemFinding(
       'settings',
       `${unknown} is not a setting of any service`,
       `${hint} Correct its name or remove it; ${SETTINGS_REFERENCE}`.trim(),
     );
   }
-  return problem('settings', `${service}: ${text}`, `correct it; ${SETTINGS_REFERENCE}`);
+  return problemFinding('settings', `${service}: ${text}`, `correct it; ${SETTINGS_REFERENCE}`);
 }
 
 function hasSettings(environment: Environment, prefix: string): boolean {

@@ -6,7 +6,7 @@ import { loadStorageGrowth, type StorageGrowth } from '../../../control/system/r
 import { loadLocalPlatform } from '../../stores/find-stores.ts';
 import { describeSavings } from '../chunks/describe-savings.ts';
 import { formatBytes } from '../retention/format-size.ts';
-import { ok, problem, warning, type Finding } from './finding.ts';
+import { okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 const WARNING_DAYS = 30;
 const PROBLEM_DAYS = 3;
@@ -15,7 +15,7 @@ const RELIABLE_AFTER_S = 3600;
 const MIN_FREE_BYTES = 200_000_000;
 const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
 
-export async function checkStorage(database: Pool, url: string, readingsDays?: number): Promise<Finding> {
+export async function checkStorage(database: Pool, url: string, readingsDays?: number): Promise<DoctorFinding> {
   const folder = await findDataFolder(database, url);
   const disk = folder === undefined ? undefined : await statfs(folder).catch(() => undefined);
   return forecastStorage(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize, readingsDays);
@@ -26,22 +26,30 @@ export async function checkStorage(database: Pool, url: string, readingsDays?: n
  * @param freeBytes undefined if the disk is not visible from this machine
  * @param readingsDays retention period of readings, if there is one
  */
-export function forecastStorage(growth: StorageGrowth, freeBytes: number | undefined, readingsDays?: number): Finding {
+export function forecastStorage(
+  growth: StorageGrowth,
+  freeBytes: number | undefined,
+  readingsDays?: number,
+): DoctorFinding {
   const retention =
     readingsDays === undefined
       ? 'set a retention period'
       : `shorten the retention periods: readings are kept for ${readingsDays} ${readingsDays === 1 ? 'day' : 'days'}`;
   const fix = `add disk space, or ${retention} (docs/storage.md); "telltale retention" shows the size of each table`;
   const size = describeGrowth(growth);
-  if (freeBytes === undefined) return ok('storage', `${size}; its free disk space is not visible from here`);
+  if (freeBytes === undefined) return okFinding('storage', `${size}; its free disk space is not visible from here`);
   const found = `${size}; ${formatBytes(freeBytes)} free`;
-  if (freeBytes < MIN_FREE_BYTES) return problem('storage', found, fix);
+  if (freeBytes < MIN_FREE_BYTES) return problemFinding('storage', found, fix);
   const { rate } = growth;
-  if (rate === undefined || rate.isTemporary || rate.bytesPerDay <= 0) return ok('storage', found);
+  if (rate === undefined || rate.isTemporary || rate.bytesPerDay <= 0) return okFinding('storage', found);
   const days = freeBytes / rate.bytesPerDay;
   const forecast = `${found}, ${describeDays(days)} left at this rate`;
-  if (days >= WARNING_DAYS) return ok('storage', forecast);
-  return (days < PROBLEM_DAYS && rate.measuredS >= RELIABLE_AFTER_S ? problem : warning)('storage', forecast, fix);
+  if (days >= WARNING_DAYS) return okFinding('storage', forecast);
+  return (days < PROBLEM_DAYS && rate.measuredS >= RELIABLE_AFTER_S ? problemFinding : warningFinding)(
+    'storage',
+    forecast,
+    fix,
+  );
 }
 
 function describeGrowth({ bytes, rate }: StorageGrowth): string {
@@ -73,10 +81,14 @@ async function findDataFolder(database: Pool, url: string): Promise<string | und
 /** Smaller savings a day are reported, but need no action. */
 const WARNING_SAVED_BYTES = 100_000_000;
 
-export async function checkChunks(database: Pool): Promise<Finding> {
-  if (await loadChunksEnabled({ database })) return ok('chunks', 'chunks are enabled');
+export async function checkChunks(database: Pool): Promise<DoctorFinding> {
+  if (await loadChunksEnabled({ database })) return okFinding('chunks', 'chunks are enabled');
   const savings = await estimateChunkSavings({ database });
   const found = `chunks are disabled; ${describeSavings(savings)}`;
-  if (savings.rowBytes - savings.chunkBytes < WARNING_SAVED_BYTES) return ok('chunks', found);
-  return warning('chunks', found, 'run "telltale chunks enable" once every service is upgraded (docs/storage.md)');
+  if (savings.rowBytes - savings.chunkBytes < WARNING_SAVED_BYTES) return okFinding('chunks', found);
+  return warningFinding(
+    'chunks',
+    found,
+    'run "telltale chunks enable" once every service is upgraded (docs/storage.md)',
+  );
 }

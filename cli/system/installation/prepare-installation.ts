@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { PASSWORD_FILE, writeLogins } from '../../fleet/broker-logins/write-logins.ts';
+import { PASSWORD_FILE, writeBrokerLoginFiles } from '../../fleet/broker-logins/write-logins.ts';
 import { chownIfRoot, createSecrets, CONTAINER_UIDS, type ContainerName } from './secret-files.ts';
 
 const STANDALONE = 'redis';
@@ -105,7 +105,7 @@ export async function prepareInstallation(args: readonly string[]): Promise<stri
   await createPrivateFolder(logins, 'broker-logins');
   if (!existsSync(join(logins, PASSWORD_FILE))) {
     const password = await readFile(join(secrets, 'broker-logins', 'mqtt-password'), 'utf8');
-    await writeLogins(logins, { ingestHash: hashForMosquitto(password), devices: [] });
+    await writeBrokerLoginFiles(logins, { ingestHash: hashForMosquitto(password), devices: [] });
   }
   return created.length === 0 ? 'All secrets exist.' : `Created ${created.join(', ')}.`;
 }

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { addCommand, addGroup } from '../../command.ts';
+import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { dropOldPartitions } from './drop-partitions.ts';
 
 export function addRetentionCommands(program: Command): void {
-  const retention = addGroup(program, 'retention', 'how long the database keeps data');
+  const retention = addCommandGroup(program, 'retention', 'how long the database keeps data');
   addCommand(retention, {
     usage: 'show',
     description: 'list partitions with their size, and which of them are due to be dropped',

@@ -1,4 +1,4 @@
-import { listGrowingTables, type StoredTable } from '../../../control/system/retention/storage-growth.ts';
+import { listGrowingTables, type TableStorageUsage } from '../../../control/system/retention/storage-growth.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withStores } from '../../stores/with-stores.ts';
@@ -36,7 +36,7 @@ export async function showRetention(options: OutputOptions): Promise<void> {
   }
 }
 
-function describe({ table, bytes, partitions }: StoredTable, keepDays: number | null): TableOutput {
+function describe({ table, bytes, partitions }: TableStorageUsage, keepDays: number | null): TableOutput {
   const endedByMs = keepDays === null ? -Infinity : Date.now() - keepDays * DAY_MS;
   const shown = partitions.map(({ name, endMs, bytes: size, rows }) => ({
     partition: name,

@@ -15,11 +15,11 @@ import { downloadFile } from '../../components/files.ts';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { useDeliveries, medianNotifiedAt } from '../../components/use-deliveries.ts';
-import { Intensity } from '../../components/warned-places.tsx';
+import { IntensityBadge } from '../../components/warned-places.tsx';
 import { formatKm, formatPosition } from '../../format/measures.ts';
-import { formatClock, formatTimeZone } from '../../format/times.ts';
+import { formatTimeOfDay, formatTimeZone } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { alertChanges } from '../../live/live-alerts.ts';
+import { alertChangeCount } from '../../live/live-alerts.ts';
 import { toScenePlaces, triggeredStationsOf } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
@@ -104,7 +104,7 @@ function AlertTimeline({ alert, deliveries }: TimelineProps) {
         {events.map(({ atMs, text, more, isKey }, index) => {
           const before = events[index - 1]?.atMs;
           const isSameMinute = before !== undefined && Math.floor(before / MINUTE_MS) === Math.floor(atMs / MINUTE_MS);
-          const clock = formatClock(atMs, localeSettings, 'tenth');
+          const clock = formatTimeOfDay(atMs, localeSettings, 'tenth');
           return (
             <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
               <time dateTime={new Date(atMs).toISOString()}>{isSameMinute ? clock.slice(-4) : clock}</time>
@@ -130,7 +130,7 @@ export function AlertPage({ id }: { readonly id: string }) {
   const waveforms = useApi(waveformsSchema, `${path}/waveforms`, WAVEFORMS_INTERVAL_MS);
   const places = useResource('places', loadLandmarks);
   const deliveries = useDeliveries(id);
-  const changes = alertChanges.value;
+  const changes = alertChangeCount.value;
   useEffect(() => {
     if (changes > 0) details.refresh();
   }, [changes]);
@@ -218,7 +218,7 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
               <tr key={place.id}>
                 <td>{place.named ? <b>{place.name}</b> : place.name}</td>
                 <td>
-                  <Intensity value={place.intensity} />
+                  <IntensityBadge value={place.intensity} />
                 </td>
                 {wave !== null && (
                   <td class="num">

@@ -7,7 +7,7 @@ import { withErrorToast } from '../../app/toast.tsx';
 import { Form } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
-import { formatClock, formatDateTime } from '../../format/times.ts';
+import { formatTimeOfDay, formatDateTime } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
 const MAX_COMMENT_LENGTH = 2000;
@@ -25,7 +25,7 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
   const clock = (at: string): string => {
     const ms = Date.parse(at);
     return now.value - ms < DAY_MS
-      ? formatClock(ms, userLocale.value)
+      ? formatTimeOfDay(ms, userLocale.value)
       : formatDateTime(ms, userLocale.value, now.value);
   };
   const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;

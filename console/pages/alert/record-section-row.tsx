@@ -1,7 +1,7 @@
 import { formatKm } from '../../format/measures.ts';
 import { minMaxPath, peakAmplitude } from '../../components/trace.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import type { StationRow } from './station-rows.ts';
+import type { RecordSectionRowData } from './station-rows.ts';
 
 export interface RecordSectionScale {
   /** Maps seconds after the origin time to pixels. */
@@ -16,7 +16,7 @@ export interface RecordSectionScale {
 }
 
 interface SectionRowProps {
-  readonly row: StationRow;
+  readonly row: RecordSectionRowData;
   readonly reason: string;
   readonly middle: number;
   readonly scale: RecordSectionScale;
@@ -106,7 +106,11 @@ function truncate(name: string, maxWidth: number): string {
 const MIN_FULL_SCALE = 0.01;
 
 /** Each trace is normalised to its own peak: it shows the waveform's shape, not its amplitude. */
-function traceOf({ whole, unit }: StationRow, middle: number, { x, beganMs, endS }: RecordSectionScale): string {
+function traceOf(
+  { whole, unit }: RecordSectionRowData,
+  middle: number,
+  { x, beganMs, endS }: RecordSectionScale,
+): string {
   if (whole === null) return '';
   const strongest = Math.max(peakAmplitude(whole.min, whole.max), unit === 'm/s2' ? MIN_FULL_SCALE : 0) || 1;
   const fromS = (Date.parse(whole.from) - beganMs) / 1000;

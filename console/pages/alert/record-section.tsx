@@ -5,7 +5,7 @@ import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Plot } from '../../components/plot.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { buildStationRows, type StationRow } from './station-rows.ts';
+import { buildStationRows, type RecordSectionRowData } from './station-rows.ts';
 import { RecordSectionRow, type RecordSectionScale } from './record-section-row.tsx';
 
 interface SectionProps {
@@ -108,7 +108,7 @@ const BEFORE_S = 5;
 const MIN_WINDOW_S = 30;
 const MAX_WINDOW_S = 300;
 
-function endOf(rows: readonly StationRow[], raisedS: number): number {
+function endOf(rows: readonly RecordSectionRowData[], raisedS: number): number {
   const last = Math.max(
     raisedS + 10,
     ...rows.map(({ shakingS, endS }) => Math.min(endS ?? Infinity, (shakingS ?? 0) + 20)),

@@ -2,7 +2,7 @@ import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../.
 import { sWaveArrivalMs, pointToPosition } from '../../components/arrivals.ts';
 
 /** One device's row in the record section. Times are seconds after the origin time. */
-export interface StationRow {
+export interface RecordSectionRowData {
   readonly witness: StationEvidence;
   readonly whole: Waveform['whole'];
   readonly unit: string | null;
@@ -17,7 +17,10 @@ const MAX_ROWS = 40;
  * Builds the record section's rows, nearest first. Triggered stations are always included; devices in hidden zones have
  * nothing to plot.
  */
-export function buildStationRows(alert: AlertDetails, waveforms: Waveforms | undefined): readonly StationRow[] {
+export function buildStationRows(
+  alert: AlertDetails,
+  waveforms: Waveforms | undefined,
+): readonly RecordSectionRowData[] {
   const { wave, witnesses, device, began_at: beganAt } = alert;
   const beganMs = Date.parse(wave?.at ?? beganAt);
   const stored = new Map(waveforms?.items.map((item) => [item.device, item]));

@@ -1,7 +1,7 @@
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatKm, formatAmplitude, unitSymbol } from '../../format/measures.ts';
-import { formatClock } from '../../format/times.ts';
+import { formatTimeOfDay } from '../../format/times.ts';
 import { triggeredStationsOf } from '../../map/alert-scene.ts';
 import { Plot } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
@@ -80,7 +80,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
   const fromMs = Date.parse(near.from);
   const triggerMs = witness.vote === null ? fromMs : Date.parse(witness.vote.at);
   const endMs = fromMs + lengthS(near) * 1000;
-  const clock = formatClock(triggerMs, localeSettings, 'tenth');
+  const clock = formatTimeOfDay(triggerMs, localeSettings, 'tenth');
   const bottom = TOP + (traces.length - 1) * LANE + 22;
   const second = (ms: number): string => `${ms < 0 ? '−' : '+'}${Math.round(Math.abs(ms) / 1000)} s`;
   return (

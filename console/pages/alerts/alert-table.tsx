@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
-import { formatClock, formatDay, formatTimeZone, roundDuration } from '../../format/times.ts';
+import { formatTimeOfDay, formatDay, formatTimeZone, roundDuration } from '../../format/times.ts';
 import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
@@ -48,7 +48,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
   return (
     <tr>
       <td>
-        {formatDay(raisedMs, localeSettings, now.value)}, {formatClock(raisedMs, localeSettings, 'minute')}
+        {formatDay(raisedMs, localeSettings, now.value)}, {formatTimeOfDay(raisedMs, localeSettings, 'minute')}
       </td>
       <td>
         {isActual ? (

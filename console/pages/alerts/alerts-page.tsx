@@ -2,9 +2,9 @@ import { useEffect } from 'preact/hooks';
 import { alertDaysSchema, alertsSchema, type Alert, type AlertDays } from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { callApi, withQuery } from '../../api/api.ts';
-import { nowMs } from '../../api/clock.ts';
+import { serverNowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
-import { useResource, type Resource } from '../../api/use-resource.ts';
+import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { needsAcknowledgement, AlertBanner } from '../../components/alert-banner.tsx';
@@ -23,7 +23,7 @@ import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../forma
 import { formatLongDay } from '../../format/times.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { alertChanges, alertStreamStatus } from '../../live/live-alerts.ts';
+import { alertChangeCount, alertStreamStatus } from '../../live/live-alerts.ts';
 import { AlertCalendar } from './alert-calendar.tsx';
 import { AlertTable } from './alert-table.tsx';
 import './alerts.css';
@@ -43,7 +43,7 @@ export function AlertsPage() {
   const severity = severitySchema.safeParse(param('severity')).data;
   const isPractice = param('status') === 'practice';
   const pages = Number(param('pages') ?? 1);
-  const [today, day] = [toLocalDate(nowMs(), timeZone), dateIn('day')];
+  const [today, day] = [toLocalDate(serverNowMs(), timeZone), dateIn('day')];
   const last = dateIn('until') ?? today;
   const days = datesEndingAt(last, DAYS);
   const startOf = (date: string): string => new Date(localMidnightMs(Date.parse(date), timeZone)).toISOString();
@@ -68,7 +68,7 @@ export function AlertsPage() {
     async (signal) => (await callApi(alertsSchema, activePath, { signal })).items,
     REFRESH_INTERVAL_MS,
   );
-  const changes = alertChanges.value;
+  const changes = alertChangeCount.value;
   useEffect(() => {
     if (changes === 0) return;
     for (const each of [past, counted, active]) each.refresh();
@@ -190,7 +190,7 @@ function countsOf(counted: AlertDays | undefined, day: string | undefined) {
   return { all, of };
 }
 
-function replaceAlert(active: Resource<readonly Alert[]>, changed: Alert): void {
+function replaceAlert(active: AsyncResource<readonly Alert[]>, changed: Alert): void {
   active.mutate((activeAlerts) => activeAlerts.map((alert) => (alert.id === changed.id ? changed : alert)));
 }
 

@@ -3,7 +3,7 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 // These mirror `traits` of the channel types in services/notifier/channels, which the API does not expose.
 
 /** Whether the channel sends to a fixed destination instead of the accounts that a route names. */
-export const hasOwnRecipients = ({ kind, settings }: Channel): boolean =>
+export const hasFixedRecipients = ({ kind, settings }: Channel): boolean =>
   kind === 'email' ? (settings.recipients ?? 0) > 0 : kind !== 'push';
 
 /** Whether the receiver is a program that tracks alert state. Such channels get no reminders or summaries. */

@@ -2,8 +2,8 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { Audience, Route } from '../../../contracts/operations/routes.ts';
 import { ROLES } from '../../../core/roles.ts';
 import type { Texts } from '../../i18n/en.ts';
-import { hasOwnRecipients, isMachineChannel } from './channel-traits.ts';
-import type { RouteChoices } from './route-choices.ts';
+import { hasFixedRecipients, isMachineChannel } from './channel-traits.ts';
+import type { RouteEditorChoices } from './route-editor-choices.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 
@@ -15,10 +15,10 @@ const isEmpty = ({ people, roles }: Audience): boolean => people.length + roles.
 /** Describes any stored route in words, including values that can be set only through the API. */
 export class RouteDescription {
   readonly #route: Route;
-  readonly #choices: RouteChoices;
+  readonly #choices: RouteEditorChoices;
   readonly #t: Texts;
 
-  constructor(route: Route, choices: RouteChoices, t: Texts) {
+  constructor(route: Route, choices: RouteEditorChoices, t: Texts) {
     this.#route = route;
     this.#choices = choices;
     this.#t = t;
@@ -57,7 +57,7 @@ export class RouteDescription {
   /** A route to a role also notifies more privileged roles, so only the least privileged one is shown. */
   audience(to: Audience, channels = this.#route.channels): string {
     const { and, routes: t } = this.#t;
-    if (isEmpty(to)) return this.#find(channels).some(hasOwnRecipients) ? t.channelRecipients : t.nobody;
+    if (isEmpty(to)) return this.#find(channels).some(hasFixedRecipients) ? t.channelRecipients : t.nobody;
     const role = ROLES.find((each) => to.roles.includes(each));
     const names = to.people.map(
       (handle) => this.#choices.people.find((each) => each.handle === handle)?.name || handle,
@@ -68,7 +68,7 @@ export class RouteDescription {
   /** False if every channel has a fixed destination, so that the audience has no effect. */
   usesAudience(ids = this.#route.channels): boolean {
     const channels = this.#find(ids);
-    return channels.length < ids.length || !channels.every(hasOwnRecipients);
+    return channels.length < ids.length || !channels.every(hasFixedRecipients);
   }
 
   channels(ids = this.#route.channels): string {
@@ -108,8 +108,8 @@ export class RouteDescription {
     const channels = this.#find(this.#route.channels);
     const names = (some: readonly Channel[]): string => and(some.map(({ name }) => name));
     const machines = channels.filter(isMachineChannel);
-    const fixed = channels.filter(hasOwnRecipients);
-    const personal = channels.filter((channel) => !hasOwnRecipients(channel));
+    const fixed = channels.filter(hasFixedRecipients);
+    const personal = channels.filter((channel) => !hasFixedRecipients(channel));
     const reachesPeople = machines.length < this.#route.channels.length;
     const notes: string[] = [];
     if (summaryAt !== undefined) {

@@ -1,24 +1,30 @@
 import type { Route } from '../../../contracts/operations/routes.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
-import type { RouteChoices } from './route-choices.ts';
+import type { RouteEditorChoices } from './route-editor-choices.ts';
 import { RouteDescription } from './describe-route.ts';
-import { OTHER, EARTHQUAKES_ONLY, toRouteSentence, ESCALATION_DELAYS_MIN, type RoutePart } from './route-sentence.ts';
+import {
+  OTHER,
+  EARTHQUAKES_ONLY,
+  toRouteFormValues,
+  ESCALATION_DELAYS_MIN,
+  type RouteFormField,
+} from './route-form-values.ts';
 
 interface Props {
   readonly route: Route;
   readonly saved: Route;
-  readonly choices: RouteChoices;
+  readonly choices: RouteEditorChoices;
   readonly disabled: boolean;
-  readonly change: (part: RoutePart, value: string) => void;
+  readonly change: (part: RouteFormField, value: string) => void;
 }
 
 /** Renders a route as a sentence with an inline `<select>` for each editable part. */
 export function RouteSentenceEditor({ route, saved, choices, disabled, change }: Props) {
   const t = texts.value;
-  const [sentence, before] = [toRouteSentence(route), toRouteSentence(saved)];
+  const [sentence, before] = [toRouteFormValues(route), toRouteFormValues(saved)];
   const description = new RouteDescription(route, choices, t);
   const [step] = route.escalation;
-  const slot = (part: RoutePart) => (
+  const slot = (part: RouteFormField) => (
     <Slot
       part={part}
       disabled={disabled}
@@ -64,7 +70,7 @@ export function RouteSentenceEditor({ route, saved, choices, disabled, change }:
 type Options = readonly (readonly [value: string, text: string])[];
 
 interface SlotProps {
-  readonly part: RoutePart;
+  readonly part: RouteFormField;
   readonly value: string;
   readonly isNew: boolean;
   readonly options: Options;
@@ -103,19 +109,25 @@ function Slot({ part, value, isNew, options, disabled, change }: SlotProps) {
 
 /** The standard options, plus the current value if it is not among them. */
 function optionsOf(
-  part: RoutePart,
+  part: RouteFormField,
   route: Route,
   description: RouteDescription,
-  choices: RouteChoices,
+  choices: RouteEditorChoices,
   t: Texts,
 ): Options {
   const standard = standardOptions(part, route, description, choices, t);
-  const value = toRouteSentence(route)[part];
+  const value = toRouteFormValues(route)[part];
   if (standard.some(([option]) => option === value)) return standard;
   return [...standard, [value, currentLabel(part, value, route, description, t)]];
 }
 
-function currentLabel(part: RoutePart, value: string, route: Route, description: RouteDescription, t: Texts): string {
+function currentLabel(
+  part: RouteFormField,
+  value: string,
+  route: Route,
+  description: RouteDescription,
+  t: Texts,
+): string {
   const [step] = route.escalation;
   switch (part) {
     case 'severity':
@@ -141,10 +153,10 @@ const waitLabel = (seconds: number, description: RouteDescription, { routes }: T
   routes.escalate(routes.after(description.duration(seconds)));
 
 function standardOptions(
-  part: RoutePart,
+  part: RouteFormField,
   route: Route,
   description: RouteDescription,
-  { channels, zones, people }: RouteChoices,
+  { channels, zones, people }: RouteEditorChoices,
   t: Texts,
 ): Options {
   const { routes } = t;

@@ -13,14 +13,14 @@ import { capitalise, health } from '../../live/health.ts';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { language, userLocale, texts } from '../../i18n/texts.ts';
-import type { RouteChoices } from './route-choices.ts';
-import { withRoutePart, toRouteSentence } from './route-sentence.ts';
+import type { RouteEditorChoices } from './route-editor-choices.ts';
+import { withRouteField, toRouteFormValues } from './route-form-values.ts';
 import { RouteSentenceEditor } from './route-sentence-editor.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 
 interface RoutesProps {
   readonly routes: readonly ListedRoute[];
-  readonly choices: RouteChoices;
+  readonly choices: RouteEditorChoices;
   readonly reload: () => void;
 }
 
@@ -50,12 +50,12 @@ export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
 }
 
 interface DraftProps {
-  readonly choices: RouteChoices;
+  readonly choices: RouteEditorChoices;
   readonly reload: () => void;
   readonly close: () => void;
 }
 
-function defaultRoute({ channels }: RouteChoices): Route {
+function defaultRoute({ channels }: RouteEditorChoices): Route {
   const channel = channels.find(({ zones }) => zones === null) ?? channels[0];
   return routeSchema.parse({
     time_zone: userLocale.value.timeZone,
@@ -90,7 +90,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
           saved={initial}
           disabled={false}
           choices={choices}
-          change={(part, value) => setRoute(withRoutePart(route, part, value, userLocale.value.timeZone))}
+          change={(part, value) => setRoute(withRouteField(route, part, value, userLocale.value.timeZone))}
         />
       </p>
       <RouteIntensity route={route} disabled={false} change={setRoute} />
@@ -110,7 +110,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
 
 interface RowProps {
   readonly route: ListedRoute;
-  readonly choices: RouteChoices;
+  readonly choices: RouteEditorChoices;
   readonly reload: () => void;
 }
 
@@ -128,7 +128,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   const mayChange = currentUser.value?.role === 'admin' && !isShared;
   const [route, setRoute] = useState<Route>(saved);
   const isChanged =
-    JSON.stringify(toRouteSentence(route)) !== JSON.stringify(toRouteSentence(saved)) ||
+    JSON.stringify(toRouteFormValues(route)) !== JSON.stringify(toRouteFormValues(saved)) ||
     route.all_clear !== saved.all_clear;
   const path = `/v1/routes/${encodeURIComponent(id)}`;
   const save = async (): Promise<void> => {
@@ -168,7 +168,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
           saved={saved}
           disabled={!mayChange}
           choices={choices}
-          change={(part, value) => setRoute(withRoutePart(route, part, value, userLocale.value.timeZone))}
+          change={(part, value) => setRoute(withRouteField(route, part, value, userLocale.value.timeZone))}
         />
       </p>
       <p class="deliveries">

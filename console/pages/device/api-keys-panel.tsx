@@ -7,7 +7,7 @@ import { Panel } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { newestKeyFirst, KeyRow } from './key-row.tsx';
+import { newestKeyFirst, DeviceKeyRow } from './device-key-row.tsx';
 import type { KeyPanelProps } from './signing-keys-panel.tsx';
 
 const HOUR_S = 3600;
@@ -63,7 +63,7 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
       )}
       <ul>
         {[...device.api_keys].sort(newestKeyFirst).map((key) => (
-          <KeyRow
+          <DeviceKeyRow
             key={key.id}
             item={key}
             validLabel={t.apiKeyValid}

@@ -2,7 +2,7 @@ import { deviceClockSchema, type Clock } from '../../../contracts/api/devices.ts
 import { useApi } from '../../api/use-api.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatClock, roundDuration } from '../../format/times.ts';
+import { formatTimeOfDay, roundDuration } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
@@ -54,7 +54,7 @@ function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonl
   const y = (ms: number): number => MIDDLE - (ms / fullScale) * HALF;
   const line = toleranceMs ?? fullScale / 1.2;
   const ends = [samples[0]?.at, samples.at(-1)?.at].map((at) =>
-    !at ? '' : formatClock(Date.parse(at), userLocale.value, 'minute'),
+    !at ? '' : formatTimeOfDay(Date.parse(at), userLocale.value, 'minute'),
   );
   const range = [Math.min(...ahead), Math.max(...ahead)].map((ms) => formatDuration(Math.abs(ms), t, locale));
   return (

@@ -5,7 +5,7 @@ import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
-import { useResource, type Resource } from '../../api/use-resource.ts';
+import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
@@ -14,7 +14,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { TextField, SelectField } from '../../components/form.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
-import { formatMetrics, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
+import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { formatDay, roundDuration } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { ApiKeysPanel } from './api-keys-panel.tsx';
@@ -33,7 +33,7 @@ const TAGS = '\\s*([A-Za-z0-9][A-Za-z0-9_.\\-]*\\s*)*';
 
 interface EditDialogProps {
   readonly current: DeviceResponse;
-  readonly loaded: Resource<DeviceResponse>;
+  readonly loaded: AsyncResource<DeviceResponse>;
   readonly onClose: () => void;
 }
 
@@ -123,7 +123,7 @@ export function DevicePage({ id }: { readonly id: string }) {
 
 interface ActionsProps {
   readonly current: DeviceResponse;
-  readonly loaded: Resource<DeviceResponse>;
+  readonly loaded: AsyncResource<DeviceResponse>;
 }
 
 function Actions({ current, loaded }: ActionsProps) {
@@ -192,7 +192,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const { locale } = userLocale.value;
   const { position, metrics, rules, zones, tags, availability } = device;
   const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
-  const names = formatMetrics(metrics.map(({ name }) => name));
+  const names = formatMetricNames(metrics.map(({ name }) => name));
   const facts: readonly (readonly [string, ComponentChildren])[] = [
     [t.zone, zones.map(({ name }) => name).join(', ')],
     [t.location, position === null ? '' : placeOf(position, locale)],

@@ -6,7 +6,7 @@ type Series = Readings['series'][number];
  * One metric's horizontal band in the readings plot. Metrics with the same unit share a value range, each centred on
  * its own midpoint.
  */
-export interface MetricLane {
+export interface MetricSubplot {
   readonly metric: string;
   readonly unit: string | null;
   readonly low: number;
@@ -14,7 +14,7 @@ export interface MetricLane {
 }
 
 export interface ReadingsPlotData {
-  readonly lanes: readonly MetricLane[];
+  readonly lanes: readonly MetricSubplot[];
   /** Sample times in Unix seconds. */
   readonly times: readonly number[];
   /**
@@ -33,7 +33,7 @@ export function toReadingsPlotData({ from, series }: Readings): ReadingsPlotData
   const measured = series.map((each) => ({ ...each, ...extentOf(each) })).filter(({ low }) => Number.isFinite(low));
   const heights = new Map<string | null, number>();
   for (const { unit, low, high } of measured) heights.set(unit, Math.max(heights.get(unit) ?? 0, high - low));
-  const lanes = measured.map(({ metric, unit, low, high }): MetricLane => {
+  const lanes = measured.map(({ metric, unit, low, high }): MetricSubplot => {
     const height = heights.get(unit) ?? 0;
     const half = height === 0 ? Math.abs(high) || 1 : height / 2;
     const middle = (low + high) / 2;
@@ -48,7 +48,7 @@ export function toReadingsPlotData({ from, series }: Readings): ReadingsPlotData
   };
 }
 
-const NO_LANE: MetricLane = { metric: '', unit: null, low: 0, high: 1 };
+const NO_LANE: MetricSubplot = { metric: '', unit: null, low: 0, high: 1 };
 
 function extentOf({ min, max }: Series): { readonly low: number; readonly high: number } {
   let low = Infinity;
@@ -61,7 +61,7 @@ function extentOf({ min, max }: Series): { readonly low: number; readonly high: 
 /** Scaled values by millisecond offset: each step's minimum, followed by its maximum. */
 function pointsOf(
   { at_ms: at, min, max }: Series,
-  { low, high }: MetricLane,
+  { low, high }: MetricSubplot,
   laneIndex: number,
 ): ReadonlyMap<number, number | null> {
   const points = new Map<number, number | null>();

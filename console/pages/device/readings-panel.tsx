@@ -2,12 +2,12 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import { readingsSchema, type Device, type Readings } from '../../../contracts/api/devices.ts';
 import { callApi, withQuery } from '../../api/api.ts';
-import { nowMs } from '../../api/clock.ts';
+import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatQuantity, formatAmplitude, unitSymbol } from '../../format/measures.ts';
-import { formatClock, formatDateTime } from '../../format/times.ts';
+import { formatTimeOfDay, formatDateTime } from '../../format/times.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { EmptyState, AsyncContent } from '../../components/async-content.tsx';
@@ -37,7 +37,7 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
   const loaded = useResource(
     `${device.id} ${length} ${zoom?.join() ?? ''}`,
     async (signal) => {
-      const to = nowMs();
+      const to = serverNowMs();
       const range: Range = zoom ?? [to - RANGE_MS[length], to];
       const [readings, alerts] = await Promise.all([
         loadReadings(device.id, range, signal),
@@ -94,7 +94,9 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
 function NoReadings({ device }: { readonly device: Device }) {
   const t = texts.value.device;
   const newest = Math.max(...device.metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
-  const last = Number.isFinite(newest) ? t.lastReading(formatDateTime(newest, userLocale.value, nowMs())) : undefined;
+  const last = Number.isFinite(newest)
+    ? t.lastReading(formatDateTime(newest, userLocale.value, serverNowMs()))
+    : undefined;
   return <EmptyState title={t.noReadings} hint={last} />;
 }
 
@@ -180,7 +182,7 @@ function readOut({ from, series }: Readings, atMs: number): string {
     if (typeof low !== 'number' || typeof high !== 'number') return `${metric} –`;
     return `${metric} ${formatAmplitude(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
   });
-  return [formatClock(atMs, userLocale.value), ...values].join('   ');
+  return [formatTimeOfDay(atMs, userLocale.value), ...values].join('   ');
 }
 
 async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal): Promise<Readings> {

@@ -2,8 +2,8 @@ import UPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { resolveColour } from '../../app/theme.ts';
 import { formatAmplitude } from '../../format/measures.ts';
-import { formatClock, formatDay, type LocaleSettings } from '../../format/times.ts';
-import type { MetricLane, ReadingsPlotData } from './lanes.ts';
+import { formatTimeOfDay, formatDay, type LocaleSettings } from '../../format/times.ts';
+import type { MetricSubplot, ReadingsPlotData } from './lanes.ts';
 
 /** An annotation on the readings plot, such as an alert. */
 export interface PlotAnnotation {
@@ -64,7 +64,7 @@ export function plotReadings(host: HTMLElement, options: PlotOptions): UPlot {
             splits.map((s) =>
               isLong
                 ? formatDay(s * 1000, userLocale)
-                : formatClock(s * 1000, userLocale, stepOf(splits) < 60 ? 'second' : 'minute'),
+                : formatTimeOfDay(s * 1000, userLocale, stepOf(splits) < 60 ? 'second' : 'minute'),
             ),
         },
         { show: true, size: LEFT, values: () => [], grid: { show: false }, ticks: { show: false } },
@@ -124,7 +124,7 @@ function stepOf(splits: readonly number[]): number {
   return (splits[1] ?? 60) - (splits[0] ?? 0);
 }
 
-function drawLanes({ ctx, bbox }: UPlot, lanes: readonly MetricLane[], locale: string, font: string): void {
+function drawLanes({ ctx, bbox }: UPlot, lanes: readonly MetricSubplot[], locale: string, font: string): void {
   const ratio = devicePixelRatio;
   const height = bbox.height / Math.max(1, lanes.length);
   ctx.save();

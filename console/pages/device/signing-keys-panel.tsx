@@ -8,7 +8,7 @@ import { Field, TextField, SelectField } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
-import { newestKeyFirst, KeyRow } from './key-row.tsx';
+import { newestKeyFirst, DeviceKeyRow } from './device-key-row.tsx';
 
 interface AddKeyDialogProps {
   readonly device: Device;
@@ -87,7 +87,7 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
       ) : (
         <ul>
           {[...keys].sort(newestKeyFirst).map((key) => (
-            <KeyRow
+            <DeviceKeyRow
               key={key.id}
               item={key}
               validLabel={isOnly ? t.keyActive : t.signs}

@@ -2,7 +2,7 @@ import { deviceSchema, type ChangeDevice, type Device } from '../../../contracts
 import { callApiWithEtag } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import type { ApiResponse } from '../../api/request.ts';
-import type { Resource } from '../../api/use-resource.ts';
+import type { AsyncResource } from '../../api/use-resource.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { texts } from '../../i18n/texts.ts';
 
@@ -12,7 +12,7 @@ export type DeviceResponse = ApiResponse<Device>;
 export async function updateDevice(
   current: DeviceResponse,
   change: ChangeDevice,
-  loaded: Resource<DeviceResponse>,
+  loaded: AsyncResource<DeviceResponse>,
 ): Promise<void> {
   const t = texts.value.device;
   const { data, etag } = current;

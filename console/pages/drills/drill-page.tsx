@@ -5,14 +5,14 @@ import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { DateTime } from '../../components/badges.tsx';
 import { useDocumentTitle, Panel, Table, ListRow } from '../../components/layout.tsx';
-import { formatClock, formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
+import { formatTimeOfDay, formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { ResponseTimePlot } from './response-time-plot.tsx';
-import { ResponseTables } from './response-tables.tsx';
+import { DrillResponseTables } from './drill-response-tables.tsx';
 import { isDrillCancelled } from './drill-cancelled.ts';
 import { useDrills } from '../../components/use-drills.ts';
 import { formatCsv } from '../../format/csv.ts';
@@ -96,7 +96,7 @@ export function DrillPage({ id }: { readonly id: string }) {
             <Responses participants={drill.participants.filter(({ state }) => state === 'answered')} />
           </div>
           <div>
-            {hasStarted && <ResponseTables participants={drill.participants} />}
+            {hasStarted && <DrillResponseTables participants={drill.participants} />}
             {drill.state !== 'planned' && <NextDrillPanel />}
           </div>
         </div>
@@ -166,7 +166,7 @@ function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
       title={isPlanned ? person.name : title(person.name)}
       description={
         reachedAt !== null && channel !== null
-          ? t.deliveredAt(formatClock(Date.parse(reachedAt), userLocale.value), channel.name)
+          ? t.deliveredAt(formatTimeOfDay(Date.parse(reachedAt), userLocale.value), channel.name)
           : reason
       }
     >

@@ -2,7 +2,7 @@ import { demoQuakeSchema, type Platform } from '../../../contracts/api/platform.
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
-import { secondsLeft } from '../../components/arrivals.ts';
+import { countdownSeconds } from '../../components/arrivals.ts';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
@@ -10,7 +10,7 @@ import { hasGlobalRole } from '../../api/permissions.ts';
 /** Map overlay that marks the data as simulated and can start a demo earthquake. */
 export function DemoBanner({ demo }: { readonly demo: NonNullable<Platform['demo']> }) {
   const t = texts.value;
-  const left = demo.next_quake_at === null ? undefined : secondsLeft(Date.parse(demo.next_quake_at), now.value);
+  const left = demo.next_quake_at === null ? undefined : countdownSeconds(Date.parse(demo.next_quake_at), now.value);
   return (
     <div class="over demo">
       <span class="status status-exercise">{t.status.Exercise}</span>

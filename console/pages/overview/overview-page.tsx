@@ -5,9 +5,9 @@ import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi, withQuery } from '../../api/api.ts';
-import { minute, nowMs } from '../../api/clock.ts';
-import { loadPlatform } from '../../api/load-platform.ts';
-import { useResource, type Resource } from '../../api/use-resource.ts';
+import { currentMinute, serverNowMs } from '../../api/clock.ts';
+import { loadPlatformStatus } from '../../api/load-platform-status.ts';
+import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
 import { needsAcknowledgement } from '../../components/alert-banner.tsx';
@@ -16,11 +16,11 @@ import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { roundDuration } from '../../format/times.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import { health } from '../../live/health.ts';
-import { alertChanges, latestFrames } from '../../live/live-alerts.ts';
-import { applyAlertFrames } from '../../live/streamed-alerts.ts';
+import { alertChangeCount, latestAlertMessages } from '../../live/live-alerts.ts';
+import { applyAlertMessages } from '../../live/streamed-alerts.ts';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
 import { areMapDevicesEqual, loadMapDevices } from '../../map/load-devices.ts';
-import { AttentionList } from './attention-list.tsx';
+import { AlertsAndProblemsList } from './alerts-and-problems-list.tsx';
 import './overview.css';
 
 const RELOAD_INTERVAL_MS = 30_000;
@@ -36,12 +36,12 @@ async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
 
 /** Active alerts from the API, completed from the stream while the API fails or hangs. */
 function useActiveAlerts(devices: readonly MapDevice[] | undefined, places: readonly Place[] | undefined) {
-  const changes = alertChanges.value;
+  const changes = alertChangeCount.value;
   const [loadedChanges, setLoadedChanges] = useState(changes);
   const list = useResource(
     'alerts',
     async (signal) => {
-      const before = alertChanges.peek();
+      const before = alertChangeCount.peek();
       const loaded = await loadActive(signal);
       setLoadedChanges(before);
       return loaded;
@@ -60,7 +60,7 @@ function useActiveAlerts(devices: readonly MapDevice[] | undefined, places: read
   const alerts = useMemo(() => {
     if (!usesFrames) return listed;
     const nameOf = (id: string): string => devices?.find((device) => device.id === id)?.name ?? id;
-    const merged = applyAlertFrames(listed ?? [], latestFrames.values(), nameOf, places);
+    const merged = applyAlertMessages(listed ?? [], latestAlertMessages.values(), nameOf, places);
     return listed === undefined && merged.length === 0 ? undefined : merged;
   }, [usesFrames, listed, devices, places, changes]);
   const onAlertChange = (changed: Alert): void =>
@@ -96,10 +96,10 @@ const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number
 
 export function OverviewPage() {
   const t = texts.value.now;
-  const platform = useResource('platform', loadPlatform, 5000);
+  const platform = useResource('platform', loadPlatformStatus, 5000);
   const places = useResource('places', loadLandmarks);
   const [first, setFirst] = useState<readonly MapDevice[] | undefined>(undefined);
-  const devices: Resource<readonly MapDevice[]> = useResource(
+  const devices: AsyncResource<readonly MapDevice[]> = useResource(
     'devices',
     async (signal) => {
       const loaded = await loadMapDevices(signal, begin);
@@ -126,7 +126,7 @@ export function OverviewPage() {
   // Recomputed every minute because the notes contain relative times.
   const notes = useMemo(
     () => deviceProblemNotes(mapDevices ?? [], findings ?? [], all),
-    [mapDevices, findings, all, minute.value],
+    [mapDevices, findings, all, currentMinute.value],
   );
   return (
     <main id="main" class="now" tabIndex={-1}>
@@ -135,7 +135,7 @@ export function OverviewPage() {
         <h1 id="needs" class="sr">
           {t.title}
         </h1>
-        <AttentionList
+        <AlertsAndProblemsList
           alerts={alerts}
           platform={platform.data.value}
           devices={mapDevices}
@@ -166,7 +166,7 @@ function deviceProblemNotes(
   const notes = new Map<string, string>();
   for (const { id, state, heard_at: lastSeenAt } of devices) {
     if (state !== 'silent') continue;
-    const offlineS = lastSeenAt === null ? undefined : (nowMs() - Date.parse(lastSeenAt)) / 1000;
+    const offlineS = lastSeenAt === null ? undefined : (serverNowMs() - Date.parse(lastSeenAt)) / 1000;
     notes.set(id, offlineS === undefined ? t.devices.never : t.now.offlineFor(t.span(roundDuration(offlineS))));
   }
   for (const { details } of findings) {

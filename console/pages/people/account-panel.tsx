@@ -12,7 +12,7 @@ import { now } from '../../api/clock.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
-import type { Resource } from '../../api/use-resource.ts';
+import type { AsyncResource } from '../../api/use-resource.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -30,7 +30,7 @@ type Accounts = readonly Account[];
 
 interface AccountPanelProps {
   readonly accounts: Accounts;
-  readonly loaded: Resource<Accounts>;
+  readonly loaded: AsyncResource<Accounts>;
 }
 
 const ROLES = [...roleSchema.options].reverse();
@@ -109,7 +109,7 @@ export function formatZoneAccess(zones: Account['zones']): string {
   return zones.length === 0 ? t.noZones : zones.map(({ name }) => name).join(', ');
 }
 
-function AccountRow({ account, loaded }: { readonly account: Account; readonly loaded: Resource<Accounts> }) {
+function AccountRow({ account, loaded }: { readonly account: Account; readonly loaded: AsyncResource<Accounts> }) {
   const t = texts.value;
   const { name, handle, email, pending_email: pending, role, zones, disabled, last_seen_at: seenAt } = account;
   const isOwn = handle === currentUser.value?.handle;

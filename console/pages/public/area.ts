@@ -50,7 +50,7 @@ export function resolveArea(
 }
 
 /** The alert's warned places, preceded by the resident's own place even if that is not warned. */
-export function withOwnPlace(alert: PublicAlert, own: SubscriptionArea | undefined): readonly WarnedPlace[] {
+export function withSubscriberPlace(alert: PublicAlert, own: SubscriptionArea | undefined): readonly WarnedPlace[] {
   const places = alert.places ?? [];
   if (own === undefined) return places;
   const place = { id: own.townId ?? 'own', name: own.name, position: own.position };

@@ -14,7 +14,7 @@ import { selectLandmarks } from '../../components/landmarks.ts';
 import { useDocumentTitle, Panel, Table } from '../../components/layout.tsx';
 import { PlaceAttribution } from '../../components/place-credit.tsx';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
-import { formatClock, formatDateTime, formatTimeZone, roundDuration } from '../../format/times.ts';
+import { formatTimeOfDay, formatDateTime, formatTimeZone, roundDuration } from '../../format/times.ts';
 import { language, languages, userLocale, setLanguage, texts } from '../../i18n/texts.ts';
 import { toScenePlaces } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
@@ -23,7 +23,7 @@ import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import { formatPublicAlertTitle } from './alert-title.ts';
-import { resolveArea, type SubscriptionArea, type AreaSelection, withOwnPlace } from './area.ts';
+import { resolveArea, type SubscriptionArea, type AreaSelection, withSubscriberPlace } from './area.ts';
 import { findCancellation } from './public-status.ts';
 import { PublicStatusLine } from './status-line.tsx';
 import { SubscribeForm } from './subscribe-form.tsx';
@@ -46,13 +46,13 @@ function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
   const localeSettings = userLocale.value;
   const beganMs = Date.parse(leading.began_at);
   const summarise = (alert: PublicAlert): string =>
-    summariseEarthquake(alert, now.value, t, localeSettings.locale, own && withOwnPlace(alert, own)[0]);
+    summariseEarthquake(alert, now.value, t, localeSettings.locale, own && withSubscriberPlace(alert, own)[0]);
   return (
     <>
       <div class={`band band-${leading.severity.toLowerCase()}`}>
         <Icon name={severityIcon(leading.severity)} /> {t.severity[leading.severity]}{' '}
         <time dateTime={leading.began_at} aria-live="off">
-          {t.earthquake.beganAt} {formatClock(beganMs, localeSettings)},{' '}
+          {t.earthquake.beganAt} {formatTimeOfDay(beganMs, localeSettings)},{' '}
           {t.ago(roundDuration((now.value - beganMs) / 1000))}
         </time>
       </div>
@@ -64,7 +64,7 @@ function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
           </p>
         )}
         <p class="advice">{t.publicPage.safetyAdvice}</p>
-        <WarnedPlaces alert={leading} places={withOwnPlace(leading, own).slice(0, MAX_PLACES)} />
+        <WarnedPlaces alert={leading} places={withSubscriberPlace(leading, own).slice(0, MAX_PLACES)} />
         {others.length > 0 && <h2>{t.earthquake.alsoActive}</h2>}
         {others.slice(0, MAX_OTHERS).map((alert) => (
           <p key={alert.id}>
@@ -112,7 +112,7 @@ export function PublicPage() {
         </span>
         <div class="top-end">
           <time class="clock">
-            {formatClock(now.value, userLocale.value)} <span>{formatTimeZone(now.value, userLocale.value)}</span>
+            {formatTimeOfDay(now.value, userLocale.value)} <span>{formatTimeZone(now.value, userLocale.value)}</span>
           </time>
           {languages
             .filter(({ id }) => id !== language.value)
@@ -136,7 +136,7 @@ export function PublicPage() {
                   text={
                     cancelled === undefined
                       ? hint
-                      : t.publicPage.cancelledHint(formatClock(cancelled.atMs, userLocale.value), cancelled.reason)
+                      : t.publicPage.cancelledHint(formatTimeOfDay(cancelled.atMs, userLocale.value), cancelled.reason)
                   }
                 />
               ) : (

@@ -1,6 +1,6 @@
 import type { BacktestResult } from '../../../contracts/api/jobs.ts';
 import { formatQuantity, formatAmplitude } from '../../format/measures.ts';
-import { formatClock, formatDay } from '../../format/times.ts';
+import { formatTimeOfDay, formatDay } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { createThresholdScale, type ThresholdScale } from './threshold-scale.ts';
@@ -39,7 +39,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
   const base = TOP + values;
   const height = base + 2 * LANE + 30;
   const formatTime = (ms: number): string =>
-    toMs - fromMs > TWO_DAYS_MS ? formatDay(ms, localeSettings) : formatClock(ms, localeSettings, 'minute');
+    toMs - fromMs > TWO_DAYS_MS ? formatDay(ms, localeSettings) : formatTimeOfDay(ms, localeSettings, 'minute');
   const activeAlerts = [...result.told.filter(({ told_in_force: known }) => known), ...result.no_longer_told];
   return (
     <Plot label={t.plotLabel(result.count, result.count_in_force)} height={height} role="group">

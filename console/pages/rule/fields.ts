@@ -26,7 +26,7 @@ const LIMITS: readonly RuleField[] = [
 ];
 const UNIT: RuleField = { path: 'unit', label: 'unit', input: 'text' };
 
-export const FIELDS_BY_KIND: Readonly<Record<string, readonly RuleField[]>> = {
+export const RULE_FIELDS_BY_KIND: Readonly<Record<string, readonly RuleField[]>> = {
   threshold: [METRICS, ...LIMITS, UNIT],
   rate: [METRICS, { path: 'over_s', label: 'over', input: 'number', after: 's' }, ...LIMITS, UNIT],
   deviation: [

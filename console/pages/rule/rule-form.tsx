@@ -6,7 +6,7 @@ import { unitSymbol } from '../../format/measures.ts';
 import { texts } from '../../i18n/texts.ts';
 import { isJsonEqual, getField, withField, type RuleDraft } from './definition.ts';
 import {
-  FIELDS_BY_KIND,
+  RULE_FIELDS_BY_KIND,
   parseFieldText,
   scopeFieldsOf,
   formatFieldText,
@@ -96,7 +96,7 @@ const WITH_LEVELS = new Set(['threshold', 'rate', 'deviation']);
 export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
-  const fields = FIELDS_BY_KIND[kind] ?? [];
+  const fields = RULE_FIELDS_BY_KIND[kind] ?? [];
   const errorAt = (path: string) => errors.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
   const row = (field: RuleField) => (
     <LabelledField

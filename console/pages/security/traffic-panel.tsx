@@ -7,7 +7,7 @@ import { Icon } from '../../components/icon.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { Plot } from '../../components/plot.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatDateTime, formatClock } from '../../format/times.ts';
+import { formatDateTime, formatTimeOfDay } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { formatCountry } from './describe-anomaly.ts';
 
@@ -63,7 +63,7 @@ function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
                 )}
                 {index % TICK_INTERVAL_HOURS === 0 && (
                   <text x={x(index)} y={HEIGHT - 4}>
-                    {formatClock(Date.parse(from), localeSettings, 'minute')}
+                    {formatTimeOfDay(Date.parse(from), localeSettings, 'minute')}
                   </text>
                 )}
               </g>
@@ -131,7 +131,7 @@ function ClientRow({ visitor, reload }: { readonly visitor: ClientTraffic; reado
           <>
             <BlockedUntil block={block} />
             <small>
-              <button class="link" onClick={() => void unblock(block).then(reload)}>
+              <button class="link" onClick={() => void removeClientBlock(block).then(reload)}>
                 {t.security.unblock}
               </button>
             </small>
@@ -154,7 +154,7 @@ export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly bl
   );
 }
 
-export async function unblock({ id, address, country }: ClientBlock): Promise<void> {
+export async function removeClientBlock({ id, address, country }: ClientBlock): Promise<void> {
   try {
     await callApi(z.unknown(), `/v1/blocks/${id}`, { method: 'DELETE' });
     showToast(texts.value.security.unblocked(address ?? country ?? ''));

@@ -7,7 +7,7 @@ import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
 import { saveAcknowledgeLink, isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { hasEmailCode } from '../../app/confirm-email.ts';
 import { Logo } from '../../app/logo.tsx';
-import { twoFactorChallenge, invitationCode, startFailure } from '../../app/start.ts';
+import { twoFactorChallenge, invitationCode, startupSignInFailure } from '../../app/start.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -59,7 +59,9 @@ export function SignInPage() {
           Telltale
         </span>
         {currentUser.value === undefined ? (
-          <p role="status">{startFailure.value === 'unreachable' ? texts.value.problem.unreachable : t.opening}</p>
+          <p role="status">
+            {startupSignInFailure.value === 'unreachable' ? texts.value.problem.unreachable : t.opening}
+          </p>
         ) : (
           <Forms />
         )}
@@ -100,7 +102,7 @@ function Forms() {
   const goBack = (): void => {
     twoFactorChallenge.value = undefined;
     invitationCode.value = undefined;
-    startFailure.value = undefined;
+    startupSignInFailure.value = undefined;
     choose(undefined);
   };
   return (
@@ -130,7 +132,7 @@ async function submit(data: FormData): Promise<void> {
 
 function PasswordForm() {
   const t = texts.value.signIn;
-  const problem = startFailure.value === 'link-used' ? t.linkUsed : describeSsoError();
+  const problem = startupSignInFailure.value === 'link-used' ? t.linkUsed : describeSsoError();
   return (
     <AuthForm
       title={isAcknowledgeLink() ? t.toAcknowledge : t.title}

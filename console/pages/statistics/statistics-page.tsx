@@ -1,7 +1,7 @@
 import { statisticsSchema, type Statistics } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { callApi, withQuery } from '../../api/api.ts';
-import { nowMs } from '../../api/clock.ts';
+import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, setQuery } from '../../app/router.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
@@ -92,7 +92,7 @@ export function StatisticsPage() {
   const loaded = useResource(
     `${length} ${timeZone}`,
     (signal) => {
-      const to = nowMs();
+      const to = serverNowMs();
       const from = new Date(startOfRange(length, to, timeZone)).toISOString();
       const query = { from, to: new Date(to).toISOString(), time_zone: timeZone };
       return callApi(statisticsSchema, withQuery('/v1/statistics', query), { signal });

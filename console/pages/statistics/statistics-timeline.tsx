@@ -2,10 +2,10 @@ import type { ComponentChildren } from 'preact';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { formatClock, formatDay } from '../../format/times.ts';
+import { formatTimeOfDay, formatDay } from '../../format/times.ts';
 import { Plot } from '../../components/plot.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { AlertMarks } from './alert-marks.tsx';
+import { SeverityIconStack } from './severity-icon-stack.tsx';
 
 const LANE = 84;
 const TOP = 8;
@@ -53,7 +53,7 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
                   <g key={ms}>
                     <path class="grid" d={`M${x(index)} ${TOP}V${bottom + 2}`} />
                     <text x={x(index)} y={bottom + 20} text-anchor={index === 0 && isSmall ? 'start' : 'middle'}>
-                      {step === 'day' ? formatDay(ms, localeSettings) : formatClock(ms, localeSettings, 'minute')}
+                      {step === 'day' ? formatDay(ms, localeSettings) : formatTimeOfDay(ms, localeSettings, 'minute')}
                     </text>
                   </g>
                 ),
@@ -140,7 +140,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
         <>
           <Baseline x={x} floor={floor} count={steps.length} />
           {steps.map(({ from, alerts: counts }, index) => (
-            <AlertMarks key={from} counts={counts} x={x(index + 0.5)} floor={floor} isSmall={isSmall} />
+            <SeverityIconStack key={from} counts={counts} x={x(index + 0.5)} floor={floor} isSmall={isSmall} />
           ))}
         </>
       ),

@@ -14,7 +14,7 @@ import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -44,7 +44,7 @@ const EARTHQUAKE = { event: 'Earthquake', response_type: 'Shelter', instruction:
  * Builds the CAP message for an alert's latest transition.
  * @param rule supplies the CAP texts; undefined if the rule is no longer known
  */
-export function writeAlertCap(alert: CapAlertInput, rule: Rule | undefined, sender: CapSender): string {
+export function buildAlertCapXml(alert: CapAlertInput, rule: Rule | undefined, sender: CapSender): string {
   const { transition } = alert;
   const cap = rule?.cap;
   const earthquake = isEarthquake(transition, rule) ? EARTHQUAKE : undefined;
@@ -145,7 +145,7 @@ export async function loadAlertCap(
   };
   // The rule may not parse if another release raised the alert.
   const known = ruleSchema.safeParse(alert.rule).data;
-  return accept(writeAlertCap({ transition, earlier: transitions.slice(0, -1) }, known, sender));
+  return accept(buildAlertCapXml({ transition, earlier: transitions.slice(0, -1) }, known, sender));
 }
 
 async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<readonly StoredTransition[]> {

@@ -3,19 +3,19 @@ import type { AlertDetails, AlertTransition } from '../../../contracts/api/alert
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { loadComments } from './comments.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
-import { describeAlert } from './describe-alert.ts';
+import { toAlertResponse } from './to-alert-response.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
 import { toTimestamp, optionalTokenName } from './wire.ts';
-import { describeDelay, loadStationEvidence } from './station-evidence.ts';
+import { loadOfflineStationDelay, loadStationEvidence } from './station-evidence.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
@@ -27,7 +27,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
   if (alert.is_outside === true) {
     return accept({
-      ...describeAlert(alert, new Map(), await listNamedPlaces(database, actor)),
+      ...toAlertResponse(alert, new Map(), await listNamedPlaces(database, actor)),
       transitions: transitions.flatMap(describePublicTransition),
       ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
     });
@@ -35,11 +35,11 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
   return accept({
-    ...describeAlert(alert, visible, await listNamedPlaces(database, actor)),
+    ...toAlertResponse(alert, visible, await listNamedPlaces(database, actor)),
     transitions: transitions.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),
-    delay: await describeDelay(database, actor, alert),
+    delay: await loadOfflineStationDelay(database, actor, alert),
     ...((await spansOtherZones(database, actor, alert)) && { spans_other_zones: true as const }),
   });
 }

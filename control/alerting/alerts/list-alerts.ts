@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Alert, AlertDays, alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { openTimeZone } from '../../../core/time/local-steps.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
@@ -11,10 +11,16 @@ import type { Stores } from '../../stores.ts';
 import { findTitlePlace } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
-import { describeAlerts } from './describe-alert.ts';
-import { SELECT_ALERT, type StoredAlert, IS_ACKNOWLEDGED, alertVisibleSql, alertInZoneSql } from './stored-alert.ts';
+import { toAlertResponses } from './to-alert-response.ts';
+import {
+  SELECT_ALERT,
+  type StoredAlert,
+  IS_ACKNOWLEDGED_SQL,
+  alertVisibleSql,
+  alertInZoneSql,
+} from './stored-alert.ts';
 import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
-import { redactOutsideAlert, IS_WARNED_ONLY } from './warned-alert.ts';
+import { redactOutsideAlert, WARNS_FROM_OUTSIDE_SQL } from './warned-alert.ts';
 
 /** Filters of an alert search; omitted fields match everything. */
 type AlertSearchFilter = Omit<z.output<typeof alertsQuerySchema>, 'limit' | 'after'>;
@@ -30,8 +36,8 @@ const INVOLVES_DEVICE = `a.id IN (
  * device, which could reveal hidden data.
  */
 const MATCHES_FIELDS = `(${alertVisibleSql('$1')}
-    OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${IS_WARNED_ONLY}))
-  AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED} = $3)
+    OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${WARNS_FROM_OUTSIDE_SQL}))
+  AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
   AND ($4::text[] IS NULL OR a.status = ANY($4)) AND ($5::text[] IS NULL OR a.severity = ANY($5))
   AND ($6::text IS NULL OR ${alertInZoneSql('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
   AND ($8::text IS NULL OR (${INVOLVES_DEVICE} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))
@@ -102,7 +108,7 @@ export async function listAlerts(
     map: redactOutsideAlert,
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
-  return accept({ items: [...(await describeAlerts(database, actor, page.items))], next: page.next });
+  return accept({ items: [...(await toAlertResponses(database, actor, page.items))], next: page.next });
 }
 
 /** Enough for a chart of more than a year. */
@@ -114,7 +120,7 @@ interface DayRow {
 }
 
 /** Counts the matching alerts by severity and day in the given time zone. */
-export async function countAlertDays(
+export async function countAlertsByDay(
   stores: Stores,
   actor: Actor,
   { time_zone: timeZone, ...filter }: AlertSearchFilter & { readonly time_zone: string },

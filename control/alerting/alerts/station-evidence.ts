@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -97,7 +97,7 @@ function byVoteThenReason(a: StationEvidence, b: StationEvidence): number {
  * Returns the delay caused by offline stations. Null unless the actor can see those and all triggered stations, whose
  * trigger times it reveals.
  */
-export async function describeDelay(
+export async function loadOfflineStationDelay(
   database: Pool,
   actor: Actor,
   { delay, evidence }: StoredAlert,

@@ -4,7 +4,7 @@ import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
-import { RULE_OF_ALERT } from '../rules/rule-extensions.ts';
+import { ALERT_RULE_SQL } from '../rules/rule-extensions.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
 /** An alert row from PostgreSQL. Times are Unix milliseconds. */
@@ -66,7 +66,7 @@ export const alertVisibleSql = (parameter: string): string =>
   `(${parameter}::text[] IS NULL OR ${ZONES} && ${parameter}::text[])`;
 
 /** SQL condition: the alert `a` has an acknowledgement that has not expired. */
-export const IS_ACKNOWLEDGED = `(a.acknowledged_by IS NOT NULL
+export const IS_ACKNOWLEDGED_SQL = `(a.acknowledged_by IS NOT NULL
   AND (a.state <> 'active' OR a.acknowledged_until IS NULL OR a.acknowledged_until > now()))`;
 
 /** A quorum alert without an estimated epicentre has the position of its first triggered station. */
@@ -81,7 +81,7 @@ const ENDED_AT = `CASE WHEN a.ended_at IS NOT NULL AND coalesce(a.rule_kind, r.k
 /** Selects `StoredAlert` rows. $1 is the actor's zones; other zones are omitted. */
 export const SELECT_ALERT = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject, a.past,
-    coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${RULE_OF_ALERT} AS rule,
+    coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${ALERT_RULE_SQL} AS rule,
     ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
     NOT ${alertVisibleSql('$1')} AS is_outside,
     (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.id), '[]') FROM zones z
@@ -89,7 +89,7 @@ export const SELECT_ALERT = `
     ${unixMsSql('a.raised_at')} AS began_ms, (extract(epoch FROM a.raised_at) * 1000000)::bigint::text AS began_us,
     ${unixMsSql('coalesce(first.decided_at, a.raised_at)')} AS raised_ms,
     ${unixMsSql('a.updated_at')} AS updated_ms, ${unixMsSql(ENDED_AT)} AS ended_ms,
-    CASE WHEN ${IS_ACKNOWLEDGED} THEN a.acknowledged_by END AS acknowledged_by,
+    CASE WHEN ${IS_ACKNOWLEDGED_SQL} THEN a.acknowledged_by END AS acknowledged_by,
     ${unixMsSql('a.acknowledged_at')} AS acknowledged_ms, ${unixMsSql('a.acknowledged_until')} AS until_ms,
     ${tokenNameSql('a.acknowledged_by')} AS acknowledged_token, ${tokenNameSql('a.cause_by')} AS cause_token,
     a.cause, a.cause_by, ${unixMsSql('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,

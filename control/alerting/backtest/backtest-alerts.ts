@@ -56,7 +56,7 @@ export function summariseAlerts(
 }
 
 /** Marks each alert with whether `others` contains a matching alert. */
-export function compareAlerts(
+export function markMatchingAlerts(
   alerts: readonly Omit<BacktestAlert, 'told_in_force'>[],
   others: readonly Omit<BacktestAlert, 'told_in_force'>[],
 ): readonly BacktestAlert[] {

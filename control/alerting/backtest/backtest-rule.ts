@@ -2,20 +2,25 @@ import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../con
 import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
 import { isInScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import type { Outcome } from '../../outcome.ts';
 import { loadActiveRules } from '../rules/active-rules.ts';
 import { findVisibleRule } from '../rules/visible-rules.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadCauses } from './load-causes.ts';
+import { loadAlertCauses } from './load-alert-causes.ts';
 import { loadPeaks } from './load-peaks.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
-import { historyFilterOf, readHistory, loadBacktestFleet, type HistoryFilter } from './read-history.ts';
-import { readHistoryThrottled } from './read-history-throttled.ts';
-import { RuleRun } from './run-rules.ts';
-import { summariseAlerts, compareAlerts } from './backtest-alerts.ts';
+import {
+  historyFilterOf,
+  streamStoredPacks,
+  loadBacktestFleet,
+  type ReadingHistoryFilter,
+} from './stream-stored-packs.ts';
+import { streamStoredPacksThrottled } from './stream-stored-packs-throttled.ts';
+import { RuleDryRunner } from './dry-run-rules.ts';
+import { summariseAlerts, markMatchingAlerts } from './backtest-alerts.ts';
 
 export interface BacktestRequest {
   readonly rule: Rule;
@@ -47,7 +52,7 @@ export async function backtestRule(
   const before = activeRule === undefined ? undefined : withRelatedRules(activeRule, all);
   const { devices, areas } = await loadBacktestFleet(stores, actor);
   const runs = [changed, ...(before === undefined ? [] : [before])].map(
-    ({ rules }) => new RuleRun({ rules, devices, areas }),
+    ({ rules }) => new RuleDryRunner({ rules, devices, areas }),
   );
 
   const interest = historyFilterOf([...changed.rules, ...(before?.rules ?? [])]);
@@ -58,18 +63,18 @@ export async function backtestRule(
 
   const span = { fromUs, toUs };
   const packs = pace.isShared
-    ? readHistoryThrottled(stores, actor, span, interest, pace)
-    : readHistory(stores, actor, span, interest);
+    ? streamStoredPacksThrottled(stores, actor, span, interest, pace)
+    : streamStoredPacks(stores, actor, span, interest);
   const readings = await replay(runs, packs, { span, signal, tell });
   if (readings === undefined) return undefined;
 
   const [alerts = [], activeAlerts = []] = runs.map(({ transitions }, index) =>
     summariseAlerts(transitions, (index === 0 ? changed : (before ?? changed)).alertingRuleIds),
   );
-  const told = compareAlerts(alerts, activeAlerts);
-  const dropped = compareAlerts(activeAlerts, alerts).filter((alert) => !alert.told_in_force);
+  const told = markMatchingAlerts(alerts, activeAlerts);
+  const dropped = markMatchingAlerts(activeAlerts, alerts).filter((alert) => !alert.told_in_force);
   const alertingRuleIds = new Set([...changed.alertingRuleIds, ...(before?.alertingRuleIds ?? [])]);
-  const explain = await runThrottled(pace, async () => loadCauses(stores, actor, alertingRuleIds, span));
+  const explain = await runThrottled(pace, async () => loadAlertCauses(stores, actor, alertingRuleIds, span));
   return accept({
     kind: 'rule-backtest',
     from: isoTime(fromUs),
@@ -131,7 +136,7 @@ function devicesOf(rules: readonly Rule[], devices: readonly RunDevice[]): reado
 }
 
 interface BudgetQuery {
-  readonly interest: HistoryFilter;
+  readonly interest: ReadingHistoryFilter;
   readonly devices: readonly string[];
   readonly toUs: number;
   readonly pace: DatabaseBudget;
@@ -165,7 +170,7 @@ interface ReplayOptions {
 
 /** Feeds the packs to every run and reports progress. Returns the number of readings, or undefined if cancelled. */
 async function replay(
-  runs: readonly RuleRun[],
+  runs: readonly RuleDryRunner[],
   packs: AsyncIterable<RunPack>,
   { span: { fromUs, toUs }, signal, tell }: ReplayOptions,
 ): Promise<number | undefined> {

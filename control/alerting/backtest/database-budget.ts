@@ -9,7 +9,7 @@ export interface DatabaseBudget {
 }
 
 /** Budget on a PostgreSQL server, where each client has its own session. */
-export const SERVER_BUDGET: DatabaseBudget = { isShared: false, maxReadings: 100_000_000 };
+export const POSTGRES_SERVER_BUDGET: DatabaseBudget = { isShared: false, maxReadings: 100_000_000 };
 
 /** Budget on the embedded database, which has a single session and cannot cancel a statement. */
 export const EMBEDDED_BUDGET: DatabaseBudget = { isShared: true, maxReadings: 4_000_000 };

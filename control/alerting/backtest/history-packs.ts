@@ -9,7 +9,7 @@ import type { Queryable, SeriesFilter } from '../../../platform/postgres/reading
 const CLOCK_AHEAD_US = 30_000_000;
 
 /** A stored reading with its metric. */
-export interface HistoryRow {
+export interface HistoricalReading {
   readonly series: NamedSeries;
   readonly reading: SeriesReading;
 }
@@ -19,14 +19,14 @@ export async function readHistoryRows(
   database: Queryable,
   series: readonly NamedSeries[],
   filter: SeriesFilter,
-): Promise<HistoryRow[]> {
+): Promise<HistoricalReading[]> {
   const readings = await readSeries(database, series, filter);
   return series.flatMap((each, index) => (readings[index] ?? []).map((reading) => ({ series: each, reading })));
 }
 
 /** Rebuilds the original packs, in arrival order, by grouping rows with the same device and arrival time. */
-export function* packsOf(rows: readonly HistoryRow[]): Generator<RunPack> {
-  let pack: HistoryRow[] = [];
+export function* groupRowsIntoPacks(rows: readonly HistoricalReading[]): Generator<RunPack> {
+  let pack: HistoricalReading[] = [];
   for (const row of [...rows].sort((a, b) => compareArrival(a, b) || compareInPack(a, b))) {
     const [first] = pack;
     if (first !== undefined && compareArrival(first, row) !== 0) {
@@ -40,12 +40,15 @@ export function* packsOf(rows: readonly HistoryRow[]): Generator<RunPack> {
 }
 
 const compareText = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
-const compareArrival = (a: HistoryRow, b: HistoryRow): number =>
+const compareArrival = (a: HistoricalReading, b: HistoricalReading): number =>
   a.reading.receivedUs - b.reading.receivedUs || compareText(a.series.device, b.series.device);
-const compareInPack = (a: HistoryRow, b: HistoryRow): number =>
+const compareInPack = (a: HistoricalReading, b: HistoricalReading): number =>
   a.reading.timeUs - b.reading.timeUs || compareText(a.series.name, b.series.name);
 
-function packOf({ series: { device }, reading: { receivedUs } }: HistoryRow, rows: readonly HistoryRow[]): RunPack {
+function packOf(
+  { series: { device }, reading: { receivedUs } }: HistoricalReading,
+  rows: readonly HistoricalReading[],
+): RunPack {
   const names = [...new Map(rows.map(({ series }) => [series.name, series.unit]))].flatMap(([name, unit]) => {
     const metric = parseMetricName(name);
     return metric === undefined ? [] : [{ metric, unit }];
@@ -67,7 +70,7 @@ function packOf({ series: { device }, reading: { receivedUs } }: HistoryRow, row
  * Estimates a pack's signing time, which is not stored, so that its readings get the `late` and `held` flags they were
  * stored with. For a held pack, returns the latest possible time.
  */
-function createdUsOf(rows: readonly HistoryRow[], receivedUs: number): number {
+function createdUsOf(rows: readonly HistoricalReading[], receivedUs: number): number {
   if (rows.some(({ reading }) => reading.held)) return receivedUs - DELAYED_AFTER_US - 1;
   const timesOf = (late: boolean): number[] =>
     rows.filter(({ reading }) => reading.late === late).map(({ reading }) => reading.timeUs);

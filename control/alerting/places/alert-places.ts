@@ -37,7 +37,7 @@ export function describeShaking(evidence: ShakingEvidence, named: readonly Place
  * The place in an alert's title, and its distance from the alert's current position. An earthquake keeps its place while
  * the epicentre is revised.
  */
-export function describeNear(
+export function describeNearbyPlace(
   { origin, shaking }: ShakingEvidence,
   position: Position,
   named: readonly Place[],

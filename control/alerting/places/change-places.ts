@@ -3,10 +3,10 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { MAX_NAMED_PLACES, type PlaceInput } from '../../../contracts/operations/places.ts';
 import { makeZoneId } from '../../../core/geo/zone-name.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
-import { accept, reject } from '../../../core/result.ts';
+import { accept, reject } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkGlobalAccess, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -19,7 +19,7 @@ export async function addPlace(
   stores: DatabaseStore,
   actor: Actor,
   input: PlaceInput,
-): Promise<Outcome<RegistryWrite<Place>>> {
+): Promise<Outcome<RegistryWriteResult<Place>>> {
   return await changePlaces(stores, actor, async (client, places, version) => {
     if (places.some(({ name }) => isSameName(name, input.name))) return nameTaken(input.name);
     if (places.length >= MAX_NAMED_PLACES) {
@@ -43,7 +43,7 @@ export async function changePlace(
   actor: Actor,
   id: string,
   input: PlaceInput,
-): Promise<Outcome<RegistryWrite<Place>>> {
+): Promise<Outcome<RegistryWriteResult<Place>>> {
   return await changePlaces(stores, actor, async (client, places, version) => {
     const place = places.find((each) => each.id === id);
     if (place === undefined) return placeNotFound(id);
@@ -64,7 +64,7 @@ export async function deletePlace(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<RegistryWrite<Place>>> {
+): Promise<Outcome<RegistryWriteResult<Place>>> {
   return await changePlaces(stores, actor, async (client, places) => {
     const place = places.find((each) => each.id === id);
     if (place === undefined) return placeNotFound(id);
@@ -85,7 +85,7 @@ async function changePlaces(
     places: readonly NamedPlace[],
     version: string,
   ) => Promise<Outcome<AuditedChange<Place>>>,
-): Promise<Outcome<RegistryWrite<Place>>> {
+): Promise<Outcome<RegistryWriteResult<Place>>> {
   const forbidden = checkGlobalAccess(actor);
   if (forbidden !== undefined) return reject(forbidden);
   return await changeRegistry(

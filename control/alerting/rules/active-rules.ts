@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 const CACHE_TTL_MS = 5000;
 
@@ -55,7 +55,7 @@ export async function loadActiveRules(database: Pool): Promise<readonly Rule[]> 
   const { rows } = await database.query<{ definition: unknown }>(
     `SELECT definition FROM (
        SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, enabled
-       FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC) newest WHERE enabled`,
+       FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) newest WHERE enabled`,
   );
   return rows.flatMap(({ definition }) => {
     const parsed = ruleSchema.safeParse(definition);

@@ -1,9 +1,9 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
-import { warnAboutRules } from '../../system/health/save-warnings.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkRuleScope } from './check-scope.ts';
@@ -26,7 +26,7 @@ export async function applyRules(
   actor: Actor,
   rules: readonly Rule[],
   expectedVersions?: ExpectedRuleVersions,
-): Promise<Outcome<RegistryWrite<AppliedRules>>> {
+): Promise<Outcome<RegistryWriteResult<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const found = [...(await lintRules(rules, stores, actor.zones))];
@@ -38,7 +38,7 @@ export async function applyRules(
       misfits,
     );
   }
-  const health = await warnAboutRules(stores, actor, rules);
+  const health = await findRuleWarnings(stores, actor, rules);
   const warnings = found.flatMap(([rule, { warnings: doubts }]) =>
     [...doubts, ...(health.get(rule) ?? [])].map((warning) => ({ rule, warning })),
   );

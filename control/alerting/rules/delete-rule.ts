@@ -1,16 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { filterActiveRecords, loadAlertRecords } from '../alerts/alert-records.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
 import type { Stores } from '../../stores.ts';
 import { findRuleForUpdate } from './stored-rule.ts';
 import { setRuleEnabled } from './save-rule.ts';
-import { subjectOfRule } from './write-rules.ts';
+import { ruleAuditSubject } from './write-rules.ts';
 
 export interface DeletedRule {
   readonly rule: string;
@@ -36,7 +36,7 @@ export async function deleteRule(
   actor: Actor,
   id: string,
   expectedVersion?: number,
-): Promise<Outcome<RegistryWrite<DeletedRule>>> {
+): Promise<Outcome<RegistryWriteResult<DeletedRule>>> {
   const before = await countActiveAlertsOfRule(stores.redis, id);
   const disabled = await setRuleEnabled(stores, actor, id, { enabled: false, expectedVersion });
   if (!disabled.ok) return disabled;
@@ -48,7 +48,9 @@ export async function deleteRule(
     const { version, definition } = rule.value;
     return accept({
       result: { rule: id, cancelled: before },
-      audit: [{ action: 'rule.delete', subject: subjectOfRule(id), before: { version, ...definition }, after: null }],
+      audit: [
+        { action: 'rule.delete', subject: ruleAuditSubject(id), before: { version, ...definition }, after: null },
+      ],
     });
   });
 }

@@ -8,7 +8,7 @@ import {
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import type { Zones } from '../../zone-scope.ts';
+import type { ZoneScope } from '../../zone-scope.ts';
 import { readKnownNames, readMetricsInScope } from './rule-references.ts';
 import { readTriggerSources } from './trigger-sources.ts';
 
@@ -16,7 +16,7 @@ import { readTriggerSources } from './trigger-sources.ts';
 export async function lintRules(
   rules: readonly Rule[],
   { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
-  actorZones: Zones,
+  actorZones: ZoneScope,
 ): Promise<ReadonlyMap<string, RuleFindings>> {
   const known = await readKnownNames(database, actorZones);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);

@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type { MuteRequest } from '../../../contracts/operations/rules.ts';
 import { muteSchema, type Mute } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findRuleForUpdate } from './stored-rule.ts';
@@ -26,7 +26,7 @@ export async function muteRule(
   actor: Actor,
   id: string,
   { for_s: forS, devices }: MuteRequest,
-): Promise<Outcome<RegistryWrite<MutedRule>>> {
+): Promise<Outcome<RegistryWriteResult<MutedRule>>> {
   const now = Date.now();
   const until = new Date(now + forS * 1000).toISOString();
   const mute: Mute = { from: new Date(now).toISOString(), until, ...(devices !== undefined && { devices }) };
@@ -47,7 +47,7 @@ export async function unmuteRule(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<RegistryWrite<MutedRule>>> {
+): Promise<Outcome<RegistryWriteResult<MutedRule>>> {
   const result = { rule: id, devices: null, muted_until: null, unknown_devices: [] };
   return await changeMutes(stores, actor, id, () => Promise.resolve({ mutes: [], result }));
 }
@@ -61,7 +61,7 @@ async function changeMutes(
     client: PoolClient,
     mutes: readonly Mute[],
   ) => Promise<{ readonly mutes: readonly Mute[]; readonly result: MutedRule }>,
-): Promise<Outcome<RegistryWrite<MutedRule>>> {
+): Promise<Outcome<RegistryWriteResult<MutedRule>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRuleForUpdate(client, actor, id);
     if (!rule.ok) return rule;

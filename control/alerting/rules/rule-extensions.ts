@@ -4,16 +4,16 @@ import { EXTENSION_FIELDS } from '../../../contracts/redis/rule-extensions.ts';
  * SQL expression that merges a rule definition with the extension fields that this release knows. Both arguments are
  * SQL.
  */
-export const withExtensions = (definition: string, extensions: string): string => `(${definition} || (
+export const ruleWithExtensionsSql = (definition: string, extensions: string): string => `(${definition} || (
   SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(${extensions})
   WHERE key = ANY('{${EXTENSION_FIELDS.join(',')}}')))`;
 
 /** SQL to select from instead of the table `rules`, whose `definition` lacks the extensions. */
-export const RULES_WITH_EXTENSIONS = `(
-  SELECT id, version, kind, enabled, created_at, ${withExtensions('definition', 'extensions')} AS definition FROM rules) rules`;
+export const RULES_WITH_EXTENSIONS_SQL = `(
+  SELECT id, version, kind, enabled, created_at, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition FROM rules) rules`;
 
 /** SQL for the rule that raised the alert `a`, given the version `r` of `rules` that its evidence names, which may be deleted. */
-export const RULE_OF_ALERT = withExtensions(
+export const ALERT_RULE_SQL = ruleWithExtensionsSql(
   'coalesce(a.rule, r.definition)',
   'coalesce(a.rule_extensions, CASE WHEN a.rule IS NULL OR a.rule = r.definition THEN r.extensions END)',
 );

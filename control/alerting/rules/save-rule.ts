@@ -1,13 +1,13 @@
 import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { warnAboutRules } from '../../system/health/save-warnings.ts';
+import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { applyRules } from './apply-rules.ts';
 import { checkRuleScope, DEVICES_POINTER } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
@@ -50,7 +50,7 @@ export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): P
   const { errors: misfits = [], warnings: doubts = [] } =
     (await lintRules([rule], stores, actor.zones)).get(rule.id) ?? {};
   const scopeErrors = (await checkRuleScope(stores.database, actor, rule))?.errors ?? [];
-  const health = (await warnAboutRules(stores, actor, [rule])).get(rule.id) ?? [];
+  const health = (await findRuleWarnings(stores, actor, [rule])).get(rule.id) ?? [];
   return {
     errors: [...scopeErrors, ...misfits.map((detail) => toFieldError(rule, detail))],
     warnings: [...doubts, ...health],
@@ -75,7 +75,7 @@ export async function setRuleEnabled(
   actor: Actor,
   id: string,
   { enabled, expectedVersion }: RuleEnabledChange,
-): Promise<Outcome<RegistryWrite<object>>> {
+): Promise<Outcome<RegistryWriteResult<object>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRuleForUpdate(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;

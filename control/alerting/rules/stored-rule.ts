@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
-import { accept } from '../../../core/result.ts';
-import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 /** An unvalidated rule definition, possibly written by another release. */
 export type RuleDefinition = Readonly<Record<string, unknown>>;
@@ -40,7 +40,7 @@ export async function findRuleForUpdate(
 ): Promise<Outcome<StoredRule>> {
   const { rows } = await client.query<StoredRule>(
     `SELECT id, version, kind, enabled, definition
-     FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS} WHERE id = $1 ORDER BY version DESC LIMIT 1) r WHERE ${ruleVisibleSql('$2')}`,
+     FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = $1 ORDER BY version DESC LIMIT 1) r WHERE ${ruleVisibleSql('$2')}`,
     [id, actor.zones],
   );
   const [rule] = rows;

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import type { TriggerSource } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
-import type { Zones } from '../../zone-scope.ts';
+import type { ZoneScope } from '../../zone-scope.ts';
 import { readMetricsInScope } from './rule-references.ts';
-import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 /**
  * The trigger rules of a quorum, with the metrics that their devices send. None for a zone-limited caller, who cannot
@@ -15,12 +15,12 @@ export async function readTriggerSources(
   database: Pool,
   { triggers }: QuorumRule,
   given: readonly Rule[],
-  actorZones: Zones,
+  actorZones: ZoneScope,
 ): Promise<readonly TriggerSource[]> {
   if (actorZones !== null) return [];
   const { rows } = await database.query<{ definition: unknown }>(
     `SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version) AS definition
-     FROM ${RULES_WITH_EXTENSIONS} WHERE id = ANY($1) ORDER BY id, version DESC`,
+     FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = ANY($1) ORDER BY id, version DESC`,
     [triggers],
   );
   const candidates = [...given, ...rows.flatMap(({ definition }) => ruleSchema.safeParse(definition).data ?? [])];

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { RULES_WITH_EXTENSIONS } from './rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 import { ruleWithinZonesSql, ruleVisibleSql, type RuleDefinition } from './stored-rule.ts';
 
 interface RuleRow {
@@ -47,7 +47,7 @@ const selectVisible = (rules: string): string => `
       AND (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY($1)))`;
 
 const VISIBLE_RULES = selectVisible(
-  `SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC`,
+  `SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC`,
 );
 
 /** Lists one page of the rules visible to the actor, ordered by id. */
@@ -88,7 +88,7 @@ export async function listRuleVersions(
   const cursor = decodePageCursor(versionCursorSchema, after);
   if (!cursor.ok) return cursor;
   const { rows } = await database.query<RuleRow>(
-    `SELECT * FROM (${selectVisible(`SELECT * FROM ${RULES_WITH_EXTENSIONS} WHERE id = $2`)}) seen WHERE $3::int IS NULL OR version < $3
+    `SELECT * FROM (${selectVisible(`SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = $2`)}) seen WHERE $3::int IS NULL OR version < $3
      ORDER BY version DESC LIMIT $4`,
     [actor.zones, id, cursor.value?.[0] ?? null, limit + 1],
   );
@@ -137,7 +137,7 @@ export async function listRules({ database }: DatabaseStore, actor: Actor): Prom
   const { rows } = await database.query<ListedRule>(
     `SELECT id AS rule, version, kind, enabled, definition,
             to_char(created_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS applied_at
-     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS} ORDER BY id, version DESC) r WHERE ${ruleVisibleSql('$1')} ORDER BY id`,
+     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) r WHERE ${ruleVisibleSql('$1')} ORDER BY id`,
     [actor.zones],
   );
   return rows;

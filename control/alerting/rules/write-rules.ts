@@ -1,12 +1,12 @@
 import type { PoolClient } from 'pg';
 import { EXTENSION_FIELDS, splitRule } from '../../../contracts/redis/rule-extensions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Outcome } from '../../outcome.ts';
 import { checkRuleWithinZones, checkRuleVersion, type RuleDefinition, type StoredRule } from './stored-rule.ts';
-import { RULES_WITH_EXTENSIONS, withExtensions } from './rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from './rule-extensions.ts';
 
 /** Expected version of each rule by id, for optimistic locking; 0 for a new rule. */
 export type ExpectedRuleVersions = ReadonlyMap<string, number>;
@@ -50,7 +50,7 @@ export async function writeRules(
      CROSS JOIN LATERAL (
        SELECT CASE WHEN n.kind = g.kind THEN n.extensions - $3::text[] ELSE '{}' END || g.extensions AS extensions) merged
      WHERE n.id IS NULL OR n.definition <> g.definition OR n.extensions <> merged.extensions OR n.enabled <> g.enabled
-     RETURNING id, version, enabled, ${withExtensions('definition', 'extensions')} AS definition`,
+     RETURNING id, version, enabled, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition`,
     [JSON.stringify(given), registryVersion, EXTENSION_FIELDS],
   );
   return accept(written.map((rule) => ruleAuditEvent(before.get(rule.id), rule)));
@@ -58,18 +58,18 @@ export async function writeRules(
 
 async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<ReadonlyMap<string, StoredRule>> {
   const { rows } = await client.query<StoredRule>(
-    `SELECT DISTINCT ON (id) id, version, kind, enabled, definition FROM ${RULES_WITH_EXTENSIONS}
+    `SELECT DISTINCT ON (id) id, version, kind, enabled, definition FROM ${RULES_WITH_EXTENSIONS_SQL}
      WHERE id = ANY($1) ORDER BY id, version DESC`,
     [ids],
   );
   return new Map(rows.map((row) => [row.id, row]));
 }
 
-export const subjectOfRule = (id: string): string => `rule:${id}`;
+export const ruleAuditSubject = (id: string): string => `rule:${id}`;
 
 export function ruleAuditEvent(before: StoredRule | undefined, { id, ...rule }: WrittenRule): AuditEvent {
   const after = { version: rule.version, enabled: rule.enabled, ...rule.definition };
-  if (before === undefined) return { action: 'rule.add', subject: subjectOfRule(id), before: null, after };
+  if (before === undefined) return { action: 'rule.add', subject: ruleAuditSubject(id), before: null, after };
   const compared = diffFields({ version: before.version, enabled: before.enabled, ...before.definition }, after);
-  return { action: 'rule.change', subject: subjectOfRule(id), before: null, after: null, ...compared };
+  return { action: 'rule.change', subject: ruleAuditSubject(id), before: null, after: null, ...compared };
 }

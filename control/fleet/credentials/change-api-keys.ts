@@ -1,8 +1,8 @@
 import type { ApiKeyRotation } from '../../../contracts/operations/keys.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { findDeviceForUpdate } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -23,7 +23,7 @@ export async function rotateApiKey(
   actor: Actor,
   device: string,
   { overlap_s: overlapS }: ApiKeyRotation,
-): Promise<Outcome<RegistryWrite<IssuedApiKey>>> {
+): Promise<Outcome<RegistryWriteResult<IssuedApiKey>>> {
   const { text, registration } = generateApiKey();
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceForUpdate(client, actor, device);
@@ -38,7 +38,7 @@ export async function rotateApiKey(
     const after = { id: registration.id, others_end_in_s: overlapS };
     return accept({
       result: { device, api_key_id: registration.id, api_key: text, others_end_in_s: overlapS },
-      audit: [{ action: 'api-key.rotate', subject: subjectOfDevice(device), before: null, after }],
+      audit: [{ action: 'api-key.rotate', subject: deviceAuditSubject(device), before: null, after }],
     });
   });
 }
@@ -48,7 +48,7 @@ export async function revokeApiKey(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<RegistryWrite<{ readonly api_key_id: string; readonly device: string }>>> {
+): Promise<Outcome<RegistryWriteResult<{ readonly api_key_id: string; readonly device: string }>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const { rows } = await client.query<{ device: string; was_revoked: boolean }>(
       `WITH before AS (
@@ -60,7 +60,7 @@ export async function revokeApiKey(
     );
     const [key] = rows;
     if (key === undefined) return rejectWith('not-found', `there is no API key with the id ${id}`);
-    const subject = subjectOfDevice(key.device);
+    const subject = deviceAuditSubject(key.device);
     const event = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
     return accept({ result: { api_key_id: id, device: key.device }, audit: key.was_revoked ? [] : [event] });
   });

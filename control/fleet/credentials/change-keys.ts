@@ -1,9 +1,9 @@
 import type { PoolClient } from 'pg';
 import type { KeyRotation, NewKey } from '../../../contracts/operations/keys.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { findDeviceForUpdate } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
@@ -24,7 +24,7 @@ export async function addKey(
   actor: Actor,
   device: string,
   { key_id: keyId, public_key: publicKey }: NewKey,
-): Promise<Outcome<RegistryWrite<DeviceKeyRef>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) =>
@@ -38,7 +38,7 @@ export async function rotateKey(
   actor: Actor,
   device: string,
   { key_id: keyId, public_key: publicKey, overlap_s: overlapS }: KeyRotation,
-): Promise<Outcome<RegistryWrite<DeviceKeyRef>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
@@ -56,7 +56,7 @@ export async function revokeKey(
   actor: Actor,
   device: string,
   keyId: string,
-): Promise<Outcome<RegistryWrite<DeviceKeyRef>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
@@ -71,7 +71,7 @@ export async function revokeKey(
     await touchDevices(client, [device], version);
     const event = {
       action: 'key.revoke',
-      subject: subjectOfDevice(device),
+      subject: deviceAuditSubject(device),
       before: { key: keyId },
       after: null,
     } as const;
@@ -101,6 +101,6 @@ async function writeKey(
   if (tooMany !== undefined) return { ok: false, error: tooMany };
   await touchDevices(client, [device], registryVersion);
   const after = { key: key.id, thumbprint: key.thumbprint, ...auditDetails };
-  const audit = [{ action, subject: subjectOfDevice(device), before: null, after }];
+  const audit = [{ action, subject: deviceAuditSubject(device), before: null, after }];
   return accept({ result: { device, key_id: key.id }, audit });
 }

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { type ApiKeyRegistration, writeApiKeys } from './write-api-keys.ts';
-import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
 import {
   type DeviceKeyRegistration,
@@ -38,10 +38,10 @@ export async function registerKeys(
   return accept([
     ...added.map(({ device, key }): AuditEvent => {
       const after = { key: key.id, thumbprint: key.thumbprint };
-      return { action: 'key.add', subject: subjectOfDevice(device), before: null, after };
+      return { action: 'key.add', subject: deviceAuditSubject(device), before: null, after };
     }),
     ...apiKeys.added.map(({ device, apiKey }): AuditEvent => {
-      return { action: 'api-key.add', subject: subjectOfDevice(device), before: null, after: { id: apiKey.id } };
+      return { action: 'api-key.add', subject: deviceAuditSubject(device), before: null, after: { id: apiKey.id } };
     }),
   ]);
 }

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { parseDeviceKeyId } from '../../../core/identity/ids.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
 import { readPublicKey } from '../../../platform/crypto/read-key.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -12,7 +12,7 @@ export interface DeviceImportRow {
   readonly device: NewDevice;
 }
 
-export interface DeviceTable {
+export interface ParsedDeviceCsv {
   readonly rows: readonly DeviceImportRow[];
   readonly mistakes: readonly ImportRowError[];
   readonly ignored: readonly string[];
@@ -46,7 +46,7 @@ type Columns = ReadonlyMap<DeviceColumn, Column>;
  * Parses a device CSV into rows and validation errors, each with its line number.
  * @param text CSV with a header row
  */
-export function parseDeviceTable(text: string): DeviceTable {
+export function parseDeviceCsv(text: string): ParsedDeviceCsv {
   const table = parseTable(text);
   const at = table.slice(0, MAX_TITLE_ROWS).findIndex(({ cells }) => cells.some((cell) => columnOf(cell) === 'id'));
   const head = table[at];

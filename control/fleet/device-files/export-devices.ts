@@ -1,5 +1,5 @@
 import { DEVICE_COLUMNS, type ExportFormat } from '../../../contracts/api/device-files.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import type { ImportRowError, ImportResult } from '../../../contracts/api/device-files.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { checkRole, type Actor, deviceVisibleSql } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { JobRunContext } from '../../system/jobs/job-context.ts';
-import { parseDeviceTable, type DeviceImportRow } from './device-table.ts';
+import { parseDeviceCsv, type DeviceImportRow } from './device-table.ts';
 import { writeImportBatch } from './write-imported.ts';
 
 interface ImportCheckResult {
@@ -66,7 +66,7 @@ function explain(row: CheckedRow, actor: string): string | undefined {
 }
 
 /** Saved after validation succeeds, so that an import resumed after a crash issues the same tokens. */
-export interface ImportPlan {
+export interface DeviceImportPlan {
   /** Plaintext enrolment tokens by device id. This is their only copy until the import finishes. */
   readonly tokens: Readonly<Record<string, string>>;
   readonly expires_at: string;
@@ -74,9 +74,9 @@ export interface ImportPlan {
 
 export interface ImportJobContext extends JobRunContext {
   /** Saves the plan. After this call the import can no longer be cancelled. */
-  readonly savePlan: (plan: ImportPlan) => Promise<void>;
+  readonly savePlan: (plan: DeviceImportPlan) => Promise<void>;
   /** The saved plan when resuming; undefined on the first attempt. */
-  readonly savedPlan: ImportPlan | undefined;
+  readonly savedPlan: DeviceImportPlan | undefined;
 }
 
 const TOKEN_TTL_MS = 30 * 86_400_000;
@@ -102,7 +102,7 @@ export async function importDevices(
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const text = decodeText(content);
   if (!text.ok) return rejectWith('schema-invalid', `the file is ${text.error}`);
-  const { rows, mistakes: parseErrors, ignored } = parseDeviceTable(text.value);
+  const { rows, mistakes: parseErrors, ignored } = parseDeviceCsv(text.value);
   if (rows.length > MAX_DEVICES) {
     return rejectWith('schema-invalid', `the file has ${rows.length} devices, more than ${MAX_DEVICES}: split it`);
   }
@@ -139,7 +139,7 @@ export async function importDevices(
   });
 }
 
-function planOf(unknown: ReadonlySet<string>): ImportPlan {
+function planOf(unknown: ReadonlySet<string>): DeviceImportPlan {
   const tokens = Object.fromEntries([...unknown].map((device) => [device, createEnrolmentToken(randomBytes)]));
   return { tokens, expires_at: new Date(Date.now() + TOKEN_TTL_MS).toISOString() };
 }

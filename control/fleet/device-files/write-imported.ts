@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../devices/register-devices.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -20,7 +20,7 @@ export async function writeImportBatch(
   actor: Actor,
   devices: readonly NewDevice[],
   { tokens, expiresAt }: Tokens,
-): Promise<Outcome<RegistryWrite<{ readonly changed: number }>>> {
+): Promise<Outcome<RegistryWriteResult<{ readonly changed: number }>>> {
   const pending = devices.flatMap(({ device }) => {
     const token = tokens[device];
     return token === undefined ? [] : [{ device, hash: createHash('sha256').update(token).digest('hex') }];
@@ -37,7 +37,7 @@ export async function writeImportBatch(
     );
     const audit = rows.map(({ device }): AuditEvent => {
       const after = { device, expires_at: expiresAt };
-      return { action: 'enrolment-token.add', subject: subjectOfDevice(device), before: null, after };
+      return { action: 'enrolment-token.add', subject: deviceAuditSubject(device), before: null, after };
     });
     return accept({
       result: { changed: registered.value.result.changed.length },

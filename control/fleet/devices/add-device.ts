@@ -1,11 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { generateApiKey } from '../credentials/write-api-keys.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
@@ -23,7 +23,7 @@ export async function addDevice(
   stores: DatabaseStore,
   actor: Actor,
   device: NewDevice,
-): Promise<Outcome<RegistryWrite<AddedDevice>>> {
+): Promise<Outcome<RegistryWriteResult<AddedDevice>>> {
   return await register(stores, actor, device, 'new');
 }
 
@@ -32,7 +32,7 @@ export async function reregisterDevice(
   stores: DatabaseStore,
   actor: Actor,
   device: NewDevice,
-): Promise<Outcome<RegistryWrite<AddedDevice>>> {
+): Promise<Outcome<RegistryWriteResult<AddedDevice>>> {
   return await register(stores, actor, device, 'known');
 }
 
@@ -41,7 +41,7 @@ async function register(
   actor: Actor,
   device: NewDevice,
   expected: ExpectedExistence,
-): Promise<Outcome<RegistryWrite<AddedDevice>>> {
+): Promise<Outcome<RegistryWriteResult<AddedDevice>>> {
   const keys = parseKeys(device);
   if (!keys.ok) return keys;
   const apiKey = generateApiKey();
@@ -84,7 +84,7 @@ export async function addPendingDevice(
   stores: DatabaseStore,
   actor: Actor,
   { device: id, keys: _none, lat, lon, alt_m: altM, ...description }: NewDevice,
-): Promise<Outcome<RegistryWrite<PendingDevice>>> {
+): Promise<Outcome<RegistryWriteResult<PendingDevice>>> {
   const token = createEnrolmentToken(randomBytes);
   const position = lat === undefined || lon === undefined ? null : { lat, lon, altM };
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
@@ -103,7 +103,7 @@ export async function addPendingDevice(
       result: { device: id, token, expires_at: expiresAt },
       audit: [
         ...registered.value.audit,
-        { action: 'enrolment-token.add', subject: subjectOfDevice(id), before: null, after } as const,
+        { action: 'enrolment-token.add', subject: deviceAuditSubject(id), before: null, after } as const,
       ],
     });
   });

@@ -1,10 +1,10 @@
 import type { PoolClient } from 'pg';
 import type { DeviceChange } from '../../../contracts/operations/device.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { diffFields, subjectOfDevice, type AuditAction } from '../../security/audit/audit-entry.ts';
+import { diffFields, deviceAuditSubject, type AuditAction } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   pickDeviceAttributes,
@@ -33,7 +33,7 @@ export async function updateDevice(
   id: string,
   change: DeviceChange,
   expectedVersion?: number,
-): Promise<Outcome<RegistryWrite<UpdatedDevice>>> {
+): Promise<Outcome<RegistryWriteResult<UpdatedDevice>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const before = await findDeviceForUpdate(client, actor, id, expectedVersion);
     if (!before.ok) return before;
@@ -51,7 +51,7 @@ export async function updateDevice(
     await client.query('UPDATE devices SET report_interval_s = $2 WHERE id = $1', [id, after.report_interval_s]);
     const outside = await checkDevicesInZones(client, actor, [id]);
     if (outside !== undefined) return { ok: false, error: outside };
-    return accept({ result, audit: [{ action: 'device.change', subject: subjectOfDevice(id), ...compared }] });
+    return accept({ result, audit: [{ action: 'device.change', subject: deviceAuditSubject(id), ...compared }] });
   });
 }
 
@@ -92,7 +92,7 @@ export async function disableDevice(
   actor: Actor,
   id: string,
   expectedVersion?: number,
-): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceServiceStatus>>> {
   return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.disable', ({ retired }) => ({
     disabled: true,
     retired,
@@ -104,7 +104,7 @@ export async function retireDevice(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceServiceStatus>>> {
   return await setDeviceStatus(stores, actor, { id }, 'device.retire', () => ({ disabled: true, retired: true }));
 }
 
@@ -118,7 +118,7 @@ export async function enableDevice(
   id: string,
   includeRetired = false,
   expectedVersion?: number,
-): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceServiceStatus>>> {
   return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.enable', ({ retired }) =>
     retired && !includeRetired ? undefined : { disabled: false, retired: false },
   );
@@ -131,7 +131,7 @@ async function setDeviceStatus(
   { id, expectedVersion }: { readonly id: string; readonly expectedVersion?: number | undefined },
   action: AuditAction,
   transition: (before: StatusFlags) => StatusFlags | undefined,
-): Promise<Outcome<RegistryWrite<DeviceServiceStatus>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceServiceStatus>>> {
   const rights = { needs: 'operator', takesAway: action !== 'device.enable' } as const;
   return await changeRegistry(stores, actor, rights, async (client, registryVersion) => {
     const device = await findDeviceForUpdate(client, actor, id, expectedVersion);
@@ -147,6 +147,6 @@ async function setDeviceStatus(
          registry_version = $4 WHERE id = $1`,
       [id, after.disabled, after.retired, registryVersion],
     );
-    return accept({ result, audit: [{ action, subject: subjectOfDevice(id), before, after }] });
+    return accept({ result, audit: [{ action, subject: deviceAuditSubject(id), before, after }] });
   });
 }

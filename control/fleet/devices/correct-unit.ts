@@ -2,11 +2,11 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceForUpdate } from './change-device.ts';
@@ -35,7 +35,7 @@ export async function correctMetricUnit(
   device: string,
   metric: string,
   unit: string | null,
-): Promise<Outcome<RegistryWrite<CorrectedUnit>>> {
+): Promise<Outcome<RegistryWriteResult<CorrectedUnit>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceForUpdate(client, actor, device);
     if (!known.ok) return known;
@@ -76,7 +76,7 @@ export async function correctMetricUnit(
         stored_before_is_now: archiveName,
         is_back: earlier !== undefined,
       },
-      audit: [{ action: 'metric.correct-unit', subject: subjectOfDevice(device), before, after }],
+      audit: [{ action: 'metric.correct-unit', subject: deviceAuditSubject(device), before, after }],
     });
   });
 }

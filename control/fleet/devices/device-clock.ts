@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import type { Clock } from '../../../contracts/api/devices.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import type { DeviceDetailStores } from './describe-device.ts';
+import type { DeviceDetailStores } from './load-device-details.ts';
 import { deviceNotFound } from './stored-device.ts';
 
 interface ClockRow {

@@ -77,4 +77,4 @@ export class FleetPresence {
 export function stateRankSql(online: string, late: string): string {
   return `CASE WHEN d.disabled THEN 3 WHEN d.id = ANY(${online}::text[]) THEN 2 WHEN d.id = ANY(${late}::text[]) THEN 1 ELSE 0 END`;
 }
-export const RANKED_STATES = ['silent', 'late', 'online', 'disabled'] as const satisfies readonly DeviceState[];
+export const DEVICE_STATES_BY_RANK = ['silent', 'late', 'online', 'disabled'] as const satisfies readonly DeviceState[];

@@ -1,11 +1,11 @@
 import type { PoolClient } from 'pg';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/write-api-keys.ts';
-import { diffFields, subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { diffFields, deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import type { DeviceKeyRegistration } from '../credentials/write-keys.ts';
 import { registerKeys } from '../credentials/register-keys.ts';
@@ -65,7 +65,7 @@ export async function registerDevices(
   stores: DatabaseStore,
   actor: Actor,
   devices: readonly DeviceRegistration[],
-): Promise<Outcome<RegistryWrite<RegisteredDevices>>> {
+): Promise<Outcome<RegistryWriteResult<RegisteredDevices>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, (client, version) =>
     writeDeviceRegistrations(client, actor, devices, version),
   );
@@ -120,11 +120,11 @@ export async function writeDeviceRegistrations(
 }
 
 function addedEvent({ device, ...audit }: DeviceWithAttributes): AuditEvent {
-  return { action: 'device.add', subject: subjectOfDevice(device), before: null, after: audit };
+  return { action: 'device.add', subject: deviceAuditSubject(device), before: null, after: audit };
 }
 
 function changedEvent(device: string, compared: Pick<AuditEvent, 'before' | 'after'>): AuditEvent {
-  return { action: 'device.change', subject: subjectOfDevice(device), ...compared };
+  return { action: 'device.change', subject: deviceAuditSubject(device), ...compared };
 }
 
 function checkRegistration(

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { DeviceState, Devices, MapDevice, DeviceOverview, ListedDevice } from '../../../contracts/api/devices.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { readNewest, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
@@ -17,7 +17,7 @@ import {
   type DeviceListRow,
   type DeviceSummaryRow,
 } from './device-summary.ts';
-import { RANKED_STATES, stateRankSql, type DeviceStores } from './presence.ts';
+import { DEVICE_STATES_BY_RANK, stateRankSql, type DeviceStores } from './presence.ts';
 
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
 
@@ -55,7 +55,7 @@ async function loadDeviceOverviews(
   }));
 }
 
-export interface DeviceSearch {
+export interface DeviceSearchQuery {
   readonly limit: number;
   readonly after?: string | undefined;
   readonly zone?: string | undefined;
@@ -79,7 +79,7 @@ const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
 export async function searchDevices(
   { database, redis, contacts }: DeviceStores,
   actor: Actor,
-  { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearch,
+  { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearchQuery,
 ): Promise<Outcome<Devices>> {
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
@@ -109,14 +109,14 @@ export async function searchDevices(
     [
       ...[actor.zones, fleet.online, fleet.late, retired, zone ?? null, tag ?? null, text?.toLowerCase() ?? null],
       silentSince === undefined ? null : fleet.seenSince(Date.parse(silentSince)),
-      state === undefined ? null : RANKED_STATES.indexOf(state),
+      state === undefined ? null : DEVICE_STATES_BY_RANK.indexOf(state),
       ...[rank, sorted, id, limit + 1],
     ],
   );
   const found = rows.filter((row): row is FoundRow & CountedRow => row.id !== null);
   const page = pageOfRows(found, limit, { map: (row) => row, sortKey: (row) => [row.rank, row.sorted, row.id] });
   const counts = rows[0]?.counts ?? {};
-  const count = (counted: DeviceState): number => counts[RANKED_STATES.indexOf(counted)] ?? 0;
+  const count = (counted: DeviceState): number => counts[DEVICE_STATES_BY_RANK.indexOf(counted)] ?? 0;
   return accept({
     items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, page.items)),
     next: page.next,

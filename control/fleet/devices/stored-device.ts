@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { reject } from '../../../core/result.ts';
+import { reject } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
 

@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewEnrolmentToken } from '../../../contracts/operations/enrolment.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -19,7 +19,7 @@ export async function issueEnrolmentToken(
   stores: DatabaseStore,
   actor: Actor,
   { device: only, lat, lon, ttl_s: ttlS, ...described }: NewEnrolmentToken,
-): Promise<Outcome<RegistryWrite<IssuedEnrolmentToken>>> {
+): Promise<Outcome<RegistryWriteResult<IssuedEnrolmentToken>>> {
   const device = only ?? null;
   const token = createEnrolmentToken(randomBytes);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
@@ -46,7 +46,7 @@ export async function issueEnrolmentToken(
     }
     const expiresAt = inserted.expires_at.toISOString();
     const after = { device, ...described, lat: lat ?? null, lon: lon ?? null, expires_at: expiresAt };
-    const subject = device === null ? 'device:*' : subjectOfDevice(device);
+    const subject = device === null ? 'device:*' : deviceAuditSubject(device);
     return accept({
       result: { token, device, expires_at: expiresAt },
       audit: [{ action: 'enrolment-token.add', subject, before: null, after }],

@@ -12,7 +12,7 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Actor } from '../../actor.ts';
 import { writeApiKeys } from '../credentials/write-api-keys.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
-import { subjectOfDevice, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { insertDevices, touchDevices } from '../devices/write-devices.ts';
 import { checkActiveKeyLimit } from '../credentials/active-keys.ts';
 import { type DeviceKeyRegistration, findKeyStatuses, insertKeys } from '../credentials/write-keys.ts';
@@ -111,7 +111,10 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
     thumbprint: request.key.thumbprint,
     api_key_id: id,
   };
-  return { version, event: { action: 'device.enrol', subject: subjectOfDevice(request.device), before: null, after } };
+  return {
+    version,
+    event: { action: 'device.enrol', subject: deviceAuditSubject(request.device), before: null, after },
+  };
 }
 
 async function addKey(client: PoolClient, request: KeyRotationEntry): Promise<Change | RequestRejectionCode> {
@@ -132,7 +135,7 @@ async function addKey(client: PoolClient, request: KeyRotationEntry): Promise<Ch
   if ((await checkActiveKeyLimit(client, device)) !== undefined) return 'too-many-keys';
   await touchDevices(client, [device], version);
   const after = { key: request.key.id, thumbprint: request.key.thumbprint, signed_by: signedBy };
-  return { version, event: { action: 'key.add', subject: subjectOfDevice(device), before: null, after } };
+  return { version, event: { action: 'key.add', subject: deviceAuditSubject(device), before: null, after } };
 }
 
 function keyOf({ device, key }: RegistryRequest): { readonly device: string; readonly key: DeviceKeyRegistration } {

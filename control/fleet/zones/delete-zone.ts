@@ -1,6 +1,6 @@
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { zoneNotFound } from './visible-zones.ts';
@@ -14,7 +14,7 @@ export async function deleteZone(
   actor: Actor,
   id: string,
   expectedVersion?: number,
-): Promise<Outcome<RegistryWrite<{ readonly zone: string }>>> {
+): Promise<Outcome<RegistryWriteResult<{ readonly zone: string }>>> {
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client) => {
     const { rows } = await client.query<{ version: number; name: string }>(
       'DELETE FROM zones WHERE id = $1 AND ($2::text[] IS NULL OR id = ANY($2)) RETURNING version, name',

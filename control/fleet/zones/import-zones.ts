@@ -1,11 +1,11 @@
 import type { PoolClient } from 'pg';
 import { type ParsedZone, parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -65,7 +65,7 @@ export async function importZones(
   actor: Actor,
   zones: readonly ParsedZone[],
   expectedVersions?: ReadonlyMap<string, number>,
-): Promise<Outcome<RegistryWrite<ImportedZones>>> {
+): Promise<Outcome<RegistryWriteResult<ImportedZones>>> {
   const foreign = actor.zones === null ? undefined : zones.find(({ id }) => actor.zones?.includes(id) !== true);
   if (foreign !== undefined)
     return rejectWith('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
@@ -211,7 +211,7 @@ export async function importZoneFile(
   stores: DatabaseStore,
   actor: Actor,
   { name, content, idProperty }: ZoneFile,
-): Promise<Outcome<RegistryWrite<ImportedZones>>> {
+): Promise<Outcome<RegistryWriteResult<ImportedZones>>> {
   const text = decodeText(content);
   if (!text.ok) return rejectFile([`the file is ${text.error}`]);
   const json = parseJsonText(text.value);

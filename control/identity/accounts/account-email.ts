@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -12,7 +12,7 @@ import {
   subjectOfAccount,
   type AccountStores,
 } from './stored-account.ts';
-import { IS_SHARED_EMAIL_CHANNEL } from '../../notifications/channels/channel-scope.ts';
+import { IS_SHARED_EMAIL_CHANNEL_SQL } from '../../notifications/channels/channel-scope.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 type AccountEmailKind = 'invitation' | 'recovery' | 'new-country' | 'confirm-email' | 'email-change';
@@ -79,7 +79,7 @@ export async function queueAccountEmail(
     `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about)
      SELECT $1, 'account', ids[1], ids[2:], $2, $3 FROM (
        SELECT array_agg(id ORDER BY failing_since IS NOT NULL, id) AS ids FROM channels
-       WHERE ${SENDS_ACCOUNT_EMAIL}) c
+       WHERE ${CAN_SEND_ACCOUNT_EMAIL_SQL}) c
      WHERE ids IS NOT NULL AND ($4 IN ('invitation', 'confirm-email') OR NOT EXISTS (
        SELECT FROM deliveries d WHERE d.purpose = 'account' AND d.recipient = $2 AND d.about->>'mail' = $4 AND d.created_at > now() - interval '${DEDUP_INTERVAL}'))
      RETURNING id`,
@@ -89,9 +89,9 @@ export async function queueAccountEmail(
 }
 
 /** SQL condition for the channels that may carry sign-in and confirmation links. */
-export const SENDS_ACCOUNT_EMAIL = `${IS_SHARED_EMAIL_CHANNEL} AND NOT needs_review`;
+export const CAN_SEND_ACCOUNT_EMAIL_SQL = `${IS_SHARED_EMAIL_CHANNEL_SQL} AND NOT needs_review`;
 
 export async function canSendAccountEmail({ database }: DatabaseStore): Promise<boolean> {
-  const { rowCount } = await database.query(`SELECT FROM channels WHERE ${SENDS_ACCOUNT_EMAIL} LIMIT 1`);
+  const { rowCount } = await database.query(`SELECT FROM channels WHERE ${CAN_SEND_ACCOUNT_EMAIL_SQL} LIMIT 1`);
   return rowCount !== 0;
 }

@@ -1,11 +1,11 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
-import { isEmailCode } from '../sessions/session-secrets.ts';
+import { reauthenticate, type ReauthenticationInput } from '../sessions/reauthentication-input.ts';
+import { isValidEmailCode } from '../sessions/session-secrets.ts';
 import { queueAccountEmail } from './account-email.ts';
 import type { PasswordStores } from './password-stores.ts';
 import {
@@ -25,7 +25,7 @@ export async function changeOwnEmail(
   stores: PasswordStores,
   actor: Actor,
   email: string | null,
-  credentials: Reauthentication,
+  credentials: ReauthenticationInput,
 ): Promise<Outcome<{ readonly confirmation_sent: boolean }>> {
   const { database, keyRing } = stores;
   const own = await findOwnAccount(stores, actor);
@@ -73,7 +73,7 @@ export async function confirmOwnEmail(
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const account = await lockAccount(client, keyRing, own.value.id);
     const email = account.pending_email;
-    if (email === null || !isEmailCode(keyRing, account.id, email, code, nowMs)) {
+    if (email === null || !isValidEmailCode(keyRing, account.id, email, code, nowMs)) {
       const detail = 'this link was used, has expired or is for another account: request a new one in your profile';
       return rejectWith('schema-invalid', detail, [{ pointer: '/code', detail }]);
     }

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import {

@@ -1,9 +1,9 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { reauthenticate } from '../sessions/reauthentication.ts';
+import { reauthenticate } from '../sessions/reauthentication-input.ts';
 import { revokeSignInLinks } from './create-sign-in-link.ts';
 import type { PasswordStores } from './password-stores.ts';
 import { findOwnAccount, subjectOfAccount } from './stored-account.ts';

@@ -3,7 +3,7 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor, Role } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { coversZones, coversZonesSql, type Zones } from '../../zone-scope.ts';
+import { coversZones, coversZonesSql, type ZoneScope } from '../../zone-scope.ts';
 
 /** Stores for account operations. The key ring encrypts contact data. */
 export interface AccountStores extends DatabaseStore {
@@ -47,12 +47,12 @@ const ACCOUNT = `
     SELECT jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id)
     FROM unnest(a.zones) own (id) LEFT JOIN zones z ON z.id = own.id), '[]') END AS zones`;
 
-export type AccountCondition = 'id' | 'handle' | 'email_hash';
+export type AccountLookupColumn = 'id' | 'handle' | 'email_hash';
 
 export async function findAccountBy(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
-  condition: AccountCondition,
+  condition: AccountLookupColumn,
   value: string | Buffer,
 ): Promise<AccountRecord | undefined> {
   const { rows } = await database.query<AccountRow>(`SELECT ${ACCOUNT} FROM accounts a WHERE a.${condition} = $1`, [
@@ -103,7 +103,7 @@ export async function loadAccounts(
 export async function listAccountsAfter(
   database: Pick<PoolClient, 'query'>,
   keyRing: KeyRing,
-  { zones, after, limit }: { readonly zones: Zones; readonly after: string | undefined; readonly limit: number },
+  { zones, after, limit }: { readonly zones: ZoneScope; readonly after: string | undefined; readonly limit: number },
 ): Promise<readonly AccountRecord[]> {
   const { rows } = await database.query<AccountRow>(
     `SELECT ${ACCOUNT} FROM accounts a WHERE ($1::text IS NULL OR a.handle > $1) AND ${coversZonesSql('$3', 'a.zones')}

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { revokeSignInLinks } from './create-sign-in-link.ts';

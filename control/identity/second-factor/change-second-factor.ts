@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { findTotpStep, otpauthUri, toBase32 } from '../../../core/access/totp.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import {
   findAccountBy,
@@ -13,7 +13,7 @@ import {
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
-import { findRecentSignIn, rejectStaleSession } from '../sessions/reauthentication.ts';
+import { findRecentSignIn, rejectStaleSession } from '../sessions/reauthentication-input.ts';
 import { verifyTwoFactorCode, hashOfRecoveryCode, totpSealContext, rejectTwoFactorCode } from './check-code.ts';
 
 const SECRET_BYTES = 20;
@@ -27,7 +27,7 @@ export interface TotpSetup {
 }
 
 /** Generates a TOTP secret for the actor. It becomes active once `enableSecondFactor` verifies a code. */
-export async function beginSecondFactor(
+export async function beginTwoFactorSetup(
   stores: AccountStores,
   actor: Actor,
   session?: string,

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { sessionsSchema } from '../../../contracts/api/sessions.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';

@@ -17,7 +17,7 @@ export function makeRefreshToken(keyRing: KeyRing, { session, generation }: Refr
   return `tr_${session}_${generation}_${sign(keyRing, 'refresh-token', `${session}.${generation}`)}`;
 }
 
-export function readRefreshToken(keyRing: KeyRing, token: string): RefreshClaim | undefined {
+export function verifyRefreshToken(keyRing: KeyRing, token: string): RefreshClaim | undefined {
   const [, session, generation, signature] = REFRESH_TOKEN.exec(token) ?? [];
   if (session === undefined || generation === undefined || signature === undefined) return undefined;
   return constantTimeEqual(signature, sign(keyRing, 'refresh-token', `${session}.${generation}`))
@@ -32,7 +32,7 @@ export function readRefreshToken(keyRing: KeyRing, token: string): RefreshClaim 
 export const makeBrowserSecret = (keyRing: KeyRing, session: string): string =>
   sign(keyRing, 'browser-secret', session);
 
-export const isBrowserSecret = (keyRing: KeyRing, session: string, secret: string): boolean =>
+export const isValidBrowserSecret = (keyRing: KeyRing, session: string, secret: string): boolean =>
   constantTimeEqual(secret, makeBrowserSecret(keyRing, session));
 
 /** A sign-in that has passed the first factor and awaits the two-factor code. */
@@ -69,7 +69,13 @@ export function makeEmailCode(keyRing: KeyRing, account: string, email: string, 
   return signEmail(keyRing, account, email, Math.ceil(nowMs / 1000) + EMAIL_CODE_TTL_S);
 }
 
-export function isEmailCode(keyRing: KeyRing, account: string, email: string, code: string, nowMs: number): boolean {
+export function isValidEmailCode(
+  keyRing: KeyRing,
+  account: string,
+  email: string,
+  code: string,
+  nowMs: number,
+): boolean {
   const expiresS = Number.parseInt(code, 10);
   return expiresS * 1000 > nowMs && constantTimeEqual(code, signEmail(keyRing, account, email, expiresS));
 }

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import {
@@ -39,7 +39,7 @@ const invalidCredentials = (account?: AccountRecord): Outcome<never> => {
   return { ok: false, error: { ...error, ...(account !== undefined && { about: account.handle }) } };
 };
 
-export interface Credentials {
+export interface PasswordCredentials {
   /** Email address or username. */
   readonly name: string;
   readonly password: string;
@@ -47,7 +47,7 @@ export interface Credentials {
 
 export async function signInByPassword(
   { database, keyRing, passwords }: PasswordStores,
-  { name, password }: Credentials,
+  { name, password }: PasswordCredentials,
   source: SignInSource,
 ): Promise<Outcome<SignInResult>> {
   const folded = name.trim().normalize('NFC').toLowerCase();
@@ -119,7 +119,7 @@ async function proceed(
   return { result: { pending: { account: account.id, by } }, audit: [event] };
 }
 
-export async function signInByCode(
+export async function signInByTwoFactorCode(
   { database, keyRing }: AccountStores,
   pending: PendingSignIn,
   code: string,

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { insertSignInLink } from '../accounts/create-sign-in-link.ts';
 import { registerAccount, type AccountRegistration } from '../accounts/register-account.ts';
@@ -16,7 +16,7 @@ import { writeEmail, writePendingEmail } from '../accounts/write-email.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { accountActor } from '../sessions/open-session.ts';
-import { addIdentity, findLinkedAccountId, type Identity } from './stored-identity.ts';
+import { addIdentity, findLinkedAccountId, type SsoIdentity } from './stored-identity.ts';
 
 /** Long enough for the browser to load the console after the callback. */
 const LINK_TTL_S = 60;
@@ -34,7 +34,7 @@ type Resolved = Outcome<AuditedChange<AccountRecord>>;
 /** Returns a one-time sign-in code for the identity's account. Redeeming it still asks for the second factor. */
 export async function signInByIdentity(
   { database, keyRing }: AccountStores,
-  identity: Identity,
+  identity: SsoIdentity,
   { address, maySignUp, registration }: IdentitySignIn,
 ): Promise<Outcome<string>> {
   const actor = accountActor({ handle: 'provider', role: 'viewer', zones: [] }, address);
@@ -56,7 +56,7 @@ export async function signInByIdentity(
 async function resolveAccount(
   client: PoolClient,
   keyRing: KeyRing,
-  identity: Identity,
+  identity: SsoIdentity,
   maySignUp: boolean,
 ): Promise<Resolved> {
   const id = await findLinkedAccountId(client, identity);
@@ -90,7 +90,7 @@ async function resolveAccount(
 async function register(
   client: PoolClient,
   keyRing: KeyRing,
-  { name, email }: Identity,
+  { name, email }: SsoIdentity,
   registration: AccountRegistration,
 ): Promise<Resolved> {
   const added = await registerAccount(client, keyRing, { ...registration, name: registration.name ?? name }, null);

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -11,10 +11,10 @@ import {
   findOwnAccount,
   type AccountStores,
 } from '../accounts/stored-account.ts';
-import { reauthenticate, type Reauthentication } from '../sessions/reauthentication.ts';
+import { reauthenticate, type ReauthenticationInput } from '../sessions/reauthentication-input.ts';
 
 /** A user of an OpenID Connect provider. Only issuer and subject identify them. */
-export interface Identity {
+export interface SsoIdentity {
   readonly issuer: string;
   readonly subject: string;
   /** An unverified address may be somebody else's. */
@@ -24,7 +24,7 @@ export interface Identity {
 
 export async function findLinkedAccountId(
   client: PoolClient,
-  { issuer, subject }: Identity,
+  { issuer, subject }: SsoIdentity,
 ): Promise<string | undefined> {
   const { rows } = await client.query<{ id: string }>(
     'SELECT account_id AS id FROM account_identities WHERE issuer = $1 AND subject = $2',
@@ -37,7 +37,7 @@ export async function findLinkedAccountId(
 export async function addIdentity(
   client: PoolClient,
   account: AccountRecord,
-  identity: Identity,
+  identity: SsoIdentity,
 ): Promise<Outcome<readonly AuditEvent[]>> {
   const { issuer, subject } = identity;
   const { rowCount } = await client.query(
@@ -64,7 +64,11 @@ export async function removeIdentities(client: PoolClient, account: string, kept
 }
 
 /** The caller must have reauthenticated the actor before sending them to the provider. */
-export async function linkOwnIdentity(stores: AccountStores, actor: Actor, identity: Identity): Promise<Outcome<null>> {
+export async function linkOwnIdentity(
+  stores: AccountStores,
+  actor: Actor,
+  identity: SsoIdentity,
+): Promise<Outcome<null>> {
   const own = await findOwnAccount(stores, actor);
   if (!own.ok) return own;
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
@@ -76,7 +80,7 @@ export async function linkOwnIdentity(stores: AccountStores, actor: Actor, ident
 export async function unlinkOwnIdentity(
   stores: PasswordStores,
   actor: Actor,
-  credentials: Reauthentication,
+  credentials: ReauthenticationInput,
 ): Promise<Outcome<null>> {
   const own = await findOwnAccount(stores, actor);
   if (!own.ok) return own;

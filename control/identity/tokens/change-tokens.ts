@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import type { Token } from '../../../contracts/api/tokens.ts';
 import type { NewToken } from '../../../contracts/operations/tokens.ts';
 import { randomBase62 } from '../../../core/identity/random-base62.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
 import { accountNotFound } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -12,7 +12,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { visibleTokensFilter, selectTokens } from './stored-token.ts';
 import { coversZones } from '../../zone-scope.ts';
 
-export interface AddedToken {
+export interface CreatedApiToken {
   readonly token: Token;
   /** The plaintext token, `ta_<id>_<secret>`; never stored. */
   readonly secret: string;
@@ -31,7 +31,7 @@ export async function addToken(
   { database }: DatabaseStore,
   actor: Actor,
   { name, scopes, zones: requested, expires_at: expiresAt, account = actor.name.replace(/^operator:/, '') }: NewToken,
-): Promise<Outcome<AddedToken>> {
+): Promise<Outcome<CreatedApiToken>> {
   if (!actor.name.startsWith('operator:'))
     return rejectWith('forbidden', 'an API token cannot create other tokens: sign in');
   if (expiresAt !== null && Date.parse(expiresAt) <= Date.now()) {

@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import type { Token } from '../../../contracts/api/tokens.ts';
-import { coversZonesSql, type Zones } from '../../zone-scope.ts';
+import { coversZonesSql, type ZoneScope } from '../../zone-scope.ts';
 import { z } from 'zod';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -26,19 +26,19 @@ const SELECT = `
     AND ($3::text IS NULL OR (t.name, t.id) > ($3, $4::text)) AND ${coversZonesSql('$6', 'a.zones')}
   ORDER BY t.name, t.id LIMIT $5`;
 
-export interface TokenFilter {
+export interface ApiTokenFilter {
   readonly id?: string;
   /** Username of the owner; null for all accounts. */
   readonly account: string | null;
   /** Only tokens of accounts within these zones. */
-  readonly zones: Zones;
+  readonly zones: ZoneScope;
   readonly after?: readonly [name: string, id: string] | undefined;
   readonly limit: number;
 }
 
 export async function selectTokens(
   database: Pick<PoolClient, 'query'>,
-  { id, account, zones, after, limit }: TokenFilter,
+  { id, account, zones, after, limit }: ApiTokenFilter,
 ): Promise<readonly Token[]> {
   const [name, afterId] = after ?? [null, null];
   const { rows } = await database.query<TokenRow>(SELECT, [id ?? null, account, name, afterId, limit, zones]);
@@ -65,7 +65,7 @@ export async function listTokens(
 }
 
 /** Admins see the tokens of accounts within their zones; everybody else sees their own. */
-export const visibleTokensFilter = (actor: Actor): Pick<TokenFilter, 'account' | 'zones'> =>
+export const visibleTokensFilter = (actor: Actor): Pick<ApiTokenFilter, 'account' | 'zones'> =>
   hasRole(actor, 'admin')
     ? { account: null, zones: actor.zones }
     : { account: actor.name.replace(/^operator:/, ''), zones: null };

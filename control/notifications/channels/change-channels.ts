@@ -6,7 +6,7 @@ import {
   type NewChannel,
   FIELD_POLICIES,
 } from '../../../contracts/operations/channels.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -18,7 +18,7 @@ import {
   loadChannels,
   noSuchChannel,
   sealConfiguration,
-  subjectOfChannel,
+  channelAuditSubject,
   type ChannelStores,
   type StoredChannel,
 } from './stored-channel.ts';
@@ -52,7 +52,7 @@ export async function addChannel(
     const after = { name, zones, ...auditedFields(configuration) };
     return accept({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
-      audit: [{ action: 'channel.add', subject: subjectOfChannel(id), before: null, after }],
+      audit: [{ action: 'channel.add', subject: channelAuditSubject(id), before: null, after }],
     });
   });
 }
@@ -119,7 +119,7 @@ export async function changeChannel(
     );
     return accept({
       result: { id, secret: null },
-      audit: [{ action: 'channel.change', subject: subjectOfChannel(id), ...compared }],
+      audit: [{ action: 'channel.change', subject: channelAuditSubject(id), ...compared }],
     });
   });
 }
@@ -166,7 +166,7 @@ export async function rotateWebhookSecret(
     const after = { overlap_s: overlapS };
     return accept({
       result: { id, secret: fresh.secret },
-      audit: [{ action: 'channel.rotate', subject: subjectOfChannel(id), before: null, after }],
+      audit: [{ action: 'channel.rotate', subject: channelAuditSubject(id), before: null, after }],
     });
   });
 }
@@ -197,7 +197,7 @@ export async function removeChannel(
     const before = { name: channel.name, ...auditedFields(channel.configuration) };
     return accept({
       result: null,
-      audit: [{ action: 'channel.remove', subject: subjectOfChannel(id), before, after: null }],
+      audit: [{ action: 'channel.remove', subject: channelAuditSubject(id), before, after: null }],
     });
   });
 }

@@ -1,15 +1,15 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkZonesExist, checkZonesGrantable } from '../../identity/accounts/account-permissions.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
-import { coversZones, type Zones } from '../../zone-scope.ts';
+import { coversZones, type ZoneScope } from '../../zone-scope.ts';
 import { noSuchChannel, type StoredChannel } from './stored-channel.ts';
 
 /** SQL condition on `channels`: an enabled mail server that global admins manage and that has no fixed recipients. */
-export const IS_SHARED_EMAIL_CHANNEL = `kind = 'email' AND NOT disabled AND zones IS NULL
+export const IS_SHARED_EMAIL_CHANNEL_SQL = `kind = 'email' AND NOT disabled AND zones IS NULL
   AND coalesce((settings->>'recipients')::int, 0) = 0`;
 
 const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
@@ -20,7 +20,7 @@ const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
  * `failing_since`, so a disabled channel with it set was disabled by an HTTP 410 response. That is reported while a
  * route uses the channel.
  */
-export const IS_CHANNEL_FAILING = `c.failing_since IS NOT NULL
+export const IS_CHANNEL_FAILING_SQL = `c.failing_since IS NOT NULL
   AND (NOT c.disabled OR EXISTS (SELECT FROM routes r WHERE ${IS_USED_BY_ROUTE}))`;
 
 /** Whether sign-in links may be sent through this channel. Rechecked at send time, as the channel may have changed. */
@@ -42,7 +42,7 @@ export const channelVisibleSql = (zones: string): string => `CASE
 
 /** Locks the channel's row. Rejects the request unless the actor has access to all of the channel's zones. */
 export async function authorizeChannel(client: PoolClient, actor: Actor, id: string): Promise<Outcome<undefined>> {
-  const { rows } = await client.query<{ zones: Zones }>(
+  const { rows } = await client.query<{ zones: ZoneScope }>(
     `SELECT c.zones FROM channels c WHERE c.id = $2 AND ${channelVisibleSql('$1')} FOR UPDATE OF c`,
     [actor.zones, id],
   );
@@ -56,7 +56,7 @@ export async function authorizeChannel(client: PoolClient, actor: Actor, id: str
 export async function authorizeChannelZones(
   client: PoolClient,
   actor: Actor,
-  { id, kind, zones }: { readonly id?: string; readonly kind: string; readonly zones: Zones },
+  { id, kind, zones }: { readonly id?: string; readonly kind: string; readonly zones: ZoneScope },
 ): Promise<Outcome<undefined>> {
   const wider = checkZonesGrantable(actor, zones);
   if (wider !== undefined) return { ok: false, error: wider };

@@ -1,6 +1,6 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { FIELD_POLICIES } from '../../../contracts/operations/channels.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { noSuchChannel, subjectOfChannel } from './stored-channel.ts';
+import { noSuchChannel, channelAuditSubject } from './stored-channel.ts';
 import { authorizeChannel } from './channel-scope.ts';
 
 /**
@@ -38,7 +38,7 @@ export async function sendTestNotification(
     ]);
     return accept({
       result: { delivery },
-      audit: [{ action: 'channel.try', subject: subjectOfChannel(id), before: null, after: { delivery } }],
+      audit: [{ action: 'channel.try', subject: channelAuditSubject(id), before: null, after: { delivery } }],
     });
   });
 }

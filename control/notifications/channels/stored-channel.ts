@@ -58,6 +58,6 @@ export function sealConfiguration(
   return { kind, settings: JSON.stringify(settings), sealed: keyRing.seal(JSON.stringify(secrets), sealContextOf(id)) };
 }
 
-export const subjectOfChannel = (id: string): string => `channel:${id}`;
+export const channelAuditSubject = (id: string): string => `channel:${id}`;
 
 export const noSuchChannel = (id: string): Outcome<never> => rejectWith('not-found', `there is no channel ${id}`);

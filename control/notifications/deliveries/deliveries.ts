@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { deliveriesQuerySchema, Delivery } from '../../../contracts/api/notifications.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { spansOtherZones } from '../../alerting/alerts/spans-other-zones.ts';
 import { alertVisibleSql, findStoredAlert } from '../../alerting/alerts/stored-alert.ts';
-import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
+import { WARNS_FROM_OUTSIDE_SQL } from '../../alerting/alerts/warned-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -61,7 +61,7 @@ const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `
  */
 const IS_VISIBLE = `CASE WHEN $1::text[] IS NULL THEN true
   WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
-  ELSE (${alertVisibleSql('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${IS_WARNED_ONLY}))
+  ELSE (${alertVisibleSql('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${WARNS_FROM_OUTSIDE_SQL}))
     AND ${channelVisibleSql('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
     AND coalesce((SELECT ${routeVisibleSql('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
 

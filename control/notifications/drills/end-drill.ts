@@ -1,10 +1,10 @@
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDrill } from './find-drills.ts';
-import { noSuchDrill, subjectOfDrill } from './start-drill.ts';
+import { noSuchDrill, drillAuditSubject } from './start-drill.ts';
 
 /** Ends a drill early. Notifications that are still queued are not sent. */
 export async function endDrill(stores: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
@@ -29,7 +29,7 @@ export async function endDrill(stores: DatabaseStore, actor: Actor, id: string):
       audit: [
         {
           action: 'drill.end',
-          subject: subjectOfDrill(id),
+          subject: drillAuditSubject(id),
           before: { ends_at: drill.ends_at.toISOString() },
           after: {},
         },

@@ -1,11 +1,11 @@
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
-import { subjectOfDrill } from './start-drill.ts';
+import { drillAuditSubject } from './start-drill.ts';
 
 const PURPOSE = 'drill receipt';
 
@@ -69,7 +69,7 @@ export async function confirmDrillReceipt(
       audit: [
         {
           action: 'drill.answer',
-          subject: subjectOfDrill(participant.drill_id),
+          subject: drillAuditSubject(participant.drill_id),
           before: null,
           after: { channel: participant.channel_id },
         },

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { NewDrill } from '../../../contracts/operations/drills.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
@@ -14,7 +14,7 @@ import { channelVisibleSql } from '../channels/channel-scope.ts';
 const NIGHT_FROM_H = 22;
 const NIGHT_TO_H = 7;
 
-export const subjectOfDrill = (id: string): string => `drill:${id}`;
+export const drillAuditSubject = (id: string): string => `drill:${id}`;
 export const noSuchDrill = (id: string): Outcome<never> => rejectWith('not-found', `there is no drill ${id}`);
 
 /** Starts or schedules a drill. Participants confirm receipt with the token from receipts.ts. */
@@ -62,7 +62,7 @@ export async function startDrill(
     const after = { name, people: rows.length, starts_at: starts?.toISOString(), channels: usable };
     return accept({
       result: { id },
-      audit: [{ action: 'drill.add', subject: subjectOfDrill(id), before: null, after }],
+      audit: [{ action: 'drill.add', subject: drillAuditSubject(id), before: null, after }],
     });
   });
 }

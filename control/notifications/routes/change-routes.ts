@@ -1,13 +1,19 @@
 import type { PoolClient } from 'pg';
 import type { NewRoute, Route } from '../../../contracts/operations/routes.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { idFromName } from '../../../core/text/id-from-name.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type FieldError, type Outcome, rejectField } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { serialiseRouteDefinition, loadRoutes, noSuchRoute, subjectOfRoute, type StoredRoute } from './stored-route.ts';
+import {
+  serialiseRouteDefinition,
+  loadRoutes,
+  noSuchRoute,
+  routeAuditSubject,
+  type StoredRoute,
+} from './stored-route.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 import { coversZones, sharesZoneSql } from '../../zone-scope.ts';
 import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
@@ -31,7 +37,7 @@ export async function addRoute(
     if (rowCount === 0) return rejectWith('route-exists', `the route ${id} already exists: choose another id`);
     return accept({
       result: { id, route, reach: actor.zones, disabled: false, version: 1 },
-      audit: [{ action: 'route.add', subject: subjectOfRoute(id), before: null, after: { ...route } }],
+      audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }],
     });
   });
 }
@@ -73,7 +79,7 @@ export async function changeRoute(
     );
     return accept({
       result: { id, route, reach, disabled, version: before.version + 1 },
-      audit: [{ action: 'route.change', subject: subjectOfRoute(id), ...compared }],
+      audit: [{ action: 'route.change', subject: routeAuditSubject(id), ...compared }],
     });
   });
 }
@@ -94,7 +100,7 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
     const before = { ...route.route };
     return accept({
       result: null,
-      audit: [{ action: 'route.remove', subject: subjectOfRoute(id), before, after: null }],
+      audit: [{ action: 'route.remove', subject: routeAuditSubject(id), before, after: null }],
     });
   });
 }

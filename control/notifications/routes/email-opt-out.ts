@@ -1,11 +1,11 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { subjectOfRoute } from './stored-route.ts';
+import { routeAuditSubject } from './stored-route.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 
 const PURPOSE = 'route-mails';
@@ -41,7 +41,7 @@ export async function setRouteEmailsEnabled(
     const isChanged = await (isEnabled ? optIn : optOut)(client, route, account);
     const was = { [`mails_to_${handle}`]: !isEnabled };
     const is = { [`mails_to_${handle}`]: isEnabled };
-    const event = { action: 'route.change', subject: subjectOfRoute(route), before: was, after: is } as const;
+    const event = { action: 'route.change', subject: routeAuditSubject(route), before: was, after: is } as const;
     return accept({ result: null, audit: isChanged ? [event] : [] });
   });
 }

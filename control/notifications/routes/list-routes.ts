@@ -2,11 +2,11 @@ import type { ListedRoute } from '../../../contracts/api/notifications.ts';
 import type { Route } from '../../../contracts/operations/routes.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
 import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Shaking } from '../../../core/seismology/shaking.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
-import { IS_WARNED_ONLY } from '../../alerting/alerts/warned-alert.ts';
+import { WARNS_FROM_OUTSIDE_SQL } from '../../alerting/alerts/warned-alert.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -47,7 +47,7 @@ export async function findRoute({ database }: DatabaseStore, actor: Actor, id: s
 }
 
 /** Counts the alerts of the last 30 days that an unsaved route would have matched. */
-export async function previewRoute({ database }: DatabaseStore, actor: Actor, route: Route): Promise<number> {
+export async function countRouteMatches({ database }: DatabaseStore, actor: Actor, route: Route): Promise<number> {
   return countRouted(route, actor.zones, await loadPastAlerts(database, actor));
 }
 
@@ -80,7 +80,7 @@ async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Ac
      FROM alerts a LEFT JOIN LATERAL (
        SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
        WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true
-     WHERE raised_at > now() - interval '${ROUTE_PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${IS_WARNED_ONLY})
+     WHERE raised_at > now() - interval '${ROUTE_PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${WARNS_FROM_OUTSIDE_SQL})
      ORDER BY raised_at DESC LIMIT ${MAX_PREVIEW_ALERTS}`,
     [zones],
   );

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import type { Audience, Route } from '../../../contracts/operations/routes.ts';
-import { intersectZones, sharesZoneSql, type Zones } from '../../zone-scope.ts';
+import { intersectZones, sharesZoneSql, type ZoneScope } from '../../zone-scope.ts';
 
 /** Zones whose alerts a route delivers. Changing the route requires all of them. */
-export const zonesOfRoute = ({ route, reach }: { readonly route: Route; readonly reach: Zones }): Zones =>
+export const zonesOfRoute = ({ route, reach }: { readonly route: Route; readonly reach: ZoneScope }): ZoneScope =>
   intersectZones(route.zones ?? null, reach);
 
 export const channelsUsedBy = ({ channels, escalation }: Route): readonly string[] => [
@@ -17,7 +17,7 @@ export const routeVisibleSql = (zones: string): string =>
     AND (r.definition->'zones' IS NULL OR r.definition->'zones' ?| ${zones}::text[])))`;
 
 /** Usernames of the accounts that share no zone with `zones`. */
-export async function loadOtherZoneUsernames(database: Pool, zones: Zones): Promise<ReadonlySet<string>> {
+export async function loadOtherZoneUsernames(database: Pool, zones: ZoneScope): Promise<ReadonlySet<string>> {
   if (zones === null) return new Set();
   const { rows } = await database.query<{ handle: string }>(
     'SELECT handle FROM accounts WHERE NOT (zones && $1 OR zones <@ $1)',
@@ -27,7 +27,7 @@ export async function loadOtherZoneUsernames(database: Pool, zones: Zones): Prom
 }
 
 /** Removes other zones and their users from a route, for a zone-limited reader. */
-export function redactRoute(route: Route, zones: Zones, hiddenUsernames: ReadonlySet<string>): Route {
+export function redactRoute(route: Route, zones: ZoneScope, hiddenUsernames: ReadonlySet<string>): Route {
   if (zones === null) return route;
   const redact = (to: Audience): Audience => ({
     ...to,

@@ -70,6 +70,6 @@ export async function loadEmailOptOuts(database: Pick<Pool, 'query'>): Promise<r
   return rows;
 }
 
-export const subjectOfRoute = (id: string): string => `route:${id}`;
+export const routeAuditSubject = (id: string): string => `route:${id}`;
 
 export const noSuchRoute = (id: string): Outcome<never> => rejectWith('not-found', `there is no route ${id}`);

@@ -5,7 +5,7 @@ import type { Place } from '../../../core/places/place.ts';
 import { radiusOfClassM } from '../../../core/seismology/shaking.ts';
 import { describeQuorum, describeWave } from '../../alerting/alerts/quorum-summary.ts';
 import { toTimestamp } from '../../alerting/alerts/wire.ts';
-import { describeNear, describeShaking } from '../../alerting/places/alert-places.ts';
+import { describeNearbyPlace, describeShaking } from '../../alerting/places/alert-places.ts';
 
 const STRONG_INTENSITY = 6;
 
@@ -27,7 +27,7 @@ export function toPublicAlert(transition: Transition, rule: unknown, named: read
     headline: view.headline,
     began_at: toTimestamp((view.evidence.origin?.time_us ?? view.at_us) / 1000),
     ended_at: state === 'active' ? null : toTimestamp(view.decided_us / 1000),
-    near: view.position && describeNear(view.evidence, view.position, named),
+    near: view.position && describeNearbyPlace(view.evidence, view.position, named),
     ...describeShaking(view.evidence, named),
     wave: describeWave(rule, view.evidence),
     agreement: roundedAgreement(transition, rule),

@@ -5,7 +5,7 @@ import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../../core/alerts/eart
 import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { PlaceDirectory, listNamedPlaces } from '../../alerting/places/list-places.ts';
-import { RULE_OF_ALERT } from '../../alerting/rules/rule-extensions.ts';
+import { ALERT_RULE_SQL } from '../../alerting/rules/rule-extensions.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { toPublicAlert } from './public-alert.ts';
 
@@ -27,7 +27,7 @@ const SELECT_EARTHQUAKES = `
     SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.evidence ?| '{origin,shaking}'
     ORDER BY t.version DESC LIMIT 1) located ON true
   LEFT JOIN rules r ON r.id = a.rule_id AND r.version = (located.evidence->>'rule_version')::integer
-  CROSS JOIN LATERAL (SELECT ${RULE_OF_ALERT} AS definition) used
+  CROSS JOIN LATERAL (SELECT ${ALERT_RULE_SQL} AS definition) used
   WHERE coalesce(a.rule_kind, 'quorum') = 'quorum' AND (used.definition IS NULL OR (
     (used.definition#>>'{wave,fast_m_s}')::float8 BETWEEN ${SEISMIC_SPEED.min} AND ${SEISMIC_SPEED.max}
     AND coalesce(used.definition#>>'{cap,category}', '') <> ALL($1)))`;

@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import type { NewSubscription } from '../../../contracts/operations/subscriptions.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { findNearestTown } from '../../alerting/places/gazetteer.ts';
@@ -11,7 +11,7 @@ import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { hashEmail } from '../../identity/accounts/stored-account.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
-import { IS_SHARED_EMAIL_CHANNEL } from '../channels/channel-scope.ts';
+import { IS_SHARED_EMAIL_CHANNEL_SQL } from '../channels/channel-scope.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 
@@ -167,7 +167,7 @@ const noSuchSubscription = () => rejectWith('not-found', 'this link has expired:
 /** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
 async function findEmailChannels(client: PoolClient): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string; is_plain: boolean }>(
-    `SELECT id, ${IS_SHARED_EMAIL_CHANNEL} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
+    `SELECT id, ${IS_SHARED_EMAIL_CHANNEL_SQL} AS is_plain FROM channels WHERE kind = 'email' AND NOT disabled AND zones IS NULL
      ORDER BY failing_since IS NOT NULL, id`,
   );
   const plain = rows.filter((row) => row.is_plain);

@@ -87,7 +87,7 @@ export interface AuditEvent {
   readonly after: AuditedFields | null;
 }
 
-export const subjectOfDevice = (device: string): string => `device:${device}`;
+export const deviceAuditSubject = (device: string): string => `device:${device}`;
 
 /** Names of fields whose values are redacted: secrets and contact data. */
 const SENSITIVE_FIELD = /secret|password|token|hash|e_?mail|phone|^api_key$|^url$/;

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
 import { type Outcome, rejectWith } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';

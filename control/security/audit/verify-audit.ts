@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { auditIntegritySchema, type AuditIntegrity } from '../../../contracts/api/security.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor, SYSTEM_ACTOR } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -9,7 +9,7 @@ import type { Stores } from '../../stores.ts';
 import { loadAuditCheckpoint } from './audit-checkpoint.ts';
 import { chainHash } from './audit-entry.ts';
 
-export interface AuditBreak {
+export interface AuditChainBreak {
   readonly seq: number;
   readonly reason: string;
 }
@@ -18,7 +18,7 @@ interface AuditCheck {
   /** Number of entries verified, starting at `first`. Older entries were dropped by retention. */
   readonly entries: number;
   readonly first: number;
-  readonly broken: AuditBreak | null;
+  readonly broken: AuditChainBreak | null;
 }
 
 interface AuditRow {

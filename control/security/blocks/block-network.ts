@@ -3,16 +3,16 @@ import type { PoolClient } from 'pg';
 import { newBlockSchema } from '../../../contracts/operations/blocks.ts';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import type { BlockChange } from '../../../contracts/redis/source-block.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listBlockedNetworks } from './list-blocks.ts';
-import { networkContains, isWideNetwork, parseNetwork, type Network } from './network.ts';
+import { networkContains, isWideNetwork, parseNetwork, type IpNetwork } from './ip-network.ts';
 
 /** Builds the security event for an operator's block or unblock, so that it appears next to the automatic ones. */
 export function operatorBlockEvent(
@@ -38,7 +38,7 @@ interface UnblockedNetwork {
 }
 
 interface ParsedBlock {
-  readonly network: Network;
+  readonly network: IpNetwork;
   readonly reason: string | null;
   /** Duration in seconds; null blocks indefinitely. */
   readonly forS: number | null;
@@ -55,7 +55,7 @@ export function parseNewBlock(input: unknown): Outcome<ParsedBlock> {
   return rejectWith('network-too-wide', `${network.value.text} is very wide and may lock out your own devices`);
 }
 
-export function parseBlockedNetwork(text: string): Outcome<Network> {
+export function parseBlockedNetwork(text: string): Outcome<IpNetwork> {
   const network = parseNetwork(text);
   if (network.ok) return network;
   return rejectWith('schema-invalid', network.error, [{ pointer: '/network', detail: network.error }]);
@@ -68,7 +68,7 @@ export async function blockNetwork(
   stores: DatabaseStore,
   actor: Actor,
   { network, reason, forS }: ParsedBlock,
-): Promise<Outcome<RegistryWrite<BlockedNetwork>>> {
+): Promise<Outcome<RegistryWriteResult<BlockedNetwork>>> {
   const { text: name } = network;
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
     const { rows } = await client.query<{ expires_at: Date | null }>(
@@ -96,8 +96,8 @@ export async function blockNetwork(
 export async function unblockNetwork(
   stores: DatabaseStore & { readonly redis?: Redis | undefined },
   actor: Actor,
-  network: Network,
-): Promise<Outcome<RegistryWrite<UnblockedNetwork>>> {
+  network: IpNetwork,
+): Promise<Outcome<RegistryWriteResult<UnblockedNetwork>>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const { text: name } = network;
@@ -123,7 +123,7 @@ export async function unblockNetwork(
   });
 }
 
-async function endSourcesIn(redis: Redis, network: Network): Promise<readonly BlockChange[]> {
+async function endSourcesIn(redis: Redis, network: IpNetwork): Promise<readonly BlockChange[]> {
   const blocks = (await new SourceBlockStore(redis).load()).filter(({ address }) => networkContains(network, address));
   await new SourceBlockStore(redis).end(blocks.map(({ address, claimant }) => ({ address, claimant })));
   return blocks.filter(({ until_ms: untilMs }) => untilMs > Date.now());
@@ -134,7 +134,7 @@ function deviceOf(claimant: string | null): string | null {
   return claimant === null || claimant.startsWith('@') ? null : claimant;
 }
 
-async function explainNotBlocked(client: PoolClient, { text }: Network): Promise<string> {
+async function explainNotBlocked(client: PoolClient, { text }: IpNetwork): Promise<string> {
   const [ip = ''] = text.split('/');
   const enclosing = (await listBlockedNetworks(client)).find((block) => {
     const network = parseNetwork(block.network);

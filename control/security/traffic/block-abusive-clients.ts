@@ -8,7 +8,7 @@ import {
   type ClientRejections,
 } from '../../../core/access/client-anomalies.ts';
 import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../../core/limits/block-term.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';

@@ -1,16 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { NewClientBlock, ClientBlock } from '../../../contracts/api/security.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { parseBlockedNetwork, operatorBlockEvent } from '../blocks/block-network.ts';
-import { networkContains, isWideNetwork, type Network } from '../blocks/network.ts';
+import { networkContains, isWideNetwork, type IpNetwork } from '../blocks/ip-network.ts';
 
-type BlockTarget = { readonly network: Network } | { readonly country: string };
+type BlockTarget = { readonly network: IpNetwork } | { readonly country: string };
 
 /** Blocks an address, network or country from the API and console. Device ingest is not affected. */
 export async function blockClient(

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { queueAccountEmail } from '../../identity/accounts/account-email.ts';
 import { subjectOfAccount } from '../../identity/accounts/stored-account.ts';

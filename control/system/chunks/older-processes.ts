@@ -8,26 +8,26 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Starts the id of every worker that can read chunks. Older workers have a plain UUID. */
-export const WORKER_ID_PREFIX = 'chunks:';
+export const CHUNK_CAPABLE_WORKER_PREFIX = 'chunks:';
 /** Later releases prefix their connection names with `telltale-`. */
 const OLDER_CONNECTION_NAMES: ReadonlySet<string> = new Set(['worker', 'api', 'jobs']);
 
 /** Counts by heartbeat, which needs no administrative command. */
-export async function countOlderWorkers(redis: Redis): Promise<number> {
+export async function countOutdatedWorkers(redis: Redis): Promise<number> {
   const workers = await redis.zrange(redisKeys.workers, '0', '-1');
-  return workers.filter((id) => !id.startsWith(WORKER_ID_PREFIX)).length;
+  return workers.filter((id) => !id.startsWith(CHUNK_CAPABLE_WORKER_PREFIX)).length;
 }
 
-export interface OlderProcess {
+export interface OutdatedProcess {
   readonly service: string;
   /** The address from which it connects to Redis. */
   readonly host: string;
 }
 
 /** Lists the older processes that are connected to Redis, even frozen ones. Rejects if `CLIENT LIST` is not allowed. */
-export async function listOlderProcesses(redis: Redis): Promise<OlderProcess[]> {
+export async function listOutdatedProcesses(redis: Redis): Promise<OutdatedProcess[]> {
   const nodes = redis instanceof Cluster ? redis.nodes('master') : [redis];
-  const found = new Map<string, OlderProcess>();
+  const found = new Map<string, OutdatedProcess>();
   for (const node of nodes) {
     const ownDatabase = String(node.options.db ?? 0);
     for (const line of String(await node.client('LIST')).split('\n')) {

@@ -1,6 +1,6 @@
 import type { Pool, PoolClient } from 'pg';
 import type { DemoState } from '../../../contracts/api/demo.ts';
-import { RULES_WITH_EXTENSIONS } from '../../alerting/rules/rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.ts';
 
 type Queryable = Pick<Pool, 'query'>;
 
@@ -40,7 +40,7 @@ export async function listDemoRules(database: Queryable): Promise<readonly DemoR
     `WITH newest AS (
        SELECT DISTINCT ON (id) r.*, m.rule_id IS NOT NULL AS is_listed,
               coalesce(r.definition - 'mutes' = m.definition - 'mutes', false) AS is_original
-       FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
+       FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
      SELECT id AS rule, version, enabled, CASE
        WHEN NOT is_original THEN 'edited'
        WHEN EXISTS (SELECT FROM newest other WHERE NOT other.is_original AND other.definition->'triggers' ? r.id) THEN 'in-use'
@@ -59,6 +59,6 @@ const ALERT_SOURCES = `
 const testSources = (aggregate: 'bool_and' | 'bool_or'): string =>
   `(SELECT ${aggregate}(device IN (TABLE demo_devices)) IS TRUE FROM (${ALERT_SOURCES}) sources)`;
 
-export const IS_SIMULATED_ALERT = testSources('bool_and');
+export const IS_SIMULATED_ALERT_SQL = testSources('bool_and');
 /** SQL: at least one demo device contributed to `alerts a`. */
 export const INVOLVES_DEMO_DEVICE = testSources('bool_or');

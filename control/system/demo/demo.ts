@@ -8,7 +8,7 @@ import {
   type DemoStatus,
 } from '../../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -18,7 +18,7 @@ const STOP_TIMEOUT_MS = 8000;
 const POLL_MS = 50;
 
 /** Reads the state of the running demo simulator; undefined if it is not running. */
-export async function findDemo({ redis }: Pick<Stores, 'redis'>): Promise<DemoStatus | undefined> {
+export async function readDemoStatus({ redis }: Pick<Stores, 'redis'>): Promise<DemoStatus | undefined> {
   return parseDemoStatus(await redis.get(redisKeys.demo));
 }
 

@@ -1,10 +1,10 @@
 import type { PoolClient } from 'pg';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
-import { RULES_WITH_EXTENSIONS, withExtensions } from '../../alerting/rules/rule-extensions.ts';
+import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from '../../alerting/rules/rule-extensions.ts';
 import { writeRules } from '../../alerting/rules/write-rules.ts';
-import { changeRegistry, type RegistryWrite } from '../../change-registry.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
@@ -49,7 +49,7 @@ export async function installDemo(
   stores: DatabaseStore,
   actor: Actor,
   manifest: DemoManifest,
-): Promise<Outcome<RegistryWrite<object>>> {
+): Promise<Outcome<RegistryWriteResult<object>>> {
   const adopted = await adoptDemo(stores, actor, manifest);
   if (!adopted.ok) return adopted;
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
@@ -90,7 +90,7 @@ export async function adoptDemo(
   stores: DatabaseStore,
   actor: Actor,
   manifest: DemoManifest,
-): Promise<Outcome<RegistryWrite<object>>> {
+): Promise<Outcome<RegistryWriteResult<object>>> {
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
     // A device is the demo's only if it was created with the demo's key. One that merely shares its id was there before.
     const adopted = await client.query(
@@ -127,9 +127,9 @@ async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], i
        FROM json_to_recordset($1) AS given (id text, definition jsonb)
        LEFT JOIN demo_rules recorded ON recorded.rule_id = given.id
        CROSS JOIN LATERAL (
-         VALUES (given.definition), (${withExtensions('given.definition', 'recorded.definition')} || given.definition)
+         VALUES (given.definition), (${ruleWithExtensionsSql('given.definition', 'recorded.definition')} || given.definition)
        ) shipped (definition)
-       JOIN (SELECT * FROM ${RULES_WITH_EXTENSIONS}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
+       JOIN (SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
        WHERE $2 OR (recorded.rule_id IS NOT NULL AND r.version = (SELECT max(version) FROM rules WHERE id = r.id))
        ORDER BY given.id, r.version DESC
        ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition

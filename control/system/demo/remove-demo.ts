@@ -1,12 +1,12 @@
 import type { DemoRemoval } from '../../../contracts/api/demo.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import {
   INVOLVES_DEMO_DEVICE,
-  IS_SIMULATED_ALERT,
+  IS_SIMULATED_ALERT_SQL,
   listDemoRules,
   loadDemoRecord,
   setDemoState,
@@ -20,7 +20,7 @@ export async function previewDemoRemoval({ database }: DatabaseStore, actor: Act
   if (record === undefined) return rejectWith('not-found', 'this installation has no demo');
   const rules = await listDemoRules(database);
   const { rows } = await database.query<{ simulated: number; involved: number }>(
-    `SELECT count(*) FILTER (WHERE ${IS_SIMULATED_ALERT})::int AS simulated, count(*)::int AS involved
+    `SELECT count(*) FILTER (WHERE ${IS_SIMULATED_ALERT_SQL})::int AS simulated, count(*)::int AS involved
      FROM alerts a WHERE EXISTS (TABLE demo_devices) AND ${INVOLVES_DEMO_DEVICE}`,
   );
   const { simulated = 0, involved = 0 } = rows[0] ?? {};

@@ -1,7 +1,7 @@
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { buildHealthReport, type HealthReport, type HealthViewer } from './report.ts';
-import { SnapshotReader, type HealthStores, type HealthSnapshot } from './snapshot.ts';
+import { HealthSnapshotReader, type HealthStores, type HealthSnapshot } from './snapshot.ts';
 
 /** Snapshot TTL: one millisecond per device, clamped to these bounds, so that large fleets are read less often. */
 const MAX_AGE_MS = { min: 500, max: 10_000 };
@@ -17,12 +17,12 @@ interface CachedSnapshot {
 /** The single source of health for the API, the public page, `doctor`, metrics and admin notices. */
 export class HealthMonitor {
   readonly #stores: HealthStores;
-  readonly #reader: SnapshotReader;
+  readonly #reader: HealthSnapshotReader;
   #check: CachedSnapshot | undefined;
 
   constructor(stores: HealthStores) {
     this.#stores = stores;
-    this.#reader = new SnapshotReader(stores);
+    this.#reader = new HealthSnapshotReader(stores);
   }
 
   /** Builds a report from a recent snapshot that all callers share. Never rejects. */

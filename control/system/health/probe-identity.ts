@@ -1,12 +1,12 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
 import { PROBE_DEVICE_ID, PROBE_KEY_ID } from '../../../contracts/redis/probe-device.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { subjectOfDevice } from '../../security/audit/audit-entry.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { generateApiKey } from '../../fleet/credentials/write-api-keys.ts';
 import { parseKeyBytes } from '../../fleet/credentials/write-keys.ts';
@@ -83,7 +83,7 @@ async function createIdentity(stores: AccountStores, unreadable: StoredIdentity 
       ],
     );
     const after = { key: PROBE_KEY_ID, thumbprint };
-    const event = { action: 'key.add', subject: subjectOfDevice(PROBE_DEVICE_ID), before: null, after } as const;
+    const event = { action: 'key.add', subject: deviceAuditSubject(PROBE_DEVICE_ID), before: null, after } as const;
     return accept({ result: undefined, audit: rowCount === 0 ? [] : [event] });
   });
 }

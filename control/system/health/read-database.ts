@@ -5,25 +5,25 @@ import { loadRoutingRows, type RoutingRows } from './read-routing.ts';
 /** A delivery that is overdue by this long is stuck; a notifier normally picks it up within a second. */
 const STUCK_AFTER_S = 60;
 
-export interface StoredProbeLink {
+export interface StoredProbeStage {
   readonly link: PipelineStage;
   readonly passed_ms: number | null;
   readonly failure: string | null;
   readonly age_ms: number;
 }
 
-export interface DatabaseState {
+export interface DatabaseHealthInputs {
   readonly routing: RoutingRows;
   /** Clock offset of each device seen in the last day. Undefined unless requested. */
   readonly clockOffsetsMs: ReadonlyMap<string, number> | undefined;
   /** Probe results in PostgreSQL, the only place where notifiers of release 38b2dba write them. */
-  readonly probeLinks: readonly StoredProbeLink[];
+  readonly probeLinks: readonly StoredProbeStage[];
   readonly stuckDeliveries: number;
 }
 
-export async function loadDatabaseState(database: Pool, withClocks: boolean): Promise<DatabaseState> {
+export async function loadDatabaseState(database: Pool, withClocks: boolean): Promise<DatabaseHealthInputs> {
   const routing = await loadRoutingRows(database);
-  const { rows } = await database.query<{ clocks: [string, number][]; links: StoredProbeLink[]; stuck: number }>(
+  const { rows } = await database.query<{ clocks: [string, number][]; links: StoredProbeStage[]; stuck: number }>(
     `SELECT
        (SELECT coalesce(json_agg(json_build_array(device_id, offset_ms)), '[]') FROM device_clocks
         WHERE $1 AND updated_at > now() - interval '1 day') AS clocks,

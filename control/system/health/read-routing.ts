@@ -33,7 +33,7 @@ interface AccountRow extends RoutingAccount {
 }
 
 /** A mail server has permanently rejected the last email to the account's current address. */
-export interface Bounce {
+export interface EmailBounce {
   readonly account: string;
   readonly handle: string;
   readonly channel: string;
@@ -61,7 +61,7 @@ export interface RoutingRows {
   readonly accounts: readonly AccountRow[];
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
   /** Derived from the delivery history, so absent while PostgreSQL is down. */
-  readonly bounces?: readonly Bounce[];
+  readonly bounces?: readonly EmailBounce[];
 }
 
 const QUERIES: Readonly<Record<Exclude<keyof RoutingRows, 'bounces'>, string>> = {
@@ -131,7 +131,7 @@ export interface FailingChannel {
 export interface HealthRouting extends RoutingWithAddresses {
   readonly routes: readonly StoredRoute[];
   readonly unreadableRoutes: readonly string[];
-  readonly bounces: readonly Bounce[];
+  readonly bounces: readonly EmailBounce[];
   readonly failingChannels: readonly FailingChannel[];
 }
 

@@ -9,10 +9,10 @@ import { findOfflineZones } from '../../../core/health/offline-zones.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
-import { coversZones, type Zones } from '../../zone-scope.ts';
+import { coversZones, type ZoneScope } from '../../zone-scope.ts';
 import { findWrongClocks } from './read-device-states.ts';
 import type { HealthStores, HealthSnapshot } from './snapshot.ts';
-import { assessRules, modelOfZones } from './zone-view.ts';
+import { assessRules, ruleModelForZones } from './zone-view.ts';
 
 export interface HealthReport {
   readonly status: FindingLevel | 'ok';
@@ -36,7 +36,7 @@ export async function buildHealthReport(
   viewer: HealthViewer,
 ): Promise<HealthReport> {
   const { zones } = viewer;
-  const model = modelOfZones(snapshot.model, zones);
+  const model = ruleModelForZones(snapshot.model, zones);
   const rules = assessRules(snapshot, zones);
   const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
   const withSymptoms = sortFindingsBySeverity([
@@ -74,9 +74,9 @@ function checkAddresses({ routing }: HealthSnapshot): readonly Finding[] {
   return [{ code: 'address-rejected', level: 'warning', facts: { handles, failure: first.failure } }];
 }
 
-function checkRoutes({ routing, delivery, model, pipeline }: HealthSnapshot, zones: Zones): readonly Finding[] {
+function checkRoutes({ routing, delivery, model, pipeline }: HealthSnapshot, zones: ZoneScope): readonly Finding[] {
   if (routing === undefined || delivery === undefined || pipeline === undefined) return [];
-  const { rules, unreadableRules, zones: allZones } = modelOfZones(model, zones).registry;
+  const { rules, unreadableRules, zones: allZones } = ruleModelForZones(model, zones).registry;
   const ruleIds = new Set([...rules.map(({ id }) => id), ...unreadableRules]);
   const zoneIds = [...allZones.keys()];
   const subjectOf = (id: string) => ({ type: 'route', id }) as const;
@@ -98,7 +98,7 @@ function checkRoutes({ routing, delivery, model, pipeline }: HealthSnapshot, zon
 async function checkChannels(
   { database }: HealthStores,
   { routing }: HealthSnapshot,
-  zones: Zones,
+  zones: ZoneScope,
 ): Promise<readonly Finding[]> {
   let failing = routing?.failingChannels ?? [];
   if (zones !== null && failing.length > 0) {
@@ -119,11 +119,11 @@ async function checkChannels(
 async function checkDevices(
   { redis }: HealthStores,
   snapshot: HealthSnapshot,
-  zones: Zones,
+  zones: ZoneScope,
 ): Promise<readonly Finding[]> {
   const { model, lastStates: states, clockOffsetsMs } = snapshot;
   if (states === undefined) return [];
-  const { devices } = modelOfZones(model, zones).registry;
+  const { devices } = ruleModelForZones(model, zones).registry;
   const offline = findOfflineZones({
     ...{ devices, zones, states },
     hasZones: model.registry.zones.size > 0,

@@ -28,7 +28,7 @@ function toWarning(finding: Finding, language?: HealthLanguage): string {
 }
 
 /** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */
-export async function warnAboutRules(
+export async function findRuleWarnings(
   { database, redis }: WarningStores,
   { zones }: Actor,
   saved: readonly Rule[],
@@ -61,7 +61,7 @@ export async function warnAboutRules(
   return warnings;
 }
 
-export async function warnAboutRoute(
+export async function findRouteWarnings(
   { database }: DatabaseStore,
   { zones }: Actor,
   route: RoutingRoute,
@@ -80,7 +80,7 @@ export async function warnAboutRoute(
 }
 
 /** After a device import, warns about quorums that the fleet could not reach even if every device worked. */
-export async function warnAboutFleet({ database, redis }: WarningStores, { zones }: Actor): Promise<string[]> {
+export async function findFleetWarnings({ database, redis }: WarningStores, { zones }: Actor): Promise<string[]> {
   if (redis === undefined) return [];
   const { rows } = await database.query<{ version: string }>(
     `SELECT version::text FROM registry_state WHERE EXISTS (SELECT FROM rules WHERE kind = 'quorum')`,

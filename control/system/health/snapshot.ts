@@ -12,9 +12,9 @@ import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadDatabaseState, type DatabaseState } from './read-database.ts';
+import { loadDatabaseState, type DatabaseHealthInputs } from './read-database.ts';
 import { readDeviceStates } from './read-device-states.ts';
-import { readPipeline, readProbe } from './read-pipeline.ts';
+import { readPipelineState, readProbeResult } from './read-pipeline-state.ts';
 import { RegistryReader } from './read-registry.ts';
 import {
   readProjectedRoutingRows,
@@ -47,12 +47,12 @@ export interface HealthSnapshot extends RuleContext {
 }
 
 /** Reads health snapshots. Unchanged parts keep their object identity, so that results cached for them stay valid. */
-export class SnapshotReader {
+export class HealthSnapshotReader {
   readonly #stores: HealthStores;
   readonly #registry: RegistryReader;
   readonly #readBacklog: BacklogReader;
   /** At most one query is in flight, so that queries do not pile up on a hanging database. */
-  #query: Promise<DatabaseState | undefined> | undefined;
+  #query: Promise<DatabaseHealthInputs | undefined> | undefined;
   #reads = 0;
   #model = EMPTY_MODEL;
   #clockOffsetsMs: ReadonlyMap<string, number> = new Map();
@@ -92,7 +92,7 @@ export class SnapshotReader {
     };
   }
 
-  async #readDatabase(): Promise<DatabaseState | undefined> {
+  async #readDatabase(): Promise<DatabaseHealthInputs | undefined> {
     const { database } = this.#stores;
     if (database === undefined) return undefined;
     this.#reads += 1;
@@ -103,12 +103,12 @@ export class SnapshotReader {
     return await this.#query;
   }
 
-  async #readRedis(stored: DatabaseState | undefined) {
+  async #readRedis(stored: DatabaseHealthInputs | undefined) {
     const { redis } = this.#stores;
     // Measure lag first, so that the time spent parsing a large registry does not inflate it.
     const [pipeline, probe] = await Promise.all([
-      readPipeline(redis, this.#readBacklog),
-      readProbe(redis, stored?.probeLinks ?? []),
+      readPipelineState(redis, this.#readBacklog),
+      readProbeResult(redis, stored?.probeLinks ?? []),
     ]);
     const model = await this.#registry.read();
     const [states, rows] = await Promise.all([

@@ -3,14 +3,14 @@ import { assessRule, type RuleHealth } from '../../../core/health/assess.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import { RuleModel } from '../../../core/health/rule-model.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import type { Zones } from '../../zone-scope.ts';
+import type { ZoneScope } from '../../zone-scope.ts';
 import type { HealthSnapshot } from './snapshot.ts';
 
 const MAX_VIEWS = 100;
 const views = new WeakMap<RuleModel, Map<string, RuleModel>>();
 
 /** The registry as users of these zones see it: their devices, and the rules that may concern them. */
-export function modelOfZones(full: RuleModel, zones: Zones): RuleModel {
+export function ruleModelForZones(full: RuleModel, zones: ZoneScope): RuleModel {
   if (zones === null) return full;
   const cache = views.get(full) ?? new Map<string, RuleModel>();
   views.set(full, cache);
@@ -38,8 +38,8 @@ function isVisible(rule: Rule, zones: readonly string[], devices: ReadonlySet<st
 }
 
 /** The health of each rule, derived only from devices in these zones. Quorums are global, so only their outcome is shown. */
-export function assessRules(snapshot: HealthSnapshot, zones: Zones): readonly RuleHealth[] {
-  const model = modelOfZones(snapshot.model, zones);
+export function assessRules(snapshot: HealthSnapshot, zones: ZoneScope): readonly RuleHealth[] {
+  const model = ruleModelForZones(snapshot.model, zones);
   if (zones === null) return model.alerting.map((rule) => assessRule(rule, snapshot));
   return model.alerting.flatMap((rule) => {
     if (rule.kind === 'quorum') return [redactQuorum(assessRule(rule, snapshot))];

@@ -6,7 +6,7 @@ const ALERTS_PER_BATCH = 50;
  *
  * @param condition on `alerts a`
  */
-export function deleteAlertsWhere(condition: string): string {
+export function deleteAlertBatchSql(condition: string): string {
   return `
     WITH batch AS (
       SELECT a.id FROM alerts a WHERE a.state <> 'active' AND ${condition} LIMIT ${ALERTS_PER_BATCH} FOR UPDATE SKIP LOCKED),

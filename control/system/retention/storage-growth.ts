@@ -2,14 +2,14 @@ import { listPartitions, PARTITIONED_TABLES, type Partition } from '../../../pla
 import type { DatabaseStore } from '../../stores.ts';
 import { GROWING_TABLES, type GrowingTable } from './policies.ts';
 
-export interface StoredTable {
+export interface TableStorageUsage {
   readonly table: GrowingTable;
   readonly bytes: number;
   /** Oldest first; empty for an unpartitioned table. */
   readonly partitions: readonly Partition[];
 }
 
-export async function listGrowingTables({ database }: DatabaseStore): Promise<readonly StoredTable[]> {
+export async function listGrowingTables({ database }: DatabaseStore): Promise<readonly TableStorageUsage[]> {
   const partitioned = [...PARTITIONED_TABLES, 'audit_entries' as const].map(async (table) => {
     const partitions = await listPartitions(database, table);
     return { table, partitions, bytes: partitions.reduce((sum, partition) => sum + partition.bytes, 0) };

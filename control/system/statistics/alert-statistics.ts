@@ -29,7 +29,7 @@ type StatisticsRow = Omit<AcknowledgementStatistics, 'alerts'> & {
 };
 
 /** SQL condition for the alerts that statistics count. $3 is the zones, $4 the device. */
-export const COUNTED_ALERTS = `a.status = 'Actual' AND ${inRangeSql('a.raised_at')} AND ($4::text IS NULL OR a.subject = $4)
+export const COUNTED_ALERTS_SQL = `a.status = 'Actual' AND ${inRangeSql('a.raised_at')} AND ($4::text IS NULL OR a.subject = $4)
   AND ($3::text[] IS NULL OR EXISTS (
     SELECT 1 FROM zones z WHERE z.id = ANY($3) AND ST_Covers(z.area, a.position::geometry)))`;
 
@@ -47,7 +47,7 @@ export async function countAlerts(database: Pool, scope: StatisticsScope): Promi
      FROM (SELECT ${bucketNumberSql('a.raised_at')} AS step, a.severity,
                   CASE WHEN a.acknowledged_at IS NOT NULL
                        THEN greatest(0, date_part('epoch', a.acknowledged_at - a.raised_at)) END AS took_s
-           FROM alerts a WHERE ${COUNTED_ALERTS}) counted
+           FROM alerts a WHERE ${COUNTED_ALERTS_SQL}) counted
      GROUP BY GROUPING SETS ((step, severity), ())`,
     scopeParams(scope),
   );
@@ -69,7 +69,7 @@ export async function countAlertsByZone(
 ): Promise<ReadonlyMap<string | null, number>> {
   const { rows } = await database.query<{ zone: string | null; alerts: number }>(
     `SELECT z.id AS zone, count(*)::int AS alerts FROM alerts a LEFT JOIN zones z ON ST_Covers(z.area, a.position::geometry)
-     WHERE ${COUNTED_ALERTS} GROUP BY z.id`,
+     WHERE ${COUNTED_ALERTS_SQL} GROUP BY z.id`,
     scopeParams(scope),
   );
   return new Map(rows.map(({ zone, alerts }) => [zone, alerts]));

@@ -2,12 +2,12 @@ import type { Pool } from 'pg';
 import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { deviceVisibleSql } from '../../actor.ts';
-import type { IntakeBucket } from './intake-statistics.ts';
+import type { IngestStatsBucket } from './intake-statistics.ts';
 import type { RejectionBucket } from './rejection-statistics.ts';
 import type { StatisticsScope } from './statistics-scope.ts';
 
 interface Counted {
-  readonly intake: readonly IntakeBucket[];
+  readonly intake: readonly IngestStatsBucket[];
   readonly refused: readonly RejectionBucket[];
   readonly zones: readonly (NamedRef | null)[];
 }
@@ -30,7 +30,7 @@ const toTimestamp = (seconds = 0): string => new Date(seconds * 1000).toISOStrin
  */
 export function findOfflinePeak(
   { stepsS }: Pick<StatisticsScope, 'stepsS'>,
-  intake: readonly IntakeBucket[],
+  intake: readonly IngestStatsBucket[],
   zones: readonly (NamedRef | null)[],
 ): Statistics['notes']['silent'] {
   const offline = stepsS.map((_, index) => averageOffline(intake.filter(({ step }) => step === index + 1)));
@@ -50,7 +50,7 @@ export function findOfflinePeak(
   };
 }
 
-function averageOffline(steps: readonly IntakeBucket[]): number {
+function averageOffline(steps: readonly IngestStatsBucket[]): number {
   const samples = Math.max(0, ...steps.map((step) => step.samples));
   if (samples === 0) return 0;
   return steps.reduce((sum, { devices, heard }) => sum + devices - heard, 0) / samples;

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { inRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
 
 /** Ingest totals of one time bucket for the devices that share a set of zones. */
-export interface IntakeBucket {
+export interface IngestStatsBucket {
   /** Bucket number, starting at 1. */
   readonly step: number;
   readonly zones: readonly string[];
@@ -15,7 +15,7 @@ export interface IntakeBucket {
 }
 
 /** Loads ingest totals per time bucket, omitting buckets without data. */
-export async function loadIntake(database: Pool, scope: StatisticsScope): Promise<readonly IntakeBucket[]> {
+export async function loadIngestStats(database: Pool, scope: StatisticsScope): Promise<readonly IngestStatsBucket[]> {
   return await (scope.device === undefined
     ? loadFleetIntake(database, scope)
     : loadDeviceIntake(database, scope, scope.device));
@@ -24,8 +24,8 @@ export async function loadIntake(database: Pool, scope: StatisticsScope): Promis
 async function loadFleetIntake(
   database: Pool,
   { stepsS, toS, zones }: StatisticsScope,
-): Promise<readonly IntakeBucket[]> {
-  const { rows } = await database.query<IntakeBucket>(
+): Promise<readonly IngestStatsBucket[]> {
+  const { rows } = await database.query<IngestStatsBucket>(
     `SELECT ${bucketNumberSql('time')} AS step, zones, sum(readings)::float8 AS readings, sum(packs)::float8 AS packs,
             sum(samples)::float8 AS samples, sum(devices)::float8 AS devices, sum(heard)::float8 AS heard
      FROM fleet_quarters WHERE ${inRangeSql('time')} AND ($3::text[] IS NULL OR zones && $3) GROUP BY 1, 2`,
@@ -44,11 +44,11 @@ async function loadDeviceIntake(
   database: Pool,
   { stepsS, toS }: StatisticsScope,
   device: string,
-): Promise<readonly IntakeBucket[]> {
+): Promise<readonly IngestStatsBucket[]> {
   const splitHours = [
     ...new Set([...stepsS, toS].filter((s) => s % HOUR_S !== 0).map((s) => Math.floor(s / HOUR_S) * HOUR_S)),
   ];
-  const { rows } = await database.query<Omit<IntakeBucket, 'zones'>>(
+  const { rows } = await database.query<Omit<IngestStatsBucket, 'zones'>>(
     `WITH counted AS (
        SELECT ${bucketNumberSql('r.time')} AS step, sum(r.readings) AS readings
        FROM metrics m JOIN readings_hour r ON r.device_id = m.device_id AND r.metric_id = m.metric_id

@@ -4,7 +4,7 @@ import type { CoverageReport } from '../../../contracts/api/coverage.ts';
 import type { Statistics } from '../../../contracts/api/statistics.ts';
 import { QUARTER_HOUR_S } from '../../../contracts/redis/ingest-counts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { accept } from '../../../core/result.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
 import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/time/local-steps.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
@@ -12,9 +12,15 @@ import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
 import { type Outcome, rejectField } from '../../outcome.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import { countAlerts, type AlertBucket, COUNTED_ALERTS, scopeParams, countAlertsByZone } from './alert-statistics.ts';
+import {
+  countAlerts,
+  type AlertBucket,
+  COUNTED_ALERTS_SQL,
+  scopeParams,
+  countAlertsByZone,
+} from './alert-statistics.ts';
 import { findAnnotations } from './annotations.ts';
-import { loadIntake, type IntakeBucket } from './intake-statistics.ts';
+import { loadIngestStats, type IngestStatsBucket } from './intake-statistics.ts';
 import { countRejections, type RejectionBucket, countRejectionsByDevice } from './rejection-statistics.ts';
 import { resolveStatisticsScope, type StatisticsScope } from './statistics-scope.ts';
 
@@ -29,7 +35,7 @@ async function loadZoneStatistics(
   database: Pool,
   membership: ZoneMembershipCache,
   scope: StatisticsScope,
-  intake: readonly IntakeBucket[],
+  intake: readonly IngestStatsBucket[],
 ): Promise<readonly ZoneStatistics[]> {
   if (scope.device !== undefined) return [];
   const { rows: zones } = await database.query<NamedRef>(
@@ -61,7 +67,7 @@ async function loadZoneStatistics(
 }
 
 /** Returns uptime from 0 to 1, or null if there were no devices. */
-function availabilityOf(intake: readonly Pick<IntakeBucket, 'devices' | 'heard'>[]): number | null {
+function availabilityOf(intake: readonly Pick<IngestStatsBucket, 'devices' | 'heard'>[]): number | null {
   const devices = intake.reduce((sum, step) => sum + step.devices, 0);
   return devices === 0 ? null : intake.reduce((sum, step) => sum + step.heard, 0) / devices;
 }
@@ -75,7 +81,7 @@ const NO_NOTIFICATION_DELAYS: Statistics['told'] = { median_s: null, slowest_s: 
 async function loadNotificationDelays(database: Pool, scope: StatisticsScope): Promise<Statistics['told']> {
   const { rows } = await database.query<{ at: Date; half_s: number }>(
     `SELECT a.raised_at AS at, told.half_s
-     FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${COUNTED_ALERTS} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
+     FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${COUNTED_ALERTS_SQL} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
      CROSS JOIN LATERAL (
        SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY greatest(0, date_part('epoch', d.done_at - d.created_at))) AS half_s
        FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'delivered') told
@@ -188,7 +194,7 @@ async function computeStatistics(
 
   // Run sequentially, so that other queries can interleave on the embedded database's single session.
   const now = await loadCurrentStatistics(stores, scope);
-  const intake = await loadIntake(database, scope);
+  const intake = await loadIngestStats(database, scope);
   const { steps: alerts, acknowledged } = await countAlerts(database, scope);
   const told = alerts.length === 0 ? NO_NOTIFICATION_DELAYS : await loadNotificationDelays(database, scope);
   const refused = await countRejections(database, scope);
@@ -222,7 +228,7 @@ function coverageShares({ area_km2: { soon, late, never } }: CoverageReport): St
 }
 
 interface Counted {
-  readonly intake: readonly IntakeBucket[];
+  readonly intake: readonly IngestStatsBucket[];
   readonly alerts: readonly AlertBucket[];
   readonly refused: readonly RejectionBucket[];
 }

@@ -1,16 +1,16 @@
 import type { SensorSite } from '../../ground-motion/shaking.ts';
-import type { Vector } from '../../pack.ts';
+import type { Vector3 } from '../../pack.ts';
 import { uniformBetweenAt } from '../../random.ts';
 
 /** A source of sensor motion other than a local earthquake. */
 export interface Disturbance {
   /** Acceleration in m/s2. */
-  accelerationAt(site: SensorSite, timeUs: number): Vector;
+  accelerationAt(site: SensorSite, timeUs: number): Vector3;
 }
 
-export const ZERO_VECTOR: Vector = [0, 0, 0];
+export const ZERO_VECTOR: Vector3 = [0, 0, 0];
 
-export function sumVectors(vectors: readonly Vector[]): Vector {
+export function sumVectors(vectors: readonly Vector3[]): Vector3 {
   let [x, y, z] = ZERO_VECTOR;
   for (const vector of vectors) {
     x += vector[0];
@@ -28,12 +28,12 @@ export function burstEnvelope(elapsedS: number, lengthS: number): number {
 }
 
 /** Acceleration in m/s2 as a function of seconds since the motion began. */
-export type Motion = (elapsedS: number) => Vector;
+export type AccelerationFunction = (elapsedS: number) => Vector3;
 
 const COMPONENTS = 12;
 
 /** Band-limited noise on three axes with the power of a unit sine: a sum of sinusoids seeded by the keys. */
-export function createBandNoise(lowestHz: number, highestHz: number, ...keys: readonly number[]): Motion {
+export function createBandNoise(lowestHz: number, highestHz: number, ...keys: readonly number[]): AccelerationFunction {
   const [x = [], y = [], z = []] = [0, 1, 2].map((axis) =>
     Array.from({ length: COMPONENTS }, (_, index) => {
       const share = uniformBetweenAt(index, index + 1, ...keys, axis, index, 1) / COMPONENTS;
@@ -51,6 +51,6 @@ export function createBandNoise(lowestHz: number, highestHz: number, ...keys: re
   };
 }
 
-export function scaleVector([x, y, z]: Vector, factor: number): Vector {
+export function scaleVector([x, y, z]: Vector3, factor: number): Vector3 {
   return [x * factor, y * factor, z * factor];
 }

@@ -1,7 +1,7 @@
 import { noiseAt } from '../../ground-motion/noise.ts';
 import type { Quake } from '../../ground-motion/quake.ts';
 import { shakingAt, type SensorSite } from '../../ground-motion/shaking.ts';
-import type { Vector } from '../../pack.ts';
+import type { Vector3 } from '../../pack.ts';
 import { uniformBetweenAt, uniformAt } from '../../random.ts';
 import type { Scenario } from '../scenario.ts';
 import {
@@ -76,7 +76,7 @@ export interface FieldScenario extends Scenario {
   arrivalUs(index: number, sentUs: number): number | undefined;
 }
 
-export interface FieldOptions {
+export interface FieldScenarioOptions {
   readonly seed: number;
   readonly sites: readonly SensorSite[];
   readonly startUs: number;
@@ -84,7 +84,7 @@ export interface FieldOptions {
   readonly sampleUs: number;
 }
 
-export const FIELD_KINDS = [
+export const FIELD_SCENARIO_KINDS = [
   'quiet',
   'quake',
   'two-quakes',
@@ -104,7 +104,7 @@ export const FIELD_KINDS = [
   'clock-drift',
   'slow-network',
 ] as const;
-export type FieldKind = (typeof FIELD_KINDS)[number];
+export type FieldScenarioKind = (typeof FIELD_SCENARIO_KINDS)[number];
 
 /** Quakes start after the detectors' baselines have settled. */
 const QUAKE_AFTER_S = 18;
@@ -121,7 +121,7 @@ const NETWORK_SALT = 62;
 const QUAKE_SALT = 63;
 
 /** Deterministic for a given kind, seed and set of sites. */
-export function createFieldScenario(kind: FieldKind, options: FieldOptions): FieldScenario {
+export function createFieldScenario(kind: FieldScenarioKind, options: FieldScenarioOptions): FieldScenario {
   const { seed, sites } = options;
   const quakes = quakesOf(kind, options);
   const fake = hasSybilAttack(kind) ? fakeQuakeOf(options) : undefined;
@@ -138,7 +138,7 @@ export function createFieldScenario(kind: FieldKind, options: FieldOptions): Fie
     quakesUntil: (timeMs) => quakes.filter(({ originMs }) => originMs <= timeMs),
     sensorAt,
     ownerAt: (index) => (fake?.sites.has(index) === true ? SYBIL_OWNER : `owner-${index}`),
-    accelerationAt: (site, timeUs): Vector => {
+    accelerationAt: (site, timeUs): Vector3 => {
       const { noiseMs2, gain } = sensorAt(site.index);
       const components = [
         noiseAt(seed, site.index, timeUs, noiseMs2),
@@ -157,11 +157,11 @@ export function hasSybilAttack(kind: string): boolean {
   return kind === 'liars' || kind === 'quake-beside-liars';
 }
 
-function hasQuake(kind: FieldKind): boolean {
+function hasQuake(kind: FieldScenarioKind): boolean {
   return kind.startsWith('quake') || kind === 'two-quakes';
 }
 
-function quakesOf(kind: FieldKind, options: FieldOptions): readonly Quake[] {
+function quakesOf(kind: FieldScenarioKind, options: FieldScenarioOptions): readonly Quake[] {
   if (!hasQuake(kind)) return [];
   const { seed, startUs } = options;
   const originMs = startUs / 1000 + (QUAKE_AFTER_S + uniformBetweenAt(0, 3, seed, QUAKE_SALT, 1)) * 1000;
@@ -184,7 +184,13 @@ function quakesOf(kind: FieldKind, options: FieldOptions): readonly Quake[] {
 }
 
 /** `north` and `east` give the epicentre as fractions of the network's bounding box. */
-function quakeAt({ seed, sites }: FieldOptions, originMs: number, north: number, east: number, number: number): Quake {
+function quakeAt(
+  { seed, sites }: FieldScenarioOptions,
+  originMs: number,
+  north: number,
+  east: number,
+  number: number,
+): Quake {
   const lats = sites.map(({ position }) => position.lat);
   const lons = sites.map(({ position }) => position.lon);
   const between = (values: readonly number[], part: number): number =>
@@ -200,7 +206,7 @@ function quakeAt({ seed, sites }: FieldOptions, originMs: number, north: number,
 }
 
 /** Sybil attack: one owner enrols devices at many sites and makes them all report a fabricated quake. */
-function fakeQuakeOf(options: FieldOptions): { readonly quake: Quake; readonly sites: ReadonlySet<number> } {
+function fakeQuakeOf(options: FieldScenarioOptions): { readonly quake: Quake; readonly sites: ReadonlySet<number> } {
   const { seed, startUs, sites } = options;
   const originMs = startUs / 1000 + (QUAKE_AFTER_S - 6) * 1000;
   const quake = { ...quakeAt(options, originMs, 0.5, 0.5, 9), magnitude: 6 };
@@ -208,8 +214,8 @@ function fakeQuakeOf(options: FieldOptions): { readonly quake: Quake; readonly s
 }
 
 function disturbancesOf(
-  kind: FieldKind,
-  { seed, sites, startUs, durationS, sampleUs }: FieldOptions,
+  kind: FieldScenarioKind,
+  { seed, sites, startUs, durationS, sampleUs }: FieldScenarioOptions,
 ): readonly Disturbance[] {
   switch (kind) {
     case 'thunderstorm':
@@ -227,7 +233,7 @@ function disturbancesOf(
   }
 }
 
-function sensorOf(kind: FieldKind, seed: number, index: number): SensorModel {
+function sensorOf(kind: FieldScenarioKind, seed: number, index: number): SensorModel {
   const errorUs =
     kind === 'quake-with-bad-clocks' ? BAD_CLOCK_ERROR_US : kind === 'clock-drift' ? DRIFT_ERROR_US : CLOCK_ERROR_US;
   return {
@@ -239,8 +245,8 @@ function sensorOf(kind: FieldKind, seed: number, index: number): SensorModel {
 }
 
 function arrivalOf(
-  kind: FieldKind,
-  { seed, startUs }: FieldOptions,
+  kind: FieldScenarioKind,
+  { seed, startUs }: FieldScenarioOptions,
   index: number,
   sentUs: number,
 ): number | undefined {

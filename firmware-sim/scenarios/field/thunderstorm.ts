@@ -1,7 +1,7 @@
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { noiseAt } from '../../ground-motion/noise.ts';
 import type { SensorSite } from '../../ground-motion/shaking.ts';
-import type { Vector } from '../../pack.ts';
+import type { Vector3 } from '../../pack.ts';
 import { uniformBetweenAt } from '../../random.ts';
 import {
   createBandNoise,
@@ -10,7 +10,7 @@ import {
   sumVectors,
   burstEnvelope,
   type Disturbance,
-  type Motion,
+  type AccelerationFunction,
 } from './disturbance.ts';
 
 const SOUND_M_S = 340;
@@ -28,10 +28,10 @@ const RAIN_SALT = 32;
 
 interface Strike extends Position {
   readonly atUs: number;
-  readonly rumble: Motion;
+  readonly rumble: AccelerationFunction;
 }
 
-export interface StormOptions {
+export interface ThunderstormOptions {
   readonly seed: number;
   readonly startUs: number;
   readonly durationS: number;
@@ -45,7 +45,14 @@ export interface StormOptions {
  * Random lightning strikes near devices: a simultaneous spike in nearby sensors, thunder travelling at the speed of
  * sound, and rain noise everywhere.
  */
-export function createThunderstorm({ seed, startUs, durationS, strikes, sites, sampleUs }: StormOptions): Disturbance {
+export function createThunderstorm({
+  seed,
+  startUs,
+  durationS,
+  strikes,
+  sites,
+  sampleUs,
+}: ThunderstormOptions): Disturbance {
   const all = Array.from({ length: strikes }, (_, number): Strike => {
     const site = sites[Math.floor(uniformBetweenAt(0, sites.length, seed, STRIKE_SALT, number, 1))];
     const { lat, lon } = site?.position ?? { lat: 0, lon: 0 };
@@ -65,12 +72,12 @@ export function createThunderstorm({ seed, startUs, durationS, strikes, sites, s
   };
 }
 
-function strikeAcceleration(strike: Strike, site: SensorSite, timeUs: number, sampleUs: number): Vector {
+function strikeAcceleration(strike: Strike, site: SensorSite, timeUs: number, sampleUs: number): Vector3 {
   const sinceS = (timeUs - strike.atUs) / 1e6;
   if (sinceS < 0 || sinceS > THUNDER_REACH_M / SOUND_M_S + 3 * THUNDER_S) return ZERO_VECTOR;
   const apartM = distanceM(strike, site.position);
   const isSpark = timeUs - strike.atUs < sampleUs && apartM < SPARK_REACH_M;
-  const spark: Vector = isSpark ? [SPARK_MS2, -SPARK_MS2, SPARK_MS2] : ZERO_VECTOR;
+  const spark: Vector3 = isSpark ? [SPARK_MS2, -SPARK_MS2, SPARK_MS2] : ZERO_VECTOR;
   if (apartM > THUNDER_REACH_M) return spark;
   const elapsedS = sinceS - apartM / SOUND_M_S;
   const strengthMs2 = (THUNDER_MS2 / (0.3 + apartM / 1000)) * burstEnvelope(elapsedS, THUNDER_S);

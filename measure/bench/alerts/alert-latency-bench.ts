@@ -14,12 +14,12 @@ import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
-import { startPrivateIngest } from '../load/private-ingest.ts';
+import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { untilProjected } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
-import { AlertLoad, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertCause } from './alert-load.ts';
+import { startBenchService } from '../bench-service-process.ts';
+import { AlertLoad, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 /** Each device sends one pack of ten readings per second. */
@@ -52,7 +52,7 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
   try {
     const databaseUrl = await createBenchDatabase(cluster, 'alerts');
     const version = await register(databaseUrl, fleet);
-    await using worker = await startPrivateService({
+    await using worker = await startBenchService({
       name: 'worker',
       stores: { redisUrl: redis.url, databaseUrl },
       folder: own,
@@ -60,7 +60,7 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
     });
     await worker.untilReady();
     await untilProjected(redis.client, version, stop);
-    await using ingest = await startPrivateIngest(redis.url, own, guard);
+    await using ingest = await startBenchIngest(redis.url, own, guard);
     await subscriber.subscribe(redisChannels.alerts);
     progress(`warming up for ${WARM_UP_S} s`);
     await measure(ingest.port, fleet, WARM_UP_S, subscriber, stop);
@@ -114,7 +114,7 @@ async function measure(
     const nowMs = performance.now();
     const { subject, kind } = publishedTransitionSchema.parse(JSON.parse(message));
     const position = receivedCounts.get(subject) ?? 0;
-    const cause: AlertCause | undefined = load.causes.get(subject)?.[position];
+    const cause: AlertTriggeringPack | undefined = load.causes.get(subject)?.[position];
     if (cause?.kind !== kind) return;
     receivedCounts.set(subject, position + 1);
     latencyUs.recordValue(Math.max(1, Math.round((nowMs - cause.sentAtMs) * 1000)));

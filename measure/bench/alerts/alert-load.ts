@@ -25,7 +25,7 @@ export interface AlertLoadOptions {
 }
 
 /** The send time of a pack that raises or clears an alert. */
-export interface AlertCause {
+export interface AlertTriggeringPack {
   readonly kind: 'raised' | 'cleared';
   readonly sentAtMs: number;
 }
@@ -44,7 +44,7 @@ interface Sender {
 /** Load of one pack per second per device; every fifth pack raises or clears the device's alert. */
 export class AlertLoad {
   /** Alert-changing packs by device id, in send order. */
-  readonly causes = new Map<string, AlertCause[]>();
+  readonly causes = new Map<string, AlertTriggeringPack[]>();
   /** Latency from send to acknowledgement, which includes the write to disk. */
   readonly acknowledgedUs = createHistogram();
   readonly #options: AlertLoadOptions;
@@ -124,7 +124,7 @@ export class AlertLoad {
     const pack = { deviceId: device.id, unit: BENCH_UNIT, metrics: [BENCH_METRIC], readings };
     const signed = signer.sign(pack, Math.floor(Date.now() / 1000), firstNonce + packs);
     if (isCause) {
-      const cause: AlertCause = { kind: sender.isLoud ? 'raised' : 'cleared', sentAtMs: performance.now() };
+      const cause: AlertTriggeringPack = { kind: sender.isLoud ? 'raised' : 'cleared', sentAtMs: performance.now() };
       const causes = this.causes.get(device.id);
       if (causes === undefined) this.causes.set(device.id, [cause]);
       else causes.push(cause);

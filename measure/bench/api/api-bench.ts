@@ -4,12 +4,12 @@ import type { Histogram } from 'hdr-histogram-js';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { registerFleet } from '../load/register-fleet.ts';
-import { startPrivateApi } from '../private-api.ts';
+import { startBenchApi } from '../bench-api-process.ts';
 import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { runConcurrentRequests, type RequestStatistics } from './concurrent-requests.ts';
 import { measureEmbeddedDemo, type EmbeddedMeasurement } from './embedded-demo.ts';
-import { writeHistory } from './long-history.ts';
+import { seedReadingHistory } from './seeded-history.ts';
 
 const DEVICES = 1000;
 const READINGS = 10_000_000;
@@ -41,9 +41,9 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
     await registerFleet(database, fleet, [], stop);
     const device = fleet[0]?.id ?? '';
     progress(`writing ${READINGS} readings of one device`);
-    const history = await writeHistory(database, [device], { readings: READINGS, days: DAYS });
+    const history = await seedReadingHistory(database, [device], { readings: READINGS, days: DAYS });
     stop.throwIfAborted();
-    await using api = await startPrivateApi(stores, database, own, guard);
+    await using api = await startBenchApi(stores, database, own, guard);
     const range = (fromMs: number, toMs: number): string =>
       `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
     const { fromMs, toMs } = history;

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import { sessionSchema } from '../../../contracts/api/sessions.ts';
 import { SERVICE_PORTS } from '../../../contracts/services.ts';
-import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { readMetrics } from '../../../runtime/terminal/read-metrics.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -59,7 +59,7 @@ export async function measureEmbeddedDemo({
     {
       name: 'the demo',
       command: process.execPath,
-      args: [compiledProgram('scripts/start.js')],
+      args: [compiledProgramPath('scripts/start.js')],
       env: {
         ...withoutTelltaleSettings(process.env),
         ...Object.fromEntries(ports),

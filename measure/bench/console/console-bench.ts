@@ -18,7 +18,7 @@ import { openConsoleBrowser } from '../../../tests/support/console-browser.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
+import { startBenchService } from '../bench-service-process.ts';
 
 const FENCE = { lease: 'operator', token: 0 } as const;
 /** Reporting period longer than the bench, so that devices stay online without sending. */
@@ -114,11 +114,11 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'console'), people };
   const [port, alertsPort] = [await findFreePort(), await findFreePort()];
   const alertsUrl = { TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${alertsPort}` };
-  await using worker = await startPrivateService({ name: 'worker', stores, folder: own, guard });
-  await using broadcaster = await startPrivateService({
+  await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
+  await using broadcaster = await startBenchService({
     ...{ name: 'broadcaster', stores, folder: own, guard, port: alertsPort },
   });
-  await using api = await startPrivateService({ name: 'api', stores, folder: own, guard, port, settings: alertsUrl });
+  await using api = await startBenchService({ name: 'api', stores, folder: own, guard, port, settings: alertsUrl });
   await Promise.all([worker.untilReady(), broadcaster.untilReady(), api.untilReady()]);
   const log = createLogger('bench', 'silent');
   const database = openPostgres({ url: stores.databaseUrl, name: 'bench', maxConnections: 1 }, log);

@@ -1,5 +1,5 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { createFieldScenario, type FieldKind } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
+import { createFieldScenario, type FieldScenarioKind } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { fieldSites } from './field-network.ts';
@@ -16,7 +16,7 @@ const MATCH_WINDOW = { withinS: 30, withinM: 30_000 };
 const TARGETS = { medianS: 1, p95S: 3, errorKm: 10 };
 
 /** Number of runs per scenario kind, each with its own seed and network. */
-const PLAN: readonly (readonly [FieldKind, number])[] = [
+const PLAN: readonly (readonly [FieldScenarioKind, number])[] = [
   ['quake', 8],
   ['two-quakes', 3],
   ['quake-in-storm', 2],
@@ -63,7 +63,7 @@ async function runDetection({ progress, stop, rules: path = SHIPPED_RULES }: Ben
   return report(outcomes);
 }
 
-function measure(kind: FieldKind, seed: number, rules: readonly Rule[]): Outcome {
+function measure(kind: FieldScenarioKind, seed: number, rules: readonly Rule[]): Outcome {
   const sites = fieldSites(seed);
   const options = { seed, sites, startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_US };
   const scenario = createFieldScenario(kind, options);

@@ -9,17 +9,17 @@ import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
-import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { runProcess, startProcess } from '../../../runtime/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { startPrivateIngest } from '../load/private-ingest.ts';
+import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { untilProjected } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
+import { startBenchService } from '../bench-service-process.ts';
 import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
 import { MATCH_WINDOW, loadRecording, replayRecording, SHIPPED_RULES, thirdTriggerUs } from './replay-recording.ts';
 
@@ -58,7 +58,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
     {
       ...simulator,
       args: [
-        compiledProgram('firmware-sim/main.js'),
+        compiledProgramPath('firmware-sim/main.js'),
         'manifest',
         '--replay',
         quake.path,
@@ -80,10 +80,10 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   const version = await store.applyRules(rules);
   await database.end();
   const port = await findFreePort();
-  await using worker = await startPrivateService({ name: 'worker', stores, folder: own, guard });
-  await using broadcaster = await startPrivateService({ name: 'broadcaster', stores, folder: own, guard, port });
+  await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
+  await using broadcaster = await startBenchService({ name: 'broadcaster', stores, folder: own, guard, port });
   await Promise.all([worker.untilReady(), broadcaster.untilReady(), untilProjected(redis.client, version, stop)]);
-  await using ingest = await startPrivateIngest(redis.url, own, guard);
+  await using ingest = await startBenchIngest(redis.url, own, guard);
   const received: ReceivedAlert[] = [];
   await using client = new AlertListener(`ws://127.0.0.1:${port}/ws/alerts`, (frame) => {
     received.push({ frame, atUs: Date.now() * 1000 });
@@ -96,7 +96,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
     {
       ...simulator,
       args: [
-        compiledProgram('firmware-sim/main.js'),
+        compiledProgramPath('firmware-sim/main.js'),
         ...['run', '--json', '--url', `http://127.0.0.1:${ingest.port}`, '--fleet', fleet],
         ...['--replay', quake.path, '--speed', '1', '--duration', String(durationS)],
       ],

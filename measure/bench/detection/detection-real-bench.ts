@@ -6,7 +6,7 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { roundOrNull } from './report-values.ts';
 import { readJson, readNetworkFolder } from './network-folder.ts';
 import { placesFor } from './places.ts';
-import { reportRecordings, type ComparedScore } from './recordings-report.ts';
+import { reportRecordings, type ScoreWithBaseline } from './recordings-report.ts';
 import { loadRecording, replayRecording, SHIPPED_RULES } from './replay-recording.ts';
 import { scoreRecording, formatRecordingScore } from './score-recording.ts';
 
@@ -23,7 +23,7 @@ async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
   const rules = readRules(file ?? SHIPPED_RULES);
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
   const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
-  const scores: ComparedScore[] = [];
+  const scores: ScoreWithBaseline[] = [];
   for (const quake of quakes) {
     stop.throwIfAborted();
     const recording = await loadRecording(quake);

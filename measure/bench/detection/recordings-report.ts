@@ -12,20 +12,21 @@ import type { RecordingScore } from './score-recording.ts';
 
 const TARGETS = { epicentreKm: 25, delayS: 0.5, finalMagnitudeError: 0.5, withinStatedError: 5 / 6 };
 
-export interface ComparedScore extends RecordingScore {
+export interface ScoreWithBaseline extends RecordingScore {
   /** Null unless both rule sets detect the earthquake. */
   readonly delay_s_against_sparse_rules: ReportValue;
 }
 
 type Totals = ReturnType<typeof totalsOf>;
 
-export function reportRecordings(scores: readonly ComparedScore[]): BenchReport {
+export function reportRecordings(scores: readonly ScoreWithBaseline[]): BenchReport {
   const totals = totalsOf(scores);
   return { fields: { ...totals, per_recording: scores }, lines: linesOf(totals), problems: problemsOf(totals, scores) };
 }
 
-function totalsOf(scores: readonly ComparedScore[]) {
-  const column = <Key extends keyof ComparedScore>(key: Key): ComparedScore[Key][] => scores.map((score) => score[key]);
+function totalsOf(scores: readonly ScoreWithBaseline[]) {
+  const column = <Key extends keyof ScoreWithBaseline>(key: Key): ScoreWithBaseline[Key][] =>
+    scores.map((score) => score[key]);
   return {
     recordings: scores.length,
     earthquakes: scores.filter(({ expect }) => expect === 'alert').length,
@@ -53,7 +54,7 @@ function totalsOf(scores: readonly ComparedScore[]) {
   };
 }
 
-function siteTotalsOf(scores: readonly ComparedScore[]) {
+function siteTotalsOf(scores: readonly ScoreWithBaseline[]) {
   const scored = scores.flatMap(({ sites }) => sites ?? []);
   if (scored.length === 0) return null;
   const count = (key: keyof (typeof scored)[number]): number => sum(scored.map((sites) => sites[key].length));
@@ -84,7 +85,7 @@ function linesOf({ sites, ...totals }: Totals): string[] {
   ];
 }
 
-function problemsOf(totals: Totals, scores: readonly ComparedScore[]): string[] {
+function problemsOf(totals: Totals, scores: readonly ScoreWithBaseline[]): string[] {
   const problems = scores.flatMap(
     ({ recording, expect, detected, cancelled, delay_s_against_sparse_rules: delayS }) => [
       ...(expect === 'alert' && !detected ? [`${recording} was not detected`] : []),

@@ -2,12 +2,12 @@ import type { RunTransition } from '../../../core/detection/engine/detection-run
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 
-export interface TrueQuake extends Position {
+export interface GroundTruthQuake extends Position {
   readonly originUs: number;
 }
 
 export interface ScoredQuake {
-  readonly quake: TrueQuake;
+  readonly quake: GroundTruthQuake;
   /** Undefined if the quake was missed. */
   readonly alert:
     | {
@@ -38,7 +38,7 @@ export interface MatchWindow {
 }
 
 export function scoreAlerts(
-  quakes: readonly TrueQuake[],
+  quakes: readonly GroundTruthQuake[],
   transitions: readonly RunTransition[],
   { withinS, withinM }: MatchWindow,
 ): AlertScore {

@@ -3,9 +3,9 @@ import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/loca
 import { createThunderstorm } from '../../../firmware-sim/scenarios/field/thunderstorm.ts';
 import { SAMPLE_US } from '../detection/run-field-scenario.ts';
 import { createNetwork, NETWORK_KINDS, type NetworkKind } from './networks.ts';
-import { disturbanceOf, START_US, WARM_UP_S, type DisturbedRun } from './run-disturbed.ts';
+import { disturbanceOf, START_US, WARM_UP_S, type DisturbanceScenario } from './run-disturbed.ts';
 
-export interface FalseAlertCase extends DisturbedRun {
+export interface FalseAlertCase extends DisturbanceScenario {
   readonly name: string;
 }
 
@@ -50,7 +50,7 @@ function faultCases(network: NetworkKind, seed: number): readonly FalseAlertCase
   const base = { sites: createNetwork(network, 5), durationS: WARM_UP_S + 2 * BRIEF_S };
   const at = (kind: LocalMotionKind, index: number): Disturbance =>
     disturbanceOf({ kind, index, atS: WARM_UP_S, lengthS: 2 * BRIEF_S, seed: seed + index });
-  const runs: Readonly<Record<string, Pick<DisturbedRun, 'disturbances' | 'gal'>>> = {
+  const runs: Readonly<Record<string, Pick<DisturbanceScenario, 'disturbances' | 'gal'>>> = {
     'one sensor tipped over': { disturbances: [at('tipped', 0)] },
     'two sensors tipped over': { disturbances: [at('tipped', 0), at('tipped', 1)] },
     'one sensor starts sending gal': { disturbances: [], gal: { index: 0, fromS: WARM_UP_S } },

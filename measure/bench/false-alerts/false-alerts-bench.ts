@@ -14,9 +14,9 @@ import {
   disturbanceOf,
   START_US,
   WARM_UP_S,
-  type DisturbedRun,
+  type DisturbanceScenario,
 } from './run-disturbed.ts';
-import { DISTURBANCE_RATES, simulateDay, type DayResult } from './simulated-day.ts';
+import { DISTURBANCE_RATES, simulateDay, type SimulatedDayResult } from './simulated-day.ts';
 
 interface MagnitudeShift {
   readonly name: string;
@@ -35,7 +35,7 @@ function measureMagnitudeShifts(network: 'dense' | 'sparse', rules: readonly Rul
   const originMs = START_US / 1000 + WARM_UP_S * 1000;
   const quake = { originMs, ...positionAt([16, 2]), depthKm: 12, magnitude: MAGNITUDE, seed: 1 };
   const ground: Disturbance = { accelerationAt: (site, timeUs) => shakingAt(site, quake, timeUs) };
-  const estimate = ({ disturbances, ...fault }: Pick<DisturbedRun, 'disturbances' | 'gal'>) => {
+  const estimate = ({ disturbances, ...fault }: Pick<DisturbanceScenario, 'disturbances' | 'gal'>) => {
     const run = { sites, durationS: DURATION_S, disturbances: [ground, ...disturbances], ...fault };
     const versions = runWithDisturbances(run, rules);
     const magnitudes = versions.flatMap(({ evidence }) => evidence.shaking?.magnitude ?? []);
@@ -89,7 +89,7 @@ async function runFalseAlerts({
     await checkStop();
     if (`magnitude, ${network} network`.includes(only)) shifts.push(...measureMagnitudeShifts(network, rules));
   }
-  const days: DayResult[] = [];
+  const days: SimulatedDayResult[] = [];
   for (const { offsets, budget } of DAYS) {
     const name = `a day of ${offsets.length} sensors`;
     if (!name.includes(only)) continue;
@@ -105,7 +105,7 @@ async function runFalseAlerts({
 function report(
   cases: readonly CaseResult[],
   shifts: readonly MagnitudeShift[],
-  days: readonly DayResult[],
+  days: readonly SimulatedDayResult[],
 ): BenchReport {
   const falseAlerts = cases.reduce((sum, { alerts }) => sum + alerts, 0);
   return {

@@ -2,7 +2,7 @@ import type { QuorumTransition } from '../../../core/detection/quorum/quorum-eve
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
-import type { Vector } from '../../../firmware-sim/pack.ts';
+import type { Vector3 } from '../../../firmware-sim/pack.ts';
 import { uniformBetweenAt, hash32 } from '../../../firmware-sim/random.ts';
 import {
   scaleVector,
@@ -29,7 +29,7 @@ const GAL_PER_MS2 = 100;
 const NOISE_SAMPLES = 16_384;
 const NOISE_MS2 = 0.002;
 
-export interface DisturbedRun {
+export interface DisturbanceScenario {
   readonly sites: readonly SensorSite[];
   readonly durationS: number;
   readonly disturbances: readonly Disturbance[];
@@ -37,7 +37,7 @@ export interface DisturbedRun {
   readonly gal?: { readonly index: number; readonly fromS: number };
 }
 
-export interface LocalEvent {
+export interface LocalDisturbance {
   readonly kind: LocalMotionKind;
   readonly index: number;
   /** Seconds since the start of the run. */
@@ -46,18 +46,18 @@ export interface LocalEvent {
   readonly seed: number;
 }
 
-export function disturbanceOf({ kind, index, atS, lengthS, seed }: LocalEvent): Disturbance {
+export function disturbanceOf({ kind, index, atS, lengthS, seed }: LocalDisturbance): Disturbance {
   const motion = createLocalMotion(kind, seed, lengthS);
   return {
     accelerationAt: (site, timeUs) => (site.index === index ? motion((timeUs - START_US) / 1e6 - atS) : ZERO_VECTOR),
   };
 }
 
-let noiseTable: readonly Vector[] | undefined;
+let noiseTable: readonly Vector3[] | undefined;
 
 /** The alert versions that the rules publish. Every sensor is fixed, has its own site and owner, and measures gravity on z. */
 export function runWithDisturbances(
-  { sites, durationS, disturbances, gal }: DisturbedRun,
+  { sites, durationS, disturbances, gal }: DisturbanceScenario,
   rules: readonly Rule[],
 ): readonly QuorumTransition[] {
   const noise = (noiseTable ??= Array.from({ length: NOISE_SAMPLES }, (_, index) =>

@@ -3,7 +3,7 @@ import { distanceM } from '../../../core/geo/position.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';
 import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
-import { countAlerts, disturbanceOf, runWithDisturbances, WARM_UP_S, type LocalEvent } from './run-disturbed.ts';
+import { countAlerts, disturbanceOf, runWithDisturbances, WARM_UP_S, type LocalDisturbance } from './run-disturbed.ts';
 
 interface Rate {
   readonly kind: LocalMotionKind;
@@ -35,12 +35,12 @@ const NEIGHBOURS = 30;
 
 /** `later` begins while `earlier` disturbs another site. */
 interface Coincidence {
-  readonly earlier: LocalEvent;
-  readonly later: LocalEvent;
+  readonly earlier: LocalDisturbance;
+  readonly later: LocalDisturbance;
   readonly apartM: number;
 }
 
-export interface DayResult {
+export interface SimulatedDayResult {
   readonly sensors: number;
   readonly disturbances: number;
   readonly coincidences: number;
@@ -59,7 +59,7 @@ export async function simulateDay(
   budget: number,
   rules: readonly Rule[],
   checkStop: () => Promise<void>,
-): Promise<DayResult> {
+): Promise<SimulatedDayResult> {
   const events = drawDay(sites.length);
   const all = findCoincidences(sites, events).sort((a, b) => a.apartM - b.apartM);
   const half = Math.ceil(budget / 2);
@@ -79,8 +79,8 @@ export async function simulateDay(
 }
 
 /** Generates a day of random disturbances, sorted by start time. */
-function drawDay(sensors: number): readonly LocalEvent[] {
-  const events: LocalEvent[] = [];
+function drawDay(sensors: number): readonly LocalDisturbance[] {
+  const events: LocalDisturbance[] = [];
   for (const [number, { kind, share, perDay, lengthS }] of DISTURBANCE_RATES.entries()) {
     const exposed = Array.from({ length: sensors }, (_, index) => index)
       .sort((a, b) => hash32(number, a) - hash32(number, b))
@@ -96,8 +96,8 @@ function drawDay(sensors: number): readonly LocalEvent[] {
 }
 
 /** Pairs each disturbance with the nearest other site that is disturbed when it starts. */
-function findCoincidences(sites: readonly SensorSite[], events: readonly LocalEvent[]): Coincidence[] {
-  let ongoing: LocalEvent[] = [];
+function findCoincidences(sites: readonly SensorSite[], events: readonly LocalDisturbance[]): Coincidence[] {
+  let ongoing: LocalDisturbance[] = [];
   return events.flatMap((later) => {
     ongoing = ongoing.filter(({ atS, lengthS }) => atS + lengthS + LINGER_S > later.atS);
     const nearest = ongoing
@@ -113,10 +113,10 @@ function findCoincidences(sites: readonly SensorSite[], events: readonly LocalEv
 function simulate(
   { earlier, later }: Coincidence,
   sites: readonly SensorSite[],
-  events: readonly LocalEvent[],
+  events: readonly LocalDisturbance[],
   rules: readonly Rule[],
 ): number {
-  const around = ({ index }: LocalEvent): readonly SensorSite[] =>
+  const around = ({ index }: LocalDisturbance): readonly SensorSite[] =>
     sites.toSorted((a, b) => apartM(a, sites[index]) - apartM(b, sites[index])).slice(0, NEIGHBOURS);
   const present = [...new Set([...around(earlier), ...around(later)])];
   // Includes the earlier onset if it is recent enough to be associated with the later one.

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
+import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
 import { AlertGenerator, LOAD_TEST_FILTERS } from './alert-source.ts';
@@ -65,7 +65,7 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
     progress(`${SOCKETS} sockets on the broadcaster`);
     let actual: Measurement;
     {
-      await using broadcaster = await startPrivateService({
+      await using broadcaster = await startBenchService({
         name: 'broadcaster',
         stores: { redisUrl: redis.url, databaseUrl: '' },
         folder: own,
@@ -86,7 +86,7 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
       {
         name: 'ws',
         command: process.execPath,
-        args: [compiledProgram('measure/bench/fan-out/ws-server.js')],
+        args: [compiledProgramPath('measure/bench/fan-out/ws-server.js')],
         env: { ...withoutTelltaleSettings(process.env), REDIS_URL: redis.url, PORT: String(wsPort) },
         logPath: join(own, 'ws.log'),
       },

@@ -1,7 +1,7 @@
 import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
-import type { Sample } from '../../../firmware-sim/pack.ts';
+import type { AccelerationSample } from '../../../firmware-sim/pack.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
@@ -19,7 +19,12 @@ interface PeakMotion {
 const CORNER_HZ = 1 / 3;
 
 /** Peaks within a time window, after a high-pass filter before and after each integration. */
-function measurePeaks(samples: readonly Sample[], sampleS: number, fromUs: number, toUs: number): PeakMotion {
+function measurePeaks(
+  samples: readonly AccelerationSample[],
+  sampleS: number,
+  fromUs: number,
+  toUs: number,
+): PeakMotion {
   const filter = (values: readonly number[]): number[] => highPass(values, sampleS);
   const integrate = (values: readonly number[]): number[] => {
     let sum = 0;

@@ -7,12 +7,12 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { runConcurrentRequests } from '../api/concurrent-requests.ts';
-import { writeHistory, type LongHistory } from '../api/long-history.ts';
+import { seedReadingHistory, type SeededHistory } from '../api/seeded-history.ts';
 import type { BenchContext } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
-import { startPrivateApi, type PrivateApi } from '../private-api.ts';
+import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
@@ -46,14 +46,17 @@ export async function measureHistoryScaling(maxRows: number, context: BenchConte
     const fleet = createBenchFleet(maxRows / MIN_ROWS);
     await registerFleet(database, fleet, [], stop);
     const devices = fleet.map(({ id }) => id);
-    await using api = await startPrivateApi(stores, database, own, guard);
+    await using api = await startBenchApi(stores, database, own, guard);
     const reading: CurvePoint[] = [];
     const storing: CurvePoint[] = [];
     const failures: string[] = [];
     for (let rows = MIN_ROWS, written = 0; rows <= maxRows; rows *= 10) {
       progress(`${rows} stored readings`);
       const known = devices.slice(0, rows / MIN_ROWS);
-      const history = await writeHistory(database, known.slice(written), { readings: READINGS_OF_DEVICE, days: DAYS });
+      const history = await seedReadingHistory(database, known.slice(written), {
+        readings: READINGS_OF_DEVICE,
+        days: DAYS,
+      });
       written = known.length;
       // Flush pending writes so that they do not count towards the measurement.
       await database.query('CHECKPOINT');
@@ -77,9 +80,9 @@ export async function measureHistoryScaling(maxRows: number, context: BenchConte
 
 /** Returns the failed requests. */
 async function readDays(
-  api: PrivateApi,
+  api: BenchApiProcess,
   devices: readonly string[],
-  { fromMs, laterMs }: LongHistory & { readonly laterMs: number },
+  { fromMs, laterMs }: SeededHistory & { readonly laterMs: number },
 ): Promise<readonly string[]> {
   const paths = Array.from({ length: QUERIES }, (_, query) => {
     const device = devices[(query * 7) % devices.length] ?? '';
@@ -98,7 +101,7 @@ async function readDays(
 async function storeAmong(
   database: Pool,
   devices: readonly string[],
-  { toMs, step }: LongHistory & { readonly step: number },
+  { toMs, step }: SeededHistory & { readonly step: number },
 ): Promise<number> {
   const store = new ReadingsStore(database, 1);
   const server = await findPostmasterPid(database);

@@ -13,15 +13,15 @@ import { AlertGenerator, LOAD_TEST_FILTERS } from '../fan-out/alert-source.ts';
 import { SubscriberThread } from '../fan-out/subscriber-thread.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
 import { median } from '../median.ts';
 import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
+import { startBenchService } from '../bench-service-process.ts';
 import { measureRules } from '../rules/measure-rules.ts';
-import { FleetRounds } from '../unit-cost/fleet-rounds.ts';
+import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
 import { COMPONENTS } from '../unit-cost/part-times.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
 import { costRatioOf, type ScalingCurve, type CurvePoint } from './curve.ts';
@@ -52,7 +52,7 @@ async function measureSubscriberScaling({
   const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();
-    await using broadcaster = await startPrivateService({
+    await using broadcaster = await startBenchService({
       name: 'broadcaster',
       stores: { redisUrl: redis.url, databaseUrl: '' },
       folder: own,
@@ -121,9 +121,9 @@ async function measureDeviceScaling({ folder, guard, stop, progress, durable }: 
   const database = connectBenchDatabase(stores.databaseUrl);
   try {
     const all = createBenchFleet(MAX_DEVICES);
-    await using worker = await startPrivateService({ name: 'worker', stores, folder: own, guard });
+    await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
     await worker.untilReady();
-    await using ingest = await startPrivateIngest(redis.url, own, guard);
+    await using ingest = await startBenchIngest(redis.url, own, guard);
     const pids = {
       ingest: ingest.pid,
       redis: await readRedisInfo(redis.client, 'process_id'),
@@ -131,7 +131,7 @@ async function measureDeviceScaling({ folder, guard, stop, progress, durable }: 
       postgres: await findPostmasterPid(database),
     };
     const { shardCount: shards } = loadBenchIngestConfig();
-    const rounds = new FleetRounds({ ingest, worker, pids, shards, stop });
+    const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
     const points: CurvePoint[] = [];
     let known = 0;
     for (const { count, perS, messages } of FLEETS) {

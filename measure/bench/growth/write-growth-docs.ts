@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { projectFile } from '../../../runtime/settings/compiled.ts';
+import { projectFilePath } from '../../../runtime/settings/compiled.ts';
 import type { ScalingCurve } from './curve.ts';
 import { drawChart, formatCost, formatCount } from './draw-chart.ts';
 
@@ -9,8 +9,8 @@ const BEGIN = '<!-- Written by "npm run bench -- growth". -->';
 const END = '<!-- Until here. -->';
 
 export function writeGrowthDocs(curves: readonly ScalingCurve[]): void {
-  writeFileSync(projectFile(CHART), drawChart(curves));
-  const page = projectFile(PAGE);
+  writeFileSync(projectFilePath(CHART), drawChart(curves));
+  const page = projectFilePath(PAGE);
   writeFileSync(page, withGrowthTable(readFileSync(page, 'utf8'), curves));
 }
 

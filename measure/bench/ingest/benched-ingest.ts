@@ -6,10 +6,16 @@ import type { BenchContext } from '../bench.ts';
 import { openPrivateRedis, type Fsync, type PrivateRedis } from '../private-redis.ts';
 import { ClosedLoopLoad } from '../load/closed-loop.ts';
 import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
-import { startPrivateIngest, type PrivateIngest } from '../load/private-ingest.ts';
+import { startBenchIngest, type BenchIngestProcess } from '../load/bench-ingest-process.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import { costSince, medianCost, readIngestCpuMs, type IngestPids, type MessageCost } from './message-cost.ts';
+import {
+  costSince,
+  medianCost,
+  readIngestCpuMs,
+  type IngestPids,
+  type CpuCostPerMessage,
+} from './cpu-cost-per-message.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export interface LoadPlan {
@@ -35,7 +41,7 @@ export interface IngestMeasurement {
   readonly windowsPerS: readonly number[];
   readonly p50Ms: number;
   readonly p99Ms: number;
-  readonly cost: MessageCost;
+  readonly cost: CpuCostPerMessage;
   /** Requests without a 202, by error code or connection error. */
   readonly failures: ReadonlyMap<string, number>;
 }
@@ -44,16 +50,22 @@ export class IngestUnderTest implements AsyncDisposable {
   readonly #plan: LoadPlan;
   readonly #stop: AbortSignal;
   readonly #redis: PrivateRedis;
-  readonly #ingest: PrivateIngest;
+  readonly #ingest: BenchIngestProcess;
   readonly #latencyUs: Histogram = createHistogram();
   readonly #failures = new Map<string, number>();
   readonly #windowsPerS: number[] = [];
   readonly #pids: IngestPids;
-  readonly #costs: MessageCost[] = [];
+  readonly #costs: CpuCostPerMessage[] = [];
   #accepted = 0;
   #measuredMs = 0;
 
-  private constructor(plan: LoadPlan, stop: AbortSignal, redis: PrivateRedis, redisPid: number, ingest: PrivateIngest) {
+  private constructor(
+    plan: LoadPlan,
+    stop: AbortSignal,
+    redis: PrivateRedis,
+    redisPid: number,
+    ingest: BenchIngestProcess,
+  ) {
     this.#plan = plan;
     this.#stop = stop;
     this.#redis = redis;
@@ -69,7 +81,7 @@ export class IngestUnderTest implements AsyncDisposable {
       await initShardStreams(redis.client, plan.shardCount);
       await projectFleet(redis.client, plan.devices);
       const redisPid = await readRedisInfo(redis.client, 'process_id');
-      return new IngestUnderTest(plan, stop, redis, redisPid, await startPrivateIngest(redis.url, own, guard));
+      return new IngestUnderTest(plan, stop, redis, redisPid, await startBenchIngest(redis.url, own, guard));
     } catch (error) {
       await redis[Symbol.asyncDispose]();
       throw error;

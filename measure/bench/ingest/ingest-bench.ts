@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
-import { loadBenchIngestConfig } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig } from '../load/bench-ingest-process.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { IngestUnderTest, type LoadPlan } from './benched-ingest.ts';
 import { reportIngest } from './ingest-report.ts';
-import { VerifyRate } from './verify-rate.ts';
+import { SignatureVerifyBenchmark } from './signature-verify-benchmark.ts';
 
 const CONNECTIONS = 64;
 const DEVICES = 1000;
@@ -30,7 +30,7 @@ async function runIngestBench(context: BenchContext): Promise<BenchReport> {
   const devices = createBenchFleet(DEVICES);
   const [first] = devices;
   if (first === undefined) throw new Error('a fleet without a device');
-  const verifyRate = new VerifyRate(first, Date.now());
+  const verifyRate = new SignatureVerifyBenchmark(first, Date.now());
   verifyRate.sample(VERIFY_SAMPLE_MS);
   const plan: LoadPlan = { devices, shardCount: config.shardCount, connections: CONNECTIONS };
   await using everysec = await IngestUnderTest.open('everysec', plan, context);

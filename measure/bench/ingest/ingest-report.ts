@@ -1,6 +1,6 @@
 import type { BenchReport } from '../bench.ts';
 import type { IngestMeasurement } from './benched-ingest.ts';
-import { totalMessageCost } from './message-cost.ts';
+import { totalMessageCost } from './cpu-cost-per-message.ts';
 
 export interface IngestResults {
   readonly always: IngestMeasurement;

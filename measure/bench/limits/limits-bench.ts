@@ -6,18 +6,18 @@ import { Worker } from 'node:worker_threads';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { VerifyRate } from '../ingest/verify-rate.ts';
+import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { ClosedLoopLoad } from '../load/closed-loop.ts';
 import { PacedLoad } from '../load/paced-load.ts';
 import { initShardStreams, projectFleet } from '../load/prepare-log.ts';
-import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { openPrivateRedis } from '../private-redis.ts';
 import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import type { FloodOptions, FloodResult, FloodSender } from './flood.ts';
+import type { FloodOptions, FloodResult, FloodSender } from './flood-generator.ts';
 
 const DEVICES = 1000;
 const CONNECTIONS = 100;
@@ -72,14 +72,14 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
   await initShardStreams(redis.client, config.shardCount);
   await projectFleet(redis.client, [compromised, ...devices]);
-  await using ingest = await startPrivateIngest(redis.url, own, guard);
+  await using ingest = await startBenchIngest(redis.url, own, guard);
   const { port } = ingest;
   const host = `127.0.0.1:${port}`;
   const sign = (total: number): Promise<Buffer[][]> =>
     signRequests(devices, { connections: CONNECTIONS, requests: Math.ceil(total / CONNECTIONS), host, stop });
 
   progress('measuring the capacity without a flood');
-  const verifyRate = new VerifyRate(compromised, Date.now());
+  const verifyRate = new SignatureVerifyBenchmark(compromised, Date.now());
   verifyRate.sample(VERIFY_SAMPLE_MS);
   const maxPerS = Math.min(MAX_PER_S, (config.verify.threads * 1e6) / verifyRate.usEach);
   const { acceptedPerS: capacityPerS } = await new ClosedLoopLoad({

@@ -14,7 +14,7 @@ export interface PacedLoadOptions {
   readonly stop: AbortSignal;
 }
 
-export interface PacedResult {
+export interface PacedLoadResult {
   /** Number of scheduled requests, with or without a response. */
   readonly due: number;
   readonly accepted: number;
@@ -44,7 +44,7 @@ export class PacedLoad {
     this.#options = options;
   }
 
-  async run(): Promise<PacedResult> {
+  async run(): Promise<PacedLoadResult> {
     const { requests, stop } = this.#options;
     const startMs = performance.now();
     const pacings = requests.map((own, index) => this.#pace(own, index, startMs));

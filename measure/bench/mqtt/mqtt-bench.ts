@@ -9,11 +9,11 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { startCpuMeter, formatCpuCost, type CpuCostByComponent } from '../cost-by-part.ts';
-import { readIngestCpuMs } from '../ingest/message-cost.ts';
+import { readIngestCpuMs } from '../ingest/cpu-cost-per-message.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { ClosedLoopLoad, type LoadResult } from '../load/closed-loop.ts';
 import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
-import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { signRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
 import { openPrivateRedis } from '../private-redis.ts';
@@ -200,7 +200,7 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
       await broker.process.stop(STOP_DEADLINE_MS);
     },
   };
-  await using ingest = await startPrivateIngest(redis.url, own, guard, { mqttUrl: broker.url });
+  await using ingest = await startBenchIngest(redis.url, own, guard, { mqttUrl: broker.url });
   const seconds = (WARM_UP_MS + WINDOW_MS) / 1000;
   const pids = { ingest: ingest.pid, redis: await readRedisInfo(redis.client, 'process_id') };
 

@@ -1,4 +1,4 @@
-import { holdLoad, type Bottleneck, type LoadStepResult, type LoadStepContext } from './load-step.ts';
+import { runLoadStep, type Bottleneck, type LoadStepResult, type LoadStepContext } from './load-step.ts';
 
 export interface RampPlan {
   readonly firstNetworks: number;
@@ -32,7 +32,7 @@ export async function findMaxThroughput(
   let networks = plan.firstNetworks;
   let firstLimit: Bottleneck | undefined;
   for (let next = networks; firstLimit === undefined && next <= plan.maxNetworks;) {
-    const tried = await holdLoad(parts, next, plan.tryS);
+    const tried = await runLoadStep(parts, next, plan.tryS);
     print(tried, plan.tryS);
     firstLimit = tried.behind;
     if (firstLimit === undefined) networks = next;
@@ -41,7 +41,7 @@ export async function findMaxThroughput(
   for (let attempt = 1; ; attempt += 1) {
     if (firstLimit !== undefined) networks = Math.floor(networks * STEP_BACK);
     if (firstLimit !== undefined) await rest(parts, Math.ceil(networks * REST.factor));
-    const held = await holdLoad(parts, networks, plan.holdS);
+    const held = await runLoadStep(parts, networks, plan.holdS);
     print(held, plan.holdS);
     if (held.behind === undefined || attempt === ATTEMPTS) return { held, firstLimit: firstLimit ?? held.behind };
     firstLimit = held.behind;
@@ -50,7 +50,7 @@ export async function findMaxThroughput(
 
 async function rest(parts: LoadStepContext, networks: number): Promise<void> {
   for (let time = 0; time < REST.atMost; time += 1) {
-    const { behind } = await holdLoad(parts, networks, REST.seconds);
+    const { behind } = await runLoadStep(parts, networks, REST.seconds);
     if (behind === undefined) return;
   }
 }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LagSample, LagMonitor } from './lag-monitor.ts';
-import { mapProcesses, PROCESSES, type MachineTimes, type ProcessTimes } from './process-times.ts';
+import { mapProcesses, PROCESSES, type MachineTimes, type CpuTimeByProcess } from './cpu-time-by-process.ts';
 import type { SensorLoad } from './sensor-load.ts';
 
 /** The pipeline stage that falls behind first as load increases. */
@@ -11,7 +11,7 @@ export interface LoadStepResult {
   readonly networks: number;
   /** Acknowledged readings per second. */
   readonly readingsPerS: number;
-  readonly usPerReading: ProcessTimes;
+  readonly usPerReading: CpuTimeByProcess;
   /** CPU cores used by other programs during the step. */
   readonly coresElsewhere: number;
   /** Maximum lags during the step. */
@@ -39,7 +39,7 @@ const LOAD_BEHIND_MS = 1000;
 /** A stage is behind if its lag exceeded the threshold throughout this final period. */
 const END_MS = 3000;
 
-export async function holdLoad(
+export async function runLoadStep(
   { load, lags, times, stop }: LoadStepContext,
   networks: number,
   seconds: number,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
@@ -40,7 +40,7 @@ export async function measureNaiveBaseline(
     {
       name: 'obvious',
       command: process.execPath,
-      args: [compiledProgram('measure/bench/path/obvious-server.js')],
+      args: [compiledProgramPath('measure/bench/path/obvious-server.js')],
       env: {
         ...withoutTelltaleSettings(process.env),
         NODE_ENV: 'production',

@@ -2,7 +2,7 @@ import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import { shakingAt, type SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
-import { createAccelerationPack, type Sample, type Vector } from '../../../firmware-sim/pack.ts';
+import { createAccelerationPack, type AccelerationSample, type Vector3 } from '../../../firmware-sim/pack.ts';
 import { offsetKmOf, offsetPosition, SITES_PER_NETWORK } from './sensor-networks.ts';
 
 export const SAMPLES_PER_PACK = 31;
@@ -64,8 +64,8 @@ function offsetUs(sample: number): number {
 }
 
 /** @param motionAt ground motion by seconds since the origin, excluding the site's phase offset */
-function encodeRest(noise: number, second: number, motionAt: (sinceS: number) => Vector): Buffer {
-  const samples = Array.from({ length: SAMPLES_PER_PACK }, (_, index): Sample => {
+function encodeRest(noise: number, second: number, motionAt: (sinceS: number) => Vector3): Buffer {
+  const samples = Array.from({ length: SAMPLES_PER_PACK }, (_, index): AccelerationSample => {
     const timeUs = offsetUs(index);
     const sinceS = second + (timeUs - offsetUs(SAMPLES_PER_PACK - 1)) / 1e6;
     const [nx, ny, nz] = noiseAt(SEED, noise, second * 1e6 + timeUs);

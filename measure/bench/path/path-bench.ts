@@ -6,11 +6,11 @@ import { AlertLatencyMonitor } from './alert-latency-monitor.ts';
 import { findMaxThroughput, type RampPlan } from './find-limit.ts';
 import { LagMonitor } from './lag-monitor.ts';
 import { measureNaiveBaseline } from './measure-baseline.ts';
-import { reportPath, type OverloadResult } from './path-report.ts';
-import { withPathPlatform, type PathPlatform } from './path-platform.ts';
+import { reportEndToEnd, type OverloadResult } from './path-report.ts';
+import { withEndToEndStack, type EndToEndStack } from './end-to-end-stack.ts';
 import { SensorLoad } from './sensor-load.ts';
 import { MAX_NETWORKS, placeSensors } from './sensor-networks.ts';
-import { holdLoad, type LoadStepContext } from './load-step.ts';
+import { runLoadStep, type LoadStepContext } from './load-step.ts';
 
 /** Allows for JIT compilation, and for workers to report their lag, which they first do ten seconds after starting. */
 const WARM_UP = { networks: 30, seconds: 12 };
@@ -25,7 +25,7 @@ async function runPathBench(context: BenchContext): Promise<BenchReport> {
   await mkdir(folder);
   const sensors = placeSensors(MAX_NETWORKS);
   progress(`${sensors.length} accelerometers of 31 samples a second; registering them`);
-  const measured = await withPathPlatform(sensors, { ...context, folder }, async (platform) => {
+  const measured = await withEndToEndStack(sensors, { ...context, folder }, async (platform) => {
     const { redis, ingestPort, times } = platform;
     const load = new SensorLoad(ingestPort, sensors);
     const lags = new LagMonitor(redis.client);
@@ -34,7 +34,7 @@ async function runPathBench(context: BenchContext): Promise<BenchReport> {
     const running = Promise.all([load.run(ended.signal), lags.run(ended.signal)]);
     try {
       const parts = { load, lags, times, stop };
-      await holdLoad(parts, WARM_UP.networks, WARM_UP.seconds);
+      await runLoadStep(parts, WARM_UP.networks, WARM_UP.seconds);
       const { held, firstLimit } = await findMaxThroughput(parts, PLAN, progress);
       const overload = await overloadFor(parts, held.networks * OVERLOAD.factor, { platform, alerts, progress });
       return { held, firstLimit, overload };
@@ -44,7 +44,7 @@ async function runPathBench(context: BenchContext): Promise<BenchReport> {
     }
   });
   progress('the same load against the naive baseline');
-  return reportPath({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, { ...context, folder }) });
+  return reportEndToEnd({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, { ...context, folder }) });
 }
 
 /** Overloads the platform while earthquakes occur, then checks that every acknowledged reading was stored. */
@@ -55,12 +55,12 @@ async function overloadFor(
     platform,
     alerts,
     progress,
-  }: { readonly platform: PathPlatform; readonly alerts: AlertLatencyMonitor } & Pick<BenchContext, 'progress'>,
+  }: { readonly platform: EndToEndStack; readonly alerts: AlertLatencyMonitor } & Pick<BenchContext, 'progress'>,
 ): Promise<OverloadResult> {
   const { load } = parts;
   progress(`twice as many accelerometers for ${OVERLOAD.seconds} s`);
   const sinceMs = Date.now();
-  const stretch = await holdLoad(parts, networks, OVERLOAD.seconds);
+  const stretch = await runLoadStep(parts, networks, OVERLOAD.seconds);
   await load.settle();
   const latenciesMs = await alerts.latenciesMs(platform.redis.client, sinceMs, (id) => load.acknowledgementsOf(id));
   progress('waiting until everything that was acknowledged is stored');

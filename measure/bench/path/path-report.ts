@@ -1,6 +1,6 @@
 import type { BenchReport } from '../bench.ts';
 import type { MaxThroughput } from './find-limit.ts';
-import { mapProcesses, PROCESSES } from './process-times.ts';
+import { mapProcesses, PROCESSES } from './cpu-time-by-process.ts';
 import type { LoadStepResult } from './load-step.ts';
 
 export interface OverloadResult {
@@ -17,13 +17,13 @@ const TARGETS = { readingsPerS: 60_000, detectLagS: 1 };
 /** Status with which an overloaded platform sheds load. */
 const OVERLOADED_STATUS = 503;
 
-export interface MeasuredPath extends MaxThroughput {
+export interface EndToEndResults extends MaxThroughput {
   readonly overload: OverloadResult;
   /** Readings per second stored by the naive baseline. */
   readonly obviousPerS: number;
 }
 
-export function reportPath({ held, firstLimit, overload, obviousPerS }: MeasuredPath): BenchReport {
+export function reportEndToEnd({ held, firstLimit, overload, obviousPerS }: EndToEndResults): BenchReport {
   const { stretch, latenciesMs, lost, rejected } = overload;
   const p99Ms = percentile(latenciesMs, 0.99);
   const us = mapProcesses((name) => round(held.usPerReading[name], 1));

@@ -41,7 +41,7 @@ function centreOf(network: number): Place {
 }
 
 /** A network's offset within each second. The golden ratio spreads any number of networks evenly. */
-export function phaseOf(network: number): number {
+export function networkSendOffset(network: number): number {
   return (network * GOLDEN) % 1;
 }
 
@@ -56,7 +56,7 @@ export function placeSensors(networks: number): readonly PlacedSensor[] {
       device: createDevice({ id, site: id, owner: id, ...place }),
       network,
       site,
-      phaseS: phaseOf(network) + site / SITES_PER_NETWORK,
+      phaseS: networkSendOffset(network) + site / SITES_PER_NETWORK,
     };
   });
 }

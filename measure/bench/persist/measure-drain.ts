@@ -12,7 +12,7 @@ import { initShardStreams } from '../load/prepare-log.ts';
 import { median } from '../median.ts';
 import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
+import { startBenchService } from '../bench-service-process.ts';
 import { readCpuMs, readEventLoopMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
 
@@ -56,7 +56,7 @@ export async function measureDrain(
   const redisPid = await readRedisInfo(redis.client, 'process_id');
   let drain: Drain;
   {
-    await using worker = await startPrivateService({
+    await using worker = await startBenchService({
       name: 'worker',
       stores: { redisUrl: redis.url, databaseUrl },
       folder: own,

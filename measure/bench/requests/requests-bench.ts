@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import type { RequestLogFilter } from '../../../contracts/api/security.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import { describeSecurity } from '../../../control/security/traffic/describe-security.ts';
+import { loadSecuritySummary } from '../../../control/security/traffic/load-security-summary.ts';
 import { listRequests } from '../../../control/security/traffic/list-requests.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -96,7 +96,7 @@ async function runRequestsBench({ guard, stop, progress, durable }: BenchContext
       const search = async () => await listRequests({ database }, ACTOR, { ...choice, limit: PAGE });
       slowest.set(name, await measure(search, stop));
     }
-    slowest.set('the page Security', await measure(async () => await describeSecurity({ database }, ACTOR), stop));
+    slowest.set('the page Security', await measure(async () => await loadSecuritySummary({ database }, ACTOR), stop));
     progress('dropping days while requests are stored and searched');
     const waits = await dropDays(database, stop);
     return report(written, slowest, waits);

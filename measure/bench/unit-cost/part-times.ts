@@ -4,7 +4,7 @@ export const COMPONENTS = ['ingest_event_loop', 'ingest_verification', 'redis', 
 export type Component = (typeof COMPONENTS)[number];
 
 /** CPU time by platform component, in milliseconds. */
-export type ComponentTimes = Readonly<Record<Component, number>>;
+export type CpuTimeByComponent = Readonly<Record<Component, number>>;
 
 export interface ComponentPids {
   readonly ingest: number;
@@ -17,7 +17,7 @@ export interface ComponentPids {
 /**
  * Cumulative CPU times. `ingest_verification` is all of ingest's time off the event loop, including garbage collection.
  */
-export function readComponentTimes(pids: ComponentPids): ComponentTimes {
+export function readCpuTimeByComponent(pids: ComponentPids): CpuTimeByComponent {
   const loopMs = readEventLoopMs(pids.ingest);
   return {
     ingest_event_loop: loopMs,
@@ -28,7 +28,7 @@ export function readComponentTimes(pids: ComponentPids): ComponentTimes {
   };
 }
 
-export function mapComponents(compute: (part: Component) => number): ComponentTimes {
+export function mapComponents(compute: (part: Component) => number): CpuTimeByComponent {
   const [loop, verification, redis, worker, postgres] = COMPONENTS.map(compute) as [
     number,
     number,

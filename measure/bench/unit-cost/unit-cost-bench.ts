@@ -11,16 +11,16 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
-import { loadBenchIngestConfig, startPrivateIngest } from '../load/private-ingest.ts';
+import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { untilProjected } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
-import { VerifyRate } from '../ingest/verify-rate.ts';
+import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
 import { openPrivateRedis } from '../private-redis.ts';
-import { startPrivateService } from '../private-service.ts';
+import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { FleetRounds, type RoundCost } from './fleet-rounds.ts';
+import { FleetLoadRunner, type RoundCost } from './fleet-load-runner.ts';
 import type { ComponentPids } from './part-times.ts';
 import { countMinuteRows, readDatabaseBytes, readRedisBytes, readRedisInfo } from './stored-bytes.ts';
 import {
@@ -59,11 +59,11 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     const empty = await readSizes(redis.client, database);
     const version = await registerFleet(database, all, rulesOfBench(), stop);
     const stores = { redisUrl: redis.url, databaseUrl };
-    await using worker = await startPrivateService({ name: 'worker', stores, folder: own, guard });
+    await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
     await worker.untilReady();
     await untilProjected(redis.client, version, stop);
     const registered = await readSizes(redis.client, database);
-    await using ingest = await startPrivateIngest(redis.url, own, guard);
+    await using ingest = await startBenchIngest(redis.url, own, guard);
     const pids: ComponentPids = {
       ingest: ingest.pid,
       redis: await readRedisInfo(redis.client, 'process_id'),
@@ -71,11 +71,11 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
       postgres: await findPostmasterPid(database),
     };
     const shards = loadBenchIngestConfig().shardCount;
-    const rounds = new FleetRounds({ ingest, worker, pids, shards, stop });
+    const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
     const socketBytes = await rounds.measureSocket();
     const [first] = all;
     if (first === undefined) throw new Error('a fleet without a device');
-    const reference = new VerifyRate(first, Date.now());
+    const reference = new SignatureVerifyBenchmark(first, Date.now());
     reference.sample(REFERENCE_MS);
     const { costs, bytes } = await measure(rounds, all, { redis: redis.client, database, progress });
     reference.sample(REFERENCE_MS);
@@ -118,7 +118,7 @@ interface Stores {
 }
 
 async function measure(
-  rounds: FleetRounds,
+  rounds: FleetLoadRunner,
   all: readonly FleetDevice[],
   { redis, database, progress }: Stores,
 ): Promise<{ readonly costs: UnitCosts; readonly bytes: Readonly<Record<string, number>> }> {

@@ -1,5 +1,5 @@
 import type { BenchReport } from '../bench.ts';
-import { mapComponents, COMPONENTS, type ComponentTimes } from './part-times.ts';
+import { mapComponents, COMPONENTS, type CpuTimeByComponent } from './part-times.ts';
 
 export const DEVICE_COUNT = 20_000;
 /** A rate low enough that packs are not batched. */
@@ -10,15 +10,15 @@ export const READINGS_PER_PACK = 10;
 
 export interface UnitCosts {
   /** Idle CPU milliseconds per second, before any device has reported and after all have. */
-  readonly idle: ComponentTimes;
-  readonly idleHeard: ComponentTimes;
+  readonly idle: CpuTimeByComponent;
+  readonly idleHeard: CpuTimeByComponent;
   /** Microseconds per ten-reading pack: at low load, and at high load with the public key cached or not. */
-  readonly quiet: ComponentTimes;
-  readonly busyKnown: ComponentTimes;
-  readonly busyUnknown: ComponentTimes;
+  readonly quiet: CpuTimeByComponent;
+  readonly busyKnown: CpuTimeByComponent;
+  readonly busyUnknown: CpuTimeByComponent;
   /** Microseconds per pack for the worker and database draining a backlog, with ten readings and with one. */
-  readonly storing: ComponentTimes;
-  readonly storingSingle: ComponentTimes;
+  readonly storing: CpuTimeByComponent;
+  readonly storingSingle: CpuTimeByComponent;
 }
 
 interface Measured {
@@ -33,9 +33,10 @@ interface Measured {
 
 export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: Measured): BenchReport {
   const columns = (cells: readonly string[]): string => cells.map((cell) => cell.padStart(21)).join('');
-  const line = (name: string, times: ComponentTimes): string =>
+  const line = (name: string, times: CpuTimeByComponent): string =>
     `${name.padEnd(48)}${columns(COMPONENTS.map((part) => times[part].toFixed(0)))}`;
-  const rounded = (times: ComponentTimes): ComponentTimes => mapComponents((part) => Number(times[part].toFixed(1)));
+  const rounded = (times: CpuTimeByComponent): CpuTimeByComponent =>
+    mapComponents((part) => Number(times[part].toFixed(1)));
   return {
     fields: {
       devices: DEVICE_COUNT,

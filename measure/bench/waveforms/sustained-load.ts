@@ -5,14 +5,14 @@ import type { BenchContext } from '../bench.ts';
 import { median } from '../median.ts';
 import type { LagSample, LagMonitor } from '../path/lag-monitor.ts';
 import type { Bottleneck } from '../path/load-step.ts';
-import type { PathPlatform } from '../path/path-platform.ts';
-import { mapProcesses, PROCESSES, type ProcessTimes } from '../path/process-times.ts';
+import type { EndToEndStack } from '../path/end-to-end-stack.ts';
+import { mapProcesses, PROCESSES, type CpuTimeByProcess } from '../path/cpu-time-by-process.ts';
 import { MAX_NETWORKS, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import type { LoadPhase, PresignedLoad } from './presigned-load.ts';
 
 export interface LoadContext extends Pick<BenchContext, 'progress' | 'stop'> {
-  readonly platform: PathPlatform;
+  readonly platform: EndToEndStack;
   readonly load: PresignedLoad;
   readonly lags: LagMonitor;
 }
@@ -25,7 +25,7 @@ export interface HeldLoad {
   /** Less than planned if the backlog grew too long to go on. */
   readonly seconds: number;
   readonly messagesPerS: number;
-  readonly usPerMessage: ProcessTimes;
+  readonly usPerMessage: CpuTimeByProcess;
   /** CPU cores used by other programs. */
   readonly coresElsewhere: number;
   /** Maximum lags. */

@@ -2,7 +2,7 @@ import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
 import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
-import { createAccelerationPack, type Sample, type Vector } from '../../../firmware-sim/pack.ts';
+import { createAccelerationPack, type AccelerationSample, type Vector3 } from '../../../firmware-sim/pack.ts';
 import { offsetKmOf, offsetPosition, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 
 const RATE_HZ = 100;
@@ -55,8 +55,8 @@ export class WaveformMessages {
   }
 }
 
-function encodeRecords(noise: number, motionAt: (offsetUs: number) => Vector): Buffer {
-  const samples = Array.from({ length: RATE_HZ }, (_, index): Sample => {
+function encodeRecords(noise: number, motionAt: (offsetUs: number) => Vector3): Buffer {
+  const samples = Array.from({ length: RATE_HZ }, (_, index): AccelerationSample => {
     const timeUs = index * STEP_US;
     const [nx, ny, nz] = noiseAt(SEED, noise, timeUs, NOISE_MS2);
     const [x, y, z] = motionAt(timeUs);

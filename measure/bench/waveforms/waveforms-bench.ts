@@ -9,14 +9,14 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { readNetworkFolder } from '../detection/network-folder.ts';
 import { SHIPPED_RULES } from '../detection/replay-recording.ts';
 import { LagMonitor } from '../path/lag-monitor.ts';
-import { withPathPlatform } from '../path/path-platform.ts';
+import { withEndToEndStack } from '../path/end-to-end-stack.ts';
 import { MAX_NETWORKS, placeSensors, type PlacedSensor } from '../path/sensor-networks.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
 import { measureAllShaking, planShaking } from './all-shaking.ts';
 import { measureHistoryCost } from './history-cost.ts';
 import { PresignedLoad } from './presigned-load.ts';
 import { measureRecordedSize } from './recorded-size.ts';
-import { measureRuleCost } from './rule-cost.ts';
+import { measureRuleCost } from './rule-cpu-cost.ts';
 import {
   drain,
   findSustainedLoad,
@@ -108,7 +108,7 @@ async function withLoad<T>(
 ): Promise<T> {
   const { progress, stop, rules = SHIPPED_RULES } = context;
   const folder = await mkdtemp(join(context.folder, 'waveforms-'));
-  return await withPathPlatform(sensors, { ...context, folder, rules }, async (platform) => {
+  return await withEndToEndStack(sensors, { ...context, folder, rules }, async (platform) => {
     using load = new PresignedLoad(platform.ingestPort, sensors, stop);
     const lags = new LagMonitor(platform.redis.client);
     const ended = new AbortController();

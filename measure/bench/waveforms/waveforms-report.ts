@@ -2,7 +2,7 @@ import type { BenchReport } from '../bench.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import type { AllShaking } from './all-shaking.ts';
 import type { HistoryCost } from './history-cost.ts';
-import type { RuleCost } from './rule-cost.ts';
+import type { RuleCpuCost } from './rule-cpu-cost.ts';
 import type { HeldLoad, Memory } from './sustained-load.ts';
 import { SAMPLES_PER_MESSAGE } from './waveform-messages.ts';
 
@@ -25,7 +25,7 @@ export interface MeasuredWaveforms {
   readonly history: HistoryCost | undefined;
   /** Undefined without recordings. */
   readonly recordedBytesPerSample: number | undefined;
-  readonly ruleCost: RuleCost;
+  readonly ruleCost: RuleCpuCost;
   /** Retried messages by HTTP status; 0 is a broken connection. */
   readonly retried: ReadonlyMap<number, number>;
   readonly durable: boolean;

@@ -2,7 +2,7 @@ import pg from 'pg';
 import { parseTransition, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { LedgerReading } from '../load/phase-ledger.ts';
+import type { LedgerReading } from '../load/chaos-load-ledger.ts';
 import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 
 export interface AlertAuditResult {

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import type { LedgerReading } from '../load/phase-ledger.ts';
+import type { LedgerReading } from '../load/chaos-load-ledger.ts';
 
 export interface ReadingAuditResult {
   /** Distinct acknowledged readings. */

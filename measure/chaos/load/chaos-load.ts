@@ -12,7 +12,7 @@ import { createTransportFactory } from '../../../firmware-sim/transport/open-tra
 import type { Transport } from '../../../firmware-sim/transport/transport.ts';
 import { HEAVY_METRIC } from './heavy-rules.ts';
 import { PROBE_LIMIT, PROBE_METRIC } from './probe-rule.ts';
-import { PhaseLedger } from './phase-ledger.ts';
+import { ChaosLoadLedger } from './chaos-load-ledger.ts';
 
 /** Ordinary devices; half of them use MQTT. */
 const DEVICES = 24;
@@ -39,7 +39,7 @@ interface LoadDevice {
 
 /** Simulated devices that load the platform and retry every pack until `abandon` is called. */
 export class ChaosLoad implements Disposable {
-  readonly ledger: PhaseLedger;
+  readonly ledger: ChaosLoadLedger;
   /** All devices, for the caller to register. */
   readonly fleet: readonly FleetDevice[];
   readonly #devices: LoadDevice[] = [];
@@ -56,7 +56,7 @@ export class ChaosLoad implements Disposable {
 
   /** @param audited whether the ledger retains every reading or only counts packs */
   constructor(audited: boolean) {
-    this.ledger = new PhaseLedger(audited);
+    this.ledger = new ChaosLoadLedger(audited);
     // Every device adds an abort listener.
     setMaxListeners(0, this.#abandon.signal);
     this.fleet = [

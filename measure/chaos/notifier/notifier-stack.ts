@@ -21,7 +21,7 @@ import { MailServer } from '../../../tests/support/mail-server.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { createBenchDatabase, connectBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis, type PrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService } from '../../bench/private-service.ts';
+import { startBenchService } from '../../bench/bench-service-process.ts';
 import { BreakableProcess } from '../stack/breakable-process.ts';
 
 export const NOTIFIER_RULE_ID = 'chaos-people';
@@ -99,7 +99,7 @@ async function start(
   await jobsRedis.start();
   const mail = use('mail server', new RestartableMailServer());
   await mail.open();
-  const worker = use('worker', await startPrivateService({ name: 'worker', stores, folder, guard }));
+  const worker = use('worker', await startBenchService({ name: 'worker', stores, folder, guard }));
   await worker.untilReady();
   const database = connectBenchDatabase(databaseUrl);
   resources.defer('connection', async () => await endPostgres(database));

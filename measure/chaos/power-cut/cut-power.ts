@@ -5,7 +5,7 @@ import type { BenchContext } from '../../bench/bench.ts';
 import { auditReadings } from '../audit/compare-readings.ts';
 import { ChaosRunner } from '../chaos-runner.ts';
 import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
-import { SyncedFiles } from './synced-files.ts';
+import { PowerCutSimulator } from './power-cut-simulator.ts';
 
 /** Output of `npm run chaos -- --power-cut <fsync> --json`. Counts are readings. */
 export interface PowerCutReport {
@@ -29,7 +29,7 @@ export async function simulatePowerCut(
   random: () => number,
   context: BenchContext,
 ): Promise<PowerCutReport> {
-  const files = new SyncedFiles(context.folder);
+  const files = new PowerCutSimulator(context.folder);
   const redis = { fsync, environment: files.environment };
   await using matrix = await ChaosRunner.open({ random, redis }, context);
   const { stack, load } = matrix;

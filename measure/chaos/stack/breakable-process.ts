@@ -3,7 +3,7 @@ import type { ExitStatus } from '../../../runtime/process/exit-status.ts';
 import { describeExit } from '../../../runtime/process/exit-status.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { findDescendants } from '../../process-tree.ts';
-import type { Breakable } from './chaos-redis.ts';
+import type { FaultTarget } from './chaos-redis.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 /** Retries are needed because a killed server can leave child processes or lock files behind for a while. */
@@ -11,7 +11,7 @@ const START_ATTEMPTS = 10;
 const BETWEEN_ATTEMPTS_MS = 500;
 
 /** A process that faults act on; it restarts with the same folder, ports and data. */
-export class BreakableProcess implements Breakable {
+export class BreakableProcess implements FaultTarget {
   readonly name: string;
   readonly #start: () => Promise<RunningProcess>;
   readonly #onEnd: (what: string) => void;

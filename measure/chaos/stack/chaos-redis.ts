@@ -1,7 +1,7 @@
 import type { CutOffServer } from '../../../tests/support/cut-off-server.ts';
 
 /** A component that faults can kill, stop or freeze. */
-export interface Breakable {
+export interface FaultTarget {
   readonly isRunning: boolean;
   /** Starts the component and waits until it is ready. Does nothing if it is running. */
   start(): Promise<void>;
@@ -19,5 +19,5 @@ export interface ChaosRedis extends AsyncDisposable {
   readonly ways: readonly CutOffServer[];
   /** Direct server URLs, bypassing the proxies. */
   readonly serverUrls: readonly string[];
-  readonly member: Breakable;
+  readonly member: FaultTarget;
 }

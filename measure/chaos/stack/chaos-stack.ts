@@ -13,7 +13,7 @@ import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { standBefore, type CutOffServer } from '../../../tests/support/cut-off-server.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
-import type { Breakable, ChaosRedis } from './chaos-redis.ts';
+import type { FaultTarget, ChaosRedis } from './chaos-redis.ts';
 import { prepareClusterRedis } from './cluster-redis.ts';
 import { prepareEmbeddedServer } from './embedded-server.ts';
 import { BreakableProcess } from './breakable-process.ts';
@@ -60,7 +60,7 @@ type Settings = Readonly<Record<string, string>>;
 
 /** A complete platform with two workers, whose processes can be killed or frozen and whose connections can be reset. */
 export class ChaosStack implements AsyncDisposable {
-  readonly members: ReadonlyMap<ComponentName, Breakable>;
+  readonly members: ReadonlyMap<ComponentName, FaultTarget>;
   readonly ways: ReadonlyMap<NetworkLink, readonly CutOffServer[]>;
   readonly redis: ChaosRedis;
   /** Direct URL, bypassing the proxy. */
@@ -149,7 +149,7 @@ export class ChaosStack implements AsyncDisposable {
     };
     const startBroker = async (): Promise<RunningProcess> =>
       (await startMosquitto({ port: portOf('mosquitto'), folder: join(folder, 'mosquitto') }, guard)).process;
-    const servers: readonly (readonly [ComponentName, Breakable])[] = [
+    const servers: readonly (readonly [ComponentName, FaultTarget])[] = [
       ['redis', redis.member],
       ['postgres', new BreakableProcess('postgres', database.start, onEnd)],
       ['mosquitto', new BreakableProcess('mosquitto', startBroker, onEnd)],
@@ -157,7 +157,7 @@ export class ChaosStack implements AsyncDisposable {
     const services = [...SERVICE_OF].map(
       ([name, service]) => [name, new BreakableProcess(name, () => startMember(name, service), onEnd)] as const,
     );
-    const members = new Map<ComponentName, Breakable>([...servers, ...services]);
+    const members = new Map<ComponentName, FaultTarget>([...servers, ...services]);
     const stack = new ChaosStack({
       members,
       ways: new Map(NETWORK_LINKS.map((link) => [link, link === 'redis' ? redis.ways : [ways[link].server]])),
@@ -179,7 +179,7 @@ export class ChaosStack implements AsyncDisposable {
     }
   }
 
-  member(name: ComponentName): Breakable {
+  member(name: ComponentName): FaultTarget {
     const member = this.members.get(name);
     if (member === undefined) throw new Error(`there is no ${name}`);
     return member;
@@ -239,7 +239,7 @@ export class ChaosStack implements AsyncDisposable {
 }
 
 interface Parts {
-  readonly members: ReadonlyMap<ComponentName, Breakable>;
+  readonly members: ReadonlyMap<ComponentName, FaultTarget>;
   readonly ways: ReadonlyMap<NetworkLink, readonly CutOffServer[]>;
   readonly redis: ChaosRedis;
   readonly database: ChaosDatabase;

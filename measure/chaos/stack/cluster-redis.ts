@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessGuard } from '../../../runtime/process/guard.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { prepareRedisCluster, type Master, type PreparedCluster } from '../../../tests/support/redis-cluster.ts';
-import type { Breakable, ChaosRedis } from './chaos-redis.ts';
+import type { FaultTarget, ChaosRedis } from './chaos-redis.ts';
 import { BreakableProcess } from './breakable-process.ts';
 
 const FAILOVER_DEADLINE_MS = 30_000;
@@ -25,7 +25,7 @@ export async function prepareClusterRedis(
 }
 
 /** A Redis Cluster as one component; each kill or freeze hits the next master in rotation. */
-export class BreakableCluster implements Breakable {
+export class BreakableCluster implements FaultTarget {
   readonly #cluster: PreparedCluster;
   readonly #members: readonly BreakableProcess[];
   #joined = false;

@@ -1,11 +1,11 @@
 /** The accepted subset of CBOR; see `CborStrictness`. */
-export interface ReferenceProfile {
+export interface ReferenceCborProfile {
   readonly floats: boolean;
   readonly loose: boolean;
   readonly tags: readonly number[];
 }
 
-export interface ReferenceTag {
+export interface ReferenceCborTag {
   readonly tag: number;
   readonly value: unknown;
 }
@@ -19,7 +19,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
  * Slow reference decoder for RFC 8949 that shares no code with the parser under test. Returns undefined for ambiguous
  * input and for map keys other than integers and text.
  */
-export function readReferenceCbor(bytes: Uint8Array, profile: ReferenceProfile): { value: unknown } | undefined {
+export function readReferenceCbor(bytes: Uint8Array, profile: ReferenceCborProfile): { value: unknown } | undefined {
   const reader = new ReferenceReader(Buffer.from(bytes), profile);
   try {
     return { value: reader.readOnly() };
@@ -31,10 +31,10 @@ export function readReferenceCbor(bytes: Uint8Array, profile: ReferenceProfile):
 
 class ReferenceReader {
   readonly #bytes: Buffer;
-  readonly #profile: ReferenceProfile;
+  readonly #profile: ReferenceCborProfile;
   #at = 0;
 
-  constructor(bytes: Buffer, profile: ReferenceProfile) {
+  constructor(bytes: Buffer, profile: ReferenceCborProfile) {
     this.#bytes = bytes;
     this.#profile = profile;
   }
@@ -79,7 +79,7 @@ class ReferenceReader {
         return this.#map(this.#safe(argument));
       default:
         this.#require(this.#profile.tags.includes(this.#safe(argument)));
-        return { tag: Number(argument), value: this.#value() } satisfies ReferenceTag;
+        return { tag: Number(argument), value: this.#value() } satisfies ReferenceCborTag;
     }
   }
 

@@ -29,7 +29,7 @@ const chunks = fc.record({
 });
 
 /** A damaged chunk is either invalid, or decodes to storable samples that pack again without loss. */
-export const chunkCodec = createFuzzTarget('chunk-codec', chunks, (bytes) => {
+export const chunkCodecTarget = createFuzzTarget('chunk-codec', chunks, (bytes) => {
   const chunk = { ...SEED, ...bytes };
   if (!isValidChunk(chunk, 3)) return;
   const timesUs = unpackTimes(chunk);

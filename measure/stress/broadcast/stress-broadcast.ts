@@ -5,7 +5,7 @@ import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/ope
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService } from '../../bench/private-service.ts';
+import { startBenchService } from '../../bench/bench-service-process.ts';
 import { loadRunFile } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
@@ -20,7 +20,7 @@ export interface BroadcastOptions {
   readonly token: string | undefined;
 }
 
-export interface BroadcastReport {
+export interface BroadcastStressReport {
   readonly clients: number;
   readonly broadcasters: number;
   /** Expected deliveries across all clients. */
@@ -40,22 +40,25 @@ const LATE_MS = 500;
 const CONNECT_BATCH = 50;
 const RULE = 'stress-broadcast';
 
-export async function stressBroadcast(options: BroadcastOptions, context: BenchContext): Promise<BroadcastReport> {
+export async function stressBroadcast(
+  options: BroadcastOptions,
+  context: BenchContext,
+): Promise<BroadcastStressReport> {
   if (options.urls.length === 0) return await onPrivatePlatform(options, context);
   const redisUrl = await findRedis();
   return await withRedis(redisUrl, (redis) => broadcast(options.urls, redis, options, context));
 }
 
-export function isBroadcastPassed({ expected, delivered, doubled }: BroadcastReport): boolean {
+export function isBroadcastStressPassed({ expected, delivered, doubled }: BroadcastStressReport): boolean {
   return expected > 0 && delivered === expected && doubled === 0;
 }
 
-async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<BroadcastReport> {
+async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<BroadcastStressReport> {
   const { folder, guard } = context;
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   const ports = [await findFreePort(), await findFreePort()];
   const start = (port: number) =>
-    startPrivateService({
+    startBenchService({
       name: 'broadcaster',
       stores: { redisUrl: redis.url, databaseUrl: '' },
       folder,
@@ -79,7 +82,7 @@ async function broadcast(
   redis: Redis,
   { clients: count, alerts, token }: BroadcastOptions,
   { stop, progress }: BenchContext,
-): Promise<BroadcastReport> {
+): Promise<BroadcastStressReport> {
   const source = new AlertGenerator(redis, RULE);
   const clients: BroadcastClient[] = [];
   try {
@@ -125,7 +128,7 @@ function reportOf(
   clients: readonly BroadcastClient[],
   raisedAt: ReadonlyMap<string, number>,
   broadcasters: number,
-): BroadcastReport {
+): BroadcastStressReport {
   const latencies: number[] = [];
   let doubled = 0;
   for (const { raised } of clients) {

@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
@@ -17,7 +17,7 @@ const MAX_PEAK_RATIO = 1.1;
 const MAX_FOLDER_MB = 2000;
 const MAX_RESTART_RATIO = 2;
 
-export interface DiskReport {
+export interface DiskStressReport {
   readonly cap_minutes: number;
   readonly readings_stored: number;
   /** Largest size of the data folder in each minute. */
@@ -28,7 +28,7 @@ export interface DiskReport {
   readonly clean_start_s: number;
 }
 
-export function isDiskPassed(report: DiskReport): boolean {
+export function isDiskStressPassed(report: DiskStressReport): boolean {
   return (
     report.readings_stored > 0 &&
     report.peak_ratio <= MAX_PEAK_RATIO &&
@@ -38,7 +38,11 @@ export function isDiskPassed(report: DiskReport): boolean {
 }
 
 /** Runs the demo on the embedded database, tracks its folder's size, and times a restart after a crash and after Ctrl-C. */
-export async function stressDisk(minutes: number, capMinutes: number, context: BenchContext): Promise<DiskReport> {
+export async function stressDisk(
+  minutes: number,
+  capMinutes: number,
+  context: BenchContext,
+): Promise<DiskStressReport> {
   const folder = join(context.folder, 'data');
   const ports = await findPlatformPorts();
   const settings = { ...ports, TELLTALE_DEV_DIR: folder, TELLTALE_WORKER_KEEP_DEMO_MINUTES: String(capMinutes) };
@@ -77,7 +81,7 @@ async function start(
   const startedMs = performance.now();
   const env = { ...withoutTelltaleSettings(process.env), ...settings };
   const running = await startProcess(
-    { name: 'npm start', command: process.execPath, args: [compiledProgram('scripts/start.js')], env },
+    { name: 'npm start', command: process.execPath, args: [compiledProgramPath('scripts/start.js')], env },
     guard,
   );
   await waitUntilReady(

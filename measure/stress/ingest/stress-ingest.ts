@@ -16,13 +16,13 @@ import { endPostgres, openPostgres } from '../../../platform/postgres/open-postg
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { startPrivateIngest } from '../../bench/load/private-ingest.ts';
+import { startBenchIngest } from '../../bench/load/bench-ingest-process.ts';
 import { registerFleet } from '../../bench/load/register-fleet.ts';
 import { untilProjected } from '../../bench/load/until-projected.ts';
-import { startPrivateApi } from '../../bench/private-api.ts';
+import { startBenchApi } from '../../bench/bench-api-process.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService } from '../../bench/private-service.ts';
+import { startBenchService } from '../../bench/bench-service-process.ts';
 import type { IngestStressOptions } from '../stress-options.ts';
 
 interface IngestTarget {
@@ -48,11 +48,11 @@ async function withIngestTarget<T>(
   const database = openPostgres({ url: stores.databaseUrl, name: 'stress', maxConnections: 1 }, log);
   try {
     const version = await registerFleet(database, devices, [], stop);
-    await using worker = await startPrivateService({ name: 'worker', stores, folder, guard });
+    await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
     await worker.untilReady();
     await untilProjected(redis.client, version, stop);
-    await using ingest = await startPrivateIngest(redis.url, folder, guard);
-    await using api = await startPrivateApi(stores, database, folder, guard);
+    await using ingest = await startBenchIngest(redis.url, folder, guard);
+    await using api = await startBenchApi(stores, database, folder, guard);
     const from = new Date().toISOString();
     const countPacks = async (): Promise<number> => {
       const to = new Date(Date.now() + 1000).toISOString();

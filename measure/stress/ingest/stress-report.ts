@@ -25,7 +25,7 @@ export function reportIngestStress(summary: RunSummary, statistics?: number): In
 }
 
 /** A run passes only if it had both load and attacks, and every response was as expected. */
-export function isIngestPassed(report: IngestStressReport): boolean {
+export function isIngestStressPassed(report: IngestStressReport): boolean {
   const { honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, statistics } = report;
   const wasTried = honest_sent > 0 && attacks_sent > 0;
   const isCounted = statistics === undefined || statistics === honest_accepted;

@@ -21,7 +21,7 @@ import type { BenchContext } from '../../bench/bench.ts';
 import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService } from '../../bench/private-service.ts';
+import { startBenchService } from '../../bench/bench-service-process.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
 
 const postSchema = z.object({ data: z.object({ alert: z.object({ began_at: z.string() }) }) });
@@ -85,7 +85,7 @@ export interface NotifyOptions {
   readonly seconds: number;
 }
 
-export interface NotifyReport {
+export interface NotifyStressReport {
   readonly alerts: number;
   readonly routes: number;
   /** Expected notifications: one per alert and route. */
@@ -109,11 +109,11 @@ const LATE_MS = 2000;
 const BASELINE_ALERTS = 200;
 const BASELINE_INTERVAL_MS = 25;
 
-export const isNotifyPassed = ({ expected, delivered, doubled }: NotifyReport): boolean =>
+export const isNotifyStressPassed = ({ expected, delivered, doubled }: NotifyStressReport): boolean =>
   expected > 0 && delivered === expected && doubled === 0;
 
 /** Sends an alert storm through many routes, and measures whether it slows WebSocket delivery. */
-export async function stressNotify(options: NotifyOptions, context: BenchContext): Promise<NotifyReport> {
+export async function stressNotify(options: NotifyOptions, context: BenchContext): Promise<NotifyStressReport> {
   const { folder, guard, progress } = context;
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
@@ -125,9 +125,9 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
   const port = await findFreePort();
   const common = { stores, folder, guard };
   const isPublic = { TELLTALE_BROADCASTER_PUBLIC: 'true', TELLTALE_BROADCASTER_JWKS_PATH: '' };
-  await using worker = await startPrivateService({ name: 'worker', ...common });
-  await using broadcaster = await startPrivateService({ name: 'broadcaster', ...common, port, settings: isPublic });
-  await using notifier = await startPrivateService({
+  await using worker = await startBenchService({ name: 'worker', ...common });
+  await using broadcaster = await startBenchService({ name: 'broadcaster', ...common, port, settings: isPublic });
+  await using notifier = await startBenchService({
     ...{ name: 'notifier', ...common },
     settings: { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' },
   });

@@ -14,7 +14,7 @@ import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService } from '../../bench/private-service.ts';
+import { startBenchService } from '../../bench/bench-service-process.ts';
 import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 
@@ -174,7 +174,7 @@ export async function stressPublicPage(options: PublicPageOptions, context: Benc
     const port = await findFreePort();
     const origin = `http://127.0.0.1:${port}`;
     const people = { keyRing: KeyRing.createKey('stress'), tokensFolder: folder, hasOwnDatabase: true };
-    await using api = await startPrivateService({
+    await using api = await startBenchService({
       ...{ name: 'api', stores: { redisUrl: redis.url, databaseUrl: database.url, people }, folder, guard, port },
       settings: {
         TELLTALE_API_PUBLIC_PAGE: 'true',

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 
-export interface StormResult {
+export interface ReconnectStormResult {
   /** Clients that reconnected before the deadline. */
   readonly back: number;
   /** Seconds from the disconnect until the last client was live again. */
@@ -30,7 +30,7 @@ export class ReconnectStorm implements Disposable {
   }
 
   /** @param lose drops all connections and makes the server available again */
-  async run(lose: () => Promise<void>, deadlineMs: number): Promise<StormResult> {
+  async run(lose: () => Promise<void>, deadlineMs: number): Promise<ReconnectStormResult> {
     const lost = lose();
     while (this.#live() === this.#clients.length) await delay(POLL_MS);
     const result = await this.#untilLive(deadlineMs);
@@ -42,7 +42,7 @@ export class ReconnectStorm implements Disposable {
     return this.#clients.filter(({ state }) => state === 'live').length;
   }
 
-  async #untilLive(deadlineMs: number): Promise<StormResult> {
+  async #untilLive(deadlineMs: number): Promise<ReconnectStormResult> {
     const startedMs = performance.now();
     while (this.#live() < this.#clients.length && performance.now() - startedMs < deadlineMs) await delay(POLL_MS);
     return { back: this.#live(), lastBackS: (performance.now() - startedMs) / 1000, gaps: this.#gaps };

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService, type PrivateService } from '../../bench/private-service.ts';
+import { startBenchService, type BenchServiceProcess } from '../../bench/bench-service-process.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
 
-export interface ReconnectReport {
+export interface ReconnectStressReport {
   readonly clients: number;
   /**
    * Clients that reconnected after a graceful restart, which sends a retry delay, and after kill -9, which does not.
@@ -21,14 +21,14 @@ const CONNECT_WITHIN_MS = 120_000;
 const BACK_WITHIN_MS = 60_000;
 const TARGET_S = 30;
 
-export function isReconnectPassed({
+export function isReconnectStressPassed({
   clients,
   back_after_restart,
   restart_s,
   back_after_kill,
   kill_s,
   gaps,
-}: ReconnectReport): boolean {
+}: ReconnectStressReport): boolean {
   const areAllBack = back_after_restart === clients && back_after_kill === clients;
   return areAllBack && restart_s <= TARGET_S && kill_s <= TARGET_S && gaps === 0;
 }
@@ -36,12 +36,12 @@ export function isReconnectPassed({
 export async function stressReconnect(
   clients: number,
   { folder, guard, progress }: BenchContext,
-): Promise<ReconnectReport> {
+): Promise<ReconnectStressReport> {
   await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
   const port = await findFreePort();
-  let broadcaster: PrivateService | undefined;
+  let broadcaster: BenchServiceProcess | undefined;
   const start = async (): Promise<void> => {
-    broadcaster = await startPrivateService({
+    broadcaster = await startBenchService({
       name: 'broadcaster',
       stores: { redisUrl: redis.url, databaseUrl: '' },
       folder,

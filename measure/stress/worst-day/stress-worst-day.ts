@@ -25,7 +25,7 @@ import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { connectBenchDatabase } from '../../bench/private-database.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
-import { startPrivateService } from '../../bench/private-service.ts';
+import { startBenchService } from '../../bench/bench-service-process.ts';
 import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 import { NotificationReceivers } from './receivers.ts';
@@ -122,7 +122,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
     const start = async (name: 'worker' | 'notifier', logs: string) => {
       await mkdir(join(folder, logs));
       const settings = name === 'notifier' ? { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' } : {};
-      const service = await startPrivateService({ name, stores, folder: join(folder, logs), guard, settings });
+      const service = await startBenchService({ name, stores, folder: join(folder, logs), guard, settings });
       await service.untilReady();
       return service;
     };

@@ -9,7 +9,7 @@ const ACCESS_TOKEN_TTL_S = 15 * 60;
 const ALERTS_TOKEN_TTL_S = 60;
 /** JWT audience of the queue dashboard; these tokens grant no other access. */
 const QUEUES_AUDIENCE = 'telltale-queues';
-export const QUEUES_TOKEN_TTL_S = 10 * 60;
+export const QUEUE_DASHBOARD_TOKEN_TTL_S = 10 * 60;
 
 export interface IssuedToken {
   readonly token: string;
@@ -17,7 +17,7 @@ export interface IssuedToken {
 }
 
 /** The session and zones of a `/ws/alerts` connection. */
-export interface AlertsBearer {
+export interface AlertStreamClaims {
   readonly session: string;
   readonly zones: readonly string[] | null;
 }
@@ -39,13 +39,13 @@ export class AccessTokens {
   }
 
   /** Issues a token for `/ws/alerts`. The broadcaster sends its bearer only the alerts of the token's zones. */
-  async issueForAlerts(account: string, { session, zones }: AlertsBearer): Promise<IssuedToken> {
+  async issueForAlerts(account: string, { session, zones }: AlertStreamClaims): Promise<IssuedToken> {
     const claims = { sid: session, ...(zones !== null && { zones: [...zones] }) };
     const token = await this.#sign(claims, account, this.#alertsAudience, ALERTS_TOKEN_TTL_S);
     return { token, expiresInS: ALERTS_TOKEN_TTL_S };
   }
 
-  async verifyForAlerts(token: string): Promise<Outcome<AlertsBearer>> {
+  async verifyForAlerts(token: string): Promise<Outcome<AlertStreamClaims>> {
     const verified = await this.#verify(token, this.#alertsAudience);
     if (!verified.ok) return verified;
     const { sid, zones } = verified.value;
@@ -55,7 +55,7 @@ export class AccessTokens {
 
   /** Issues the cookie token of the queue dashboard, which cannot send a bearer token. */
   async issueForQueues(session: string): Promise<string> {
-    return await this.#sign({}, session, QUEUES_AUDIENCE, QUEUES_TOKEN_TTL_S);
+    return await this.#sign({}, session, QUEUES_AUDIENCE, QUEUE_DASHBOARD_TOKEN_TTL_S);
   }
 
   /** Returns the session id. */

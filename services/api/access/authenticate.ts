@@ -7,9 +7,9 @@ import {
 } from '../../../control/identity/sessions/find-permissions.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Authenticate, Caller } from '../http/operation.ts';
-import type { PrivateCookie } from '../http/private-cookie.ts';
+import type { HttpOnlyCookie } from '../http/http-only-cookie.ts';
 import type { AccessTokens } from './access-tokens.ts';
-import { isLocalRequest } from './request-guard.ts';
+import { isLocalRequest } from './host-origin-guard.ts';
 import type { PermissionsCache } from './permissions-cache.ts';
 
 const BEARER = /^Bearer ([\x21-\x7e]{1,4096})$/i;
@@ -41,7 +41,7 @@ export function createAuthentication(options: AuthenticationOptions): Authentica
 }
 
 /** Authenticates the queue dashboard by the cookie from `POST /v1/jobs/queues`, which grants no other access. */
-export function createQueuesAuthentication(options: AuthenticationOptions, cookie: PrivateCookie): Authenticate {
+export function createQueuesAuthentication(options: AuthenticationOptions, cookie: HttpOnlyCookie): Authenticate {
   return async (request) => {
     const session = await options.tokens.verifyForQueues(cookie.read(request) ?? '');
     return session.ok ? await admitSession(options, request, session.value) : session;

@@ -1,13 +1,13 @@
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import type { AttemptLimiter } from './attempt-limiter.ts';
+import type { AuthAttemptLimiter } from './auth-attempt-limiter.ts';
 
 /**
  * Runs an operation that verifies the current password; all such operations share one limit per account. A request
  * without a password bypasses the counter, because its success would reset it.
  */
 export async function limitPasswordGuesses<T>(
-  attempts: AttemptLimiter,
+  attempts: AuthAttemptLimiter,
   actor: Actor,
   current: string | undefined,
   operation: () => Promise<Outcome<T>>,

@@ -1,11 +1,11 @@
 import type { FastifyReply } from 'fastify';
 import { problemOf, sendProblem } from '../http/problem-reply.ts';
-import type { Denial } from './request-guard.ts';
+import type { RequestDenial } from './host-origin-guard.ts';
 
 /** Page loads get a redirect or readable text; API requests get a problem document. */
 export async function sendDenial(
   reply: FastifyReply,
-  { status, code, detail, location }: Denial,
+  { status, code, detail, location }: RequestDenial,
 ): Promise<FastifyReply> {
   const { method, headers, url } = reply.request;
   const isPageLoad = method === 'GET' && !url.startsWith('/v1/') && (headers.accept ?? '').startsWith('text/html');

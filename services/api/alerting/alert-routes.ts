@@ -18,21 +18,21 @@ import {
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { type CapSender, loadAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
-import { countAlertDays, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
-import type { Caller, Operations } from '../http/operation.ts';
+import type { Caller, OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Alerts';
 const params = z.object({ id: z.string().max(64) });
 
 /** @param sender sender fields of CAP messages */
-export function addAlertRoutes(operations: Operations, stores: Stores, sender: CapSender): void {
+export function addAlertRoutes(operations: OperationRouter, stores: Stores, sender: CapSender): void {
   operations.add({
     method: 'GET',
     path: '/v1/alerts',
@@ -54,7 +54,7 @@ export function addAlertRoutes(operations: Operations, stores: Stores, sender: C
     scope: 'zone',
     query: alertDaysQuerySchema,
     reply: alertDaysSchema,
-    handle: async ({ actor }, { query }) => await countAlertDays(stores, actor, query),
+    handle: async ({ actor }, { query }) => await countAlertsByDay(stores, actor, query),
   });
 
   operations.add({

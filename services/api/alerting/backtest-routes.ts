@@ -2,9 +2,9 @@ import { jobSchema, startBacktestSchema } from '../../../contracts/api/jobs.ts';
 import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
 import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
-export function addBacktestRoutes(operations: Operations, jobs: JobService): void {
+export function addBacktestRoutes(operations: OperationRouter, jobs: JobService): void {
   operations.add({
     method: 'POST',
     path: '/v1/rules/backtests',

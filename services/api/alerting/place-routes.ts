@@ -4,11 +4,11 @@ import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { PlaceDirectory, describeNamedPlace, listNamedPlaces } from '../../../control/alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { accept } from '../../../core/result.ts';
-import type { Operations } from '../http/operation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
-export function addPlaceRoutes(operations: Operations, stores: DatabaseStore): void {
+export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStore): void {
   const places = new PlaceDirectory();
   operations.add({
     method: 'GET',

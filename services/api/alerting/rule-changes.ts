@@ -18,8 +18,8 @@ import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { checkRule, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { accept } from '../../../core/result.ts';
-import type { Operations } from '../http/operation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
@@ -30,7 +30,7 @@ export interface RuleChangeStores extends Stores {
   readonly idempotency: IdempotencyStore;
 }
 
-export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeStores): void {
+export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleChangeStores): void {
   operations.add({
     method: 'POST',
     path: '/v1/rules',
@@ -134,7 +134,7 @@ export function addRuleChangeRoutes(operations: Operations, stores: RuleChangeSt
   addMuteRoutes(operations, stores);
 }
 
-function addMuteRoutes(operations: Operations, stores: Stores): void {
+function addMuteRoutes(operations: OperationRouter, stores: Stores): void {
   const shared = { tag: TAG, needs: 'operator', scope: 'zone', params: slugIdParams, reply: mutedRuleSchema } as const;
   const path = '/v1/rules/:id/mutes';
   const toResponse = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {

@@ -3,13 +3,13 @@ import { ruleResourceSchema, rulesSchema, ruleTemplatesSchema } from '../../../c
 import { findVisibleRule, listVisibleRules, listRuleVersions } from '../../../control/alerting/rules/visible-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { withVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Rules';
 
-export function addRuleRoutes(operations: Operations, stores: DatabaseStore): void {
+export function addRuleRoutes(operations: OperationRouter, stores: DatabaseStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/rules',

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import { registerWithAccess } from '../http/access.ts';
+import { registerWithAccess } from '../http/route-access-policy.ts';
 
 /** Built assets have content hashes in their names. */
 const IMMUTABLE_CACHE = 'public, max-age=31536000, immutable';

@@ -1,8 +1,8 @@
 import { coverageReportSchema } from '../../../contracts/api/coverage.ts';
 import type { CoverageService } from '../../../control/fleet/coverage/coverage-service.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
-export function addCoverageRoutes(operations: Operations, coverage: CoverageService): void {
+export function addCoverageRoutes(operations: OperationRouter, coverage: CoverageService): void {
   operations.add({
     method: 'GET',
     path: '/v1/blind-spots',

@@ -12,30 +12,30 @@ import {
 import { deviceSchema } from '../../../contracts/api/devices.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { revokeApiKey, rotateApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
-import type { RegistryWrite } from '../../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { correctMetricUnit, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
-import { describeDevice } from '../../../control/fleet/devices/describe-device.ts';
+import { loadDeviceDetails } from '../../../control/fleet/devices/load-device-details.ts';
 import { retireDevice } from '../../../control/fleet/devices/change-device.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { PROJECTION_TIMEOUT_MS, type DeviceChangeStores } from './device-changes.ts';
 import { deviceParams, withVersion } from './device-routes.ts';
 
 const common = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
 
-export function addCredentialRoutes(operations: Operations, stores: DeviceChangeStores): void {
+export function addCredentialRoutes(operations: OperationRouter, stores: DeviceChangeStores): void {
   const { idempotency } = stores;
 
   /** Waits until the change is projected to the services, then returns its result. */
-  const afterProjection = async <T>(changed: Outcome<RegistryWrite<T>>): Promise<Outcome<T>> => {
+  const afterProjection = async <T>(changed: Outcome<RegistryWriteResult<T>>): Promise<Outcome<T>> => {
     if (!changed.ok) return changed;
     await waitForProjection(stores.redis, changed.value.registryVersion, PROJECTION_TIMEOUT_MS);
     return { ok: true, value: changed.value.result };
   };
-  const noContent = async (changed: Outcome<RegistryWrite<unknown>>): Promise<Outcome<null>> => {
+  const noContent = async (changed: Outcome<RegistryWriteResult<unknown>>): Promise<Outcome<null>> => {
     const projected = await afterProjection(changed);
     return projected.ok ? { ok: true, value: null } : projected;
   };
@@ -125,7 +125,7 @@ export function addCredentialRoutes(operations: Operations, stores: DeviceChange
     reply: deviceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
       const retired = await afterProjection(await retireDevice(stores, actor, id));
-      return retired.ok ? withVersion(reply, await describeDevice(stores, actor, id)) : retired;
+      return retired.ok ? withVersion(reply, await loadDeviceDetails(stores, actor, id)) : retired;
     },
   });
 

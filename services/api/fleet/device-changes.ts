@@ -6,13 +6,13 @@ import {
 } from '../../../contracts/api/devices.ts';
 import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
 import type { Actor } from '../../../control/actor.ts';
-import type { RegistryWrite } from '../../../control/change-registry.ts';
+import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { addPendingDevice, addDevice } from '../../../control/fleet/devices/add-device.ts';
 import { updateDevice, disableDevice, enableDevice } from '../../../control/fleet/devices/change-device.ts';
-import { describeDevice, type DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
+import { loadDeviceDetails, type DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion } from '../http/versions.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { deviceParams, withVersion } from './device-routes.ts';
@@ -31,7 +31,7 @@ interface Secrets {
   readonly enrolment_expires_at: string | null;
 }
 
-export function addDeviceChangeRoutes(operations: Operations, stores: DeviceChangeStores): void {
+export function addDeviceChangeRoutes(operations: OperationRouter, stores: DeviceChangeStores): void {
   operations.add({
     method: 'POST',
     path: '/v1/devices',
@@ -61,7 +61,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: DeviceChan
             }));
         if (!added.ok) return added;
         await waitForProjection(stores.redis, added.value.registryVersion, PROJECTION_TIMEOUT_MS);
-        const device = withVersion(reply, await describeDevice(stores, actor, id));
+        const device = withVersion(reply, await loadDeviceDetails(stores, actor, id));
         if (!device.ok) return device;
         void reply.header('cache-control', 'no-store').header('location', `/v1/devices/${encodeURIComponent(id)}`);
         return { ok: true, value: { device: device.value, ...added.value.result } };
@@ -88,7 +88,7 @@ export function addDeviceChangeRoutes(operations: Operations, stores: DeviceChan
         const switched = await switchTo(stores, actor, id, { disabled, evenRetired: retired === false });
         if (!switched.ok) return switched;
       }
-      return withVersion(reply, await describeDevice(stores, actor, id));
+      return withVersion(reply, await loadDeviceDetails(stores, actor, id));
     },
   });
 }
@@ -103,9 +103,9 @@ async function switchTo(
 }
 
 async function secretsOf<T>(
-  adding: Promise<Outcome<RegistryWrite<T>>>,
+  adding: Promise<Outcome<RegistryWriteResult<T>>>,
   map: (added: T) => Secrets,
-): Promise<Outcome<RegistryWrite<Secrets>>> {
+): Promise<Outcome<RegistryWriteResult<Secrets>>> {
   const added = await adding;
   return added.ok ? { ok: true, value: { ...added.value, result: map(added.value.result) } } : added;
 }

@@ -5,12 +5,12 @@ import { jobSchema } from '../../../contracts/api/jobs.ts';
 import { exportDevices, auditDeviceExport } from '../../../control/fleet/device-files/export-devices.ts';
 import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
 const TAG = 'Devices';
 const TYPES = { csv: 'text/csv', ndjson: 'application/x-ndjson' } as const;
 
-export function addDeviceFileRoutes(operations: Operations, stores: DatabaseStore, jobs: JobService): void {
+export function addDeviceFileRoutes(operations: OperationRouter, stores: DatabaseStore, jobs: JobService): void {
   operations.add({
     method: 'POST',
     path: '/v1/devices/imports',

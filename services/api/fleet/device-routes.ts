@@ -19,22 +19,22 @@ import {
 } from '../../../contracts/api/devices.ts';
 import { countDeviceRejections } from '../../../control/fleet/devices/device-rejections.ts';
 import {
-  describeDevice,
+  loadDeviceDetails,
   type VersionedDevice,
   type DeviceDetailStores,
-} from '../../../control/fleet/devices/describe-device.ts';
+} from '../../../control/fleet/devices/load-device-details.ts';
 import { describeDeviceClock } from '../../../control/fleet/devices/device-clock.ts';
 import { loadDeviceActivity } from '../../../control/fleet/devices/load-activity.ts';
 import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { setVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Devices';
 export const deviceParams = z.object({ id: deviceIdSchema });
 
-export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStores): void {
+export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores): void {
   const common = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
 
   operations.add({
@@ -77,7 +77,8 @@ export function addDeviceRoutes(operations: Operations, stores: DeviceDetailStor
     summary: 'Get a device with its keys, metrics and rules',
     params: deviceParams,
     reply: deviceSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => withVersion(reply, await describeDevice(stores, actor, id)),
+    handle: async ({ actor }, { params: { id }, reply }) =>
+      withVersion(reply, await loadDeviceDetails(stores, actor, id)),
   });
 
   operations.add({

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { sendPackSchema, packResultSchema, type PackResult } from '../../../contracts/api/packs.ts';
 import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
 const INGEST_TIMEOUT_MS = 5000;
 
@@ -17,7 +17,7 @@ export interface PackRouteOptions {
 }
 
 /** Forwards messages to ingest for phones that measure in the console. */
-export function addPackRoutes(operations: Operations, { ingest, addressOf }: PackRouteOptions): void {
+export function addPackRoutes(operations: OperationRouter, { ingest, addressOf }: PackRouteOptions): void {
   const url = ingest && new URL(TELEMETRY_PATH, ingest);
   operations.add({
     method: 'POST',

@@ -11,8 +11,8 @@ import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { importZoneFile, importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { accept } from '../../../core/result.ts';
-import type { Operations } from '../http/operation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from './zone-routes.ts';
 
@@ -20,7 +20,7 @@ const TAG = 'Zones';
 /** Enough for a detailed outline of a country. */
 const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
-export function addZoneChangeRoutes(operations: Operations, stores: DatabaseStore): void {
+export function addZoneChangeRoutes(operations: OperationRouter, stores: DatabaseStore): void {
   operations.add({
     method: 'PUT',
     path: '/v1/zones/:id',

@@ -3,7 +3,7 @@ import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-and-rules.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { findVisibleZone, listVisibleZones } from '../../../control/fleet/zones/visible-zones.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { withVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Zones';
@@ -11,7 +11,7 @@ export const slugIdParams = z.object({
   id: z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens'),
 });
 
-export function addZoneRoutes(operations: Operations, stores: DatabaseStore): void {
+export function addZoneRoutes(operations: OperationRouter, stores: DatabaseStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/zones',

@@ -3,7 +3,7 @@ import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod';
 import { allowUnknownFields } from '../../../contracts/api/open-schema.ts';
-import { registerWithAccess } from './access.ts';
+import { registerWithAccess } from './route-access-policy.ts';
 
 /** Manual page for each OpenAPI tag, built by `console/build/manual-pages.ts`. */
 const MANUAL = {

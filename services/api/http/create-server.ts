@@ -3,7 +3,7 @@ import Fastify, { type FastifyError, type FastifyInstance, type FastifySchemaCom
 import type { z } from 'zod';
 import { parseInput, rejectWith, type OperationError } from '../../../control/outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { denyUndeclaredRoutes } from './access.ts';
+import { denyUndeclaredRoutes } from './route-access-policy.ts';
 import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
 import { withContentHash } from './versions.ts';
 

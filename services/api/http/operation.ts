@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { apiProblemSchema } from '../../../contracts/api/problems.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import { describeAccess, checkAccess, type Access } from './access.ts';
+import { toOpenApiAccessFields, checkAccess, type RouteAccessPolicy } from './route-access-policy.ts';
 import { sendOperationError } from './problem-reply.ts';
 
 export interface Caller {
@@ -41,7 +41,7 @@ interface OperationSpec<Params, Query, Body, Reply extends z.ZodType> {
 }
 
 export interface Operation<Params, Query, Body, Reply extends z.ZodType>
-  extends OperationSpec<Params, Query, Body, Reply>, Access {
+  extends OperationSpec<Params, Query, Body, Reply>, RouteAccessPolicy {
   readonly handle: (caller: Caller, input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
 }
 
@@ -57,7 +57,7 @@ export interface PublicOperation<Params, Query, Body, Reply extends z.ZodType> e
 type Schema = z.ZodType | undefined;
 
 /** Registers routes with uniform access control, validation, serialisation and error responses. */
-export class Operations {
+export class OperationRouter {
   readonly #server: FastifyInstance;
   readonly #authenticate: Authenticate;
 
@@ -84,7 +84,7 @@ export class Operations {
 
   #route<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     spec: OperationSpec<Params, Query, Body, Reply>,
-    access: Access | 'public',
+    access: RouteAccessPolicy | 'public',
     handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>,
   ): void {
     const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = spec;
@@ -106,7 +106,7 @@ export class Operations {
       schema: {
         summary,
         tags: [tag],
-        ...describeAccess(access),
+        ...toOpenApiAccessFields(access),
         ...(params !== undefined && { params }),
         ...(query !== undefined && { querystring: query }),
         ...(body !== undefined && { body }),

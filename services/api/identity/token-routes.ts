@@ -5,12 +5,16 @@ import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
 import { listTokens } from '../../../control/identity/tokens/stored-token.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 
 const TAG = 'Tokens';
 
-export function addTokenRoutes(operations: Operations, stores: DatabaseStore, idempotency: IdempotencyStore): void {
+export function addTokenRoutes(
+  operations: OperationRouter,
+  stores: DatabaseStore,
+  idempotency: IdempotencyStore,
+): void {
   operations.add({
     method: 'GET',
     path: '/v1/tokens',

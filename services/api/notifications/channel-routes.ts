@@ -22,14 +22,18 @@ import type { ChannelStores } from '../../../control/notifications/channels/stor
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-export function addChannelRoutes(operations: Operations, stores: ChannelStores, idempotency: IdempotencyStore): void {
+export function addChannelRoutes(
+  operations: OperationRouter,
+  stores: ChannelStores,
+  idempotency: IdempotencyStore,
+): void {
   operations.add({
     method: 'GET',
     path: '/v1/channels',

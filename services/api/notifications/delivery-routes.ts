@@ -14,12 +14,12 @@ import {
 } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { findDelivery, listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
 const TAG = 'Notifications';
 const params = z.object({ id: z.string().max(64) });
 
-export function addDeliveryRoutes(operations: Operations, stores: ChannelStores): void {
+export function addDeliveryRoutes(operations: OperationRouter, stores: ChannelStores): void {
   operations.add({
     method: 'GET',
     path: '/v1/deliveries',

@@ -13,21 +13,21 @@ import { confirmDrillReceipt } from '../../../control/notifications/drills/recei
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { findDrill, listDrills } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 
 const TAG = 'Drills';
 const params = z.object({ id: z.string().max(64) });
 
-export interface DrillOptions {
+export interface DrillRouteOptions {
   readonly idempotency: IdempotencyStore;
   readonly addressOf: (request: FastifyRequest) => string | null;
 }
 
 export function addDrillRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: ChannelStores,
-  { idempotency, addressOf }: DrillOptions,
+  { idempotency, addressOf }: DrillRouteOptions,
 ): void {
   operations.add({
     method: 'GET',

@@ -6,7 +6,7 @@ import type { AccountStores } from '../../../control/identity/accounts/stored-ac
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { IdempotencyStore } from '../http/idempotency.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { addChannelRoutes } from './channel-routes.ts';
 import { addDeliveryRoutes } from './delivery-routes.ts';
 import { addDrillRoutes } from './drill-routes.ts';
@@ -14,7 +14,7 @@ import { addRouteRoutes } from './route-routes.ts';
 
 const TAG = 'Accounts';
 
-function addAccountEmailRoutes(operations: Operations, stores: AccountStores): void {
+function addAccountEmailRoutes(operations: OperationRouter, stores: AccountStores): void {
   operations.add({
     method: 'POST',
     path: '/v1/accounts/:handle/invitation',
@@ -45,7 +45,7 @@ function addAccountEmailRoutes(operations: Operations, stores: AccountStores): v
 }
 
 export function addNotificationRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: ChannelStores & Stores,
   addressOf: (request: FastifyRequest) => string | null,
 ): void {

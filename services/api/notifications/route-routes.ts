@@ -11,28 +11,34 @@ import { healthQuerySchema } from '../../../contracts/api/health.ts';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { newRouteSchema, routeSchema } from '../../../contracts/operations/routes.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { warnAboutRoute } from '../../../control/system/health/save-warnings.ts';
+import { findRouteWarnings } from '../../../control/system/health/save-warnings.ts';
 import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
 import {
   findRoute,
   listRoutes,
   ROUTE_PREVIEW_DAYS,
-  previewRoute,
+  countRouteMatches,
 } from '../../../control/notifications/routes/list-routes.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { accept } from '../../../core/result.ts';
-import type { Operations } from '../http/operation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-export function addRouteRoutes(operations: Operations, stores: DatabaseStore, idempotency: IdempotencyStore): void {
+export function addRouteRoutes(
+  operations: OperationRouter,
+  stores: DatabaseStore,
+  idempotency: IdempotencyStore,
+): void {
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
     const found = withVersionEtag(reply, await findRoute(stores, actor, saved.id));
-    return found.ok ? accept({ ...found.value, ...warningsField(await warnAboutRoute(stores, actor, saved)) }) : found;
+    return found.ok
+      ? accept({ ...found.value, ...warningsField(await findRouteWarnings(stores, actor, saved)) })
+      : found;
   };
 
   operations.add({
@@ -78,9 +84,9 @@ export function addRouteRoutes(operations: Operations, stores: DatabaseStore, id
     reply: routePreviewSchema,
     handle: async ({ actor }, { body, query }) => {
       const draft = { id: '', route: { ...body, all_clear: true }, reach: actor.zones, disabled: false };
-      const warnings = await warnAboutRoute(stores, actor, draft, query.language);
+      const warnings = await findRouteWarnings(stores, actor, draft, query.language);
       return accept({
-        alerts: await previewRoute(stores, actor, body),
+        alerts: await countRouteMatches(stores, actor, body),
         days: ROUTE_PREVIEW_DAYS,
         ...warningsField(warnings),
       });

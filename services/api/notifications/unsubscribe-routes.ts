@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { isOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { endSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
 const UNSUBSCRIBE_PATH = '/leave/';
 const params = z.object({ token: z.string().max(200) });
@@ -21,7 +21,7 @@ function acceptUnsubscribeForms(server: FastifyInstance): void {
 /** Routes behind the unsubscribe link of an email. They need no sign-in. */
 export function addUnsubscribeRoutes(
   server: FastifyInstance,
-  operations: Operations,
+  operations: OperationRouter,
   stores: ChannelStores,
   addressOf: (request: FastifyRequest) => string | null,
 ): void {

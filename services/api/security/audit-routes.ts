@@ -4,13 +4,13 @@ import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 import { readAudit } from '../../../control/security/audit/list-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { accept } from '../../../core/result.ts';
-import type { Operations } from '../http/operation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import { loadTokenNames } from '../../../control/identity/tokens/token-names.ts';
 
 const cursorSchema = z.tuple([z.int()]);
 
-export function addAuditRoutes(operations: Operations, stores: DatabaseStore): void {
+export function addAuditRoutes(operations: OperationRouter, stores: DatabaseStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/audit',

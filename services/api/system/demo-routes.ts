@@ -3,9 +3,9 @@ import { demoQuakeSchema } from '../../../contracts/api/platform.ts';
 import { startDemoQuake } from '../../../control/system/demo/demo.ts';
 import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
 import type { Stores } from '../../../control/stores.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
-export function addDemoRoutes(operations: Operations, stores: Stores): void {
+export function addDemoRoutes(operations: OperationRouter, stores: Stores): void {
   operations.add({
     method: 'GET',
     path: '/v1/demo',

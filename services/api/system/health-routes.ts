@@ -3,12 +3,12 @@ import { platformProblemsSchema } from '../../../contracts/api/platform.ts';
 import { probeStatusSchema } from '../../../contracts/api/probe.ts';
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse, toProbeStatus, toPlatformProblems } from '../../../control/system/health/present.ts';
-import { accept } from '../../../core/result.ts';
-import type { Operations } from '../http/operation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
 const COMMON = { method: 'GET', tag: 'Platform', needs: 'viewer', scope: 'zone' } as const;
 
-export function addHealthRoutes(operations: Operations, monitor: HealthMonitor): void {
+export function addHealthRoutes(operations: OperationRouter, monitor: HealthMonitor): void {
   operations.add({
     ...COMMON,
     path: '/v1/health',

@@ -1,15 +1,15 @@
 import { platformSchema } from '../../../contracts/api/platform.ts';
-import type { DeviceDetailStores } from '../../../control/fleet/devices/describe-device.ts';
+import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { countDevices } from '../../../control/system/count-devices.ts';
 import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
-import { findDemo, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
-import type { Operations } from '../http/operation.ts';
+import { readDemoStatus, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
+import type { OperationRouter } from '../http/operation.ts';
 import type { BroadcasterAuthCheck } from './alert-access.ts';
 
 const TAG = 'Platform';
 
 export function addPlatformRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: DeviceDetailStores,
   access: Pick<BroadcasterAuthCheck, 'needsToken'>,
 ): void {
@@ -25,7 +25,7 @@ export function addPlatformRoutes(
       const [devices, needsToken, demo, installed] = await Promise.all([
         countDevices(stores, actor),
         access.needsToken(),
-        findDemo(stores),
+        readDemoStatus(stores),
         actor.role === 'admin' && actor.zones === null ? loadDemoRecord(stores.database) : undefined,
       ]);
       const now = new Date();

@@ -1,8 +1,8 @@
 import { statisticsQuerySchema, statisticsSchema } from '../../../contracts/api/statistics.ts';
 import { StatisticsService, type StatisticsStores } from '../../../control/system/statistics/load-statistics.ts';
-import type { Operations } from '../http/operation.ts';
+import type { OperationRouter } from '../http/operation.ts';
 
-export function addStatisticsRoutes(operations: Operations, stores: StatisticsStores): void {
+export function addStatisticsRoutes(operations: OperationRouter, stores: StatisticsStores): void {
   const statistics = new StatisticsService(stores);
   operations.add({
     method: 'GET',

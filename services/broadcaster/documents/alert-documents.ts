@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { TtlCache } from '../../../control/ttl-cache.ts';
 import { affectsZones } from '../../../core/alerts/alert-filter.ts';
 import { writeAtom } from '../../../core/alerts/atom.ts';
-import { summariseTransition, writeAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
+import { summariseTransition, buildAlertCapXml } from '../../../control/alerting/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
 import { audienceKey, type Audience } from '../views/audience.ts';
@@ -83,7 +83,7 @@ export class AlertDocuments {
     const { redis, sender, senderName } = this.#options;
     const { rule: id } = view.transition;
     const rules = isQuorumAlert(view.transition) ? registry.rules : await readRules(redis, [id]);
-    return writeAlertCap(view, rules.get(id), { sender, senderName });
+    return buildAlertCapXml(view, rules.get(id), { sender, senderName });
   }
 
   async #read(): Promise<Snapshot> {

@@ -1,6 +1,6 @@
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
-import { accept, reject, type Result } from '../../../core/result.ts';
+import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OutcomeObserver } from '../outcome-observer.ts';
 import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from '../outcome.ts';
 import { BodyCollector } from './body-collector.ts';

@@ -1,7 +1,7 @@
 import { MAX_REGISTRY_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
 import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
 import type { RegistryRequestKind } from '../../../contracts/redis/registry-request.ts';
-import { accept, reject } from '../../../core/result.ts';
+import { accept, reject } from '../../../core/mqtt-closed-loop-load.ts';
 import { rejected } from '../outcome.ts';
 import type { EnrolmentHandler } from '../registry-requests/enrolment-handler.ts';
 import type { NewKeyHandler } from '../registry-requests/new-key-handler.ts';

@@ -1,5 +1,5 @@
 import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
-import { accept, reject } from '../../../core/result.ts';
+import { accept, reject } from '../../../core/mqtt-closed-loop-load.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import { rejected } from '../outcome.ts';
 import { ACCEPTED_MEDIA_TYPES, envelopeFormOf, readEnvelope } from './read-envelope.ts';

@@ -3,7 +3,7 @@ import type { EnvelopeClaim, EnvelopeRejection } from '../../../contracts/protoc
 import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
-import { reject, type Result } from '../../../core/result.ts';
+import { reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
 import { reducedCapacity, type IngestOutcome } from '../outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { IngestConfig } from '../config.ts';

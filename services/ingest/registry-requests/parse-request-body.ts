@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { accept, reject, type Result } from '../../../core/result.ts';
+import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
 import { rejected, type Rejected } from '../outcome.ts';
 import { explainInvalidJson, parseJson } from '../parse-json.ts';
 

@@ -1,6 +1,6 @@
 import { SENML_CBOR, type PackMediaType } from '../../../contracts/protocol/envelope-claim.ts';
 import { parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
-import type { Result } from '../../../core/result.ts';
+import type { Result } from '../../../core/mqtt-closed-loop-load.ts';
 import { scanSenmlCbor } from '../../../core/telemetry/senml/cbor-scanner.ts';
 import { scanSenmlJson } from '../../../core/telemetry/senml/json-scanner.ts';
 import { resolvePack } from '../../../core/telemetry/senml/resolve-pack.ts';

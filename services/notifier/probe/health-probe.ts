@@ -5,9 +5,9 @@ import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
-import { IS_CHANNEL_FAILING } from '../../../control/notifications/channels/channel-scope.ts';
+import { IS_CHANNEL_FAILING_SQL } from '../../../control/notifications/channels/channel-scope.ts';
 import { openProbeIdentity, type ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
-import { readRedisClockMs } from '../../../control/system/health/read-pipeline.ts';
+import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
 import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { SERVICE_SIGNATURE_HEADER, signServiceRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
@@ -61,7 +61,7 @@ class ProbeLog {
          SELECT link, CASE WHEN failure IS NULL THEN now() END, failure, now() FROM (
            SELECT * FROM json_to_recordset($1) AS given (link text, failure text)
            UNION ALL SELECT 'channels', (
-             SELECT concat(name, ': ', failure) FROM channels c WHERE ${IS_CHANNEL_FAILING} ORDER BY failing_since LIMIT 1)) f
+             SELECT concat(name, ': ', failure) FROM channels c WHERE ${IS_CHANNEL_FAILING_SQL} ORDER BY failing_since LIMIT 1)) f
          ON CONFLICT (link) DO UPDATE SET proved_at = coalesce(excluded.proved_at, proofs.proved_at), failure = excluded.failure,
            looked_at = excluded.looked_at`,
         [JSON.stringify(results.map(([link, failure]) => ({ link, failure })))],

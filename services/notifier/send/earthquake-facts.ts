@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.ts';
 import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
-import type { Zones } from '../../../control/zone-scope.ts';
+import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { AlertSnapshot } from '../../../core/notifications/tracked-alert.ts';
@@ -25,7 +25,7 @@ const MAX_OWN_ZONES = 2;
 const IN_PLACE_M = 6000;
 
 /** The recipient's zones to name in a message: the affected ones with the highest intensity. */
-export function chooseOwnZones({ zones, evidence: { shaking } }: AlertSnapshot, own: Zones): readonly string[] {
+export function chooseOwnZones({ zones, evidence: { shaking } }: AlertSnapshot, own: ZoneScope): readonly string[] {
   if (own === null || shaking === undefined) return [];
   return own
     .map((id) => ({ id, intensity: warnedIntensityInZones(shaking, [id]) }))

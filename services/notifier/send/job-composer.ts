@@ -6,7 +6,7 @@ import {
   subscriberSealContext as placeOfSubscriberEmail,
   createSubscriberToken,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
-import { intersectZones, type Zones } from '../../../control/zone-scope.ts';
+import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
@@ -45,7 +45,7 @@ export interface ComposerContext {
 
 interface RecipientZones {
   /** Zones whose alerts the recipient may see in full; null for all. */
-  readonly rights: Zones;
+  readonly rights: ZoneScope;
   /** Zones that an earthquake message names as the recipient's own. */
   readonly ownZones: readonly string[];
 }
@@ -213,7 +213,7 @@ function findNotificationFacts(
   alert: TrackedAlert,
   snapshot: AlertSnapshot,
   sources: Sources,
-  zones: Zones | 'public',
+  zones: ZoneScope | 'public',
 ): Omit<NotificationFacts, 'earthquake'> {
   const { kind } = snapshot;
   // A machine that gets every transition may be sent an active version of an alert that has ended since.
@@ -247,7 +247,7 @@ function findMeasurement(
   alert: TrackedAlert,
   snapshot: AlertSnapshot,
   sources: Sources,
-  zones: Zones,
+  zones: ZoneScope,
 ): Measurement | undefined {
   const { kind, evidence, atMs } = snapshot;
   // An alert first seen at its end has only the reading that resolved it.

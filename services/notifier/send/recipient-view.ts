@@ -1,10 +1,10 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { describeAlert } from '../../../control/alerting/alerts/describe-alert.ts';
+import { toAlertResponse } from '../../../control/alerting/alerts/to-alert-response.ts';
 import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
 import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
-import type { Zones } from '../../../control/zone-scope.ts';
+import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { toAlertChange, type AlertSnapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
@@ -27,7 +27,12 @@ export const deviceIdsOfAlert = ({ subject, latest, recent, peak }: TrackedAlert
 ];
 
 /** The alert as the API would show it to an account of these zones. */
-export function toZoneView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext, zones: Zones): Alert {
+export function toZoneView(
+  alert: TrackedAlert,
+  snapshot: AlertSnapshot,
+  around: AlertContext,
+  zones: ZoneScope,
+): Alert {
   const { kind, evidence, acknowledged } = snapshot;
   const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
   const seen: VisibleDevices = new Map(
@@ -43,7 +48,7 @@ export function toZoneView(alert: TrackedAlert, snapshot: AlertSnapshot, around:
   const coordinate = (value: number | undefined): number | null =>
     value === undefined ? null : isCoarse ? Math.round(value * 10) / 10 : value;
   const isExpired = state === 'active' && (acknowledged?.untilMs ?? Infinity) <= Date.now();
-  return describeAlert(
+  return toAlertResponse(
     {
       id: alert.id,
       version: snapshot.version,
@@ -111,7 +116,7 @@ export const toSubscriberView = (alert: TrackedAlert, snapshot: AlertSnapshot, a
 export function findTriggeredStations(
   { evidence }: AlertSnapshot,
   { devices }: AlertContext,
-  zones: Zones,
+  zones: ZoneScope,
 ): readonly TriggeredStation[] {
   return [...evidence.readings]
     .sort((a, b) => a.time_us - b.time_us)

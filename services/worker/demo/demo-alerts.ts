@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { filterActiveRecords, loadAlertRecords } from '../../../control/alerting/alerts/alert-records.ts';
-import { IS_SIMULATED_ALERT } from '../../../control/system/demo/demo-manifest.ts';
-import { deleteAlertsWhere } from '../../../control/system/retention/delete-alerts.ts';
+import { IS_SIMULATED_ALERT_SQL } from '../../../control/system/demo/demo-manifest.ts';
+import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 
@@ -24,7 +24,7 @@ export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortS
   await deleteSimulated(stores, END_WAS_SENT, [now], signal);
   // Without `evidence`, no more waveforms are copied for an alert that is about to be deleted.
   const { rows: left } = await database.query<{ id: string; state: string }>(
-    `UPDATE alerts a SET evidence = NULL WHERE ${IS_SIMULATED_ALERT} RETURNING id, state`,
+    `UPDATE alerts a SET evidence = NULL WHERE ${IS_SIMULATED_ALERT_SQL} RETURNING id, state`,
   );
   const records = await loadAlertRecords(redis, { zones: null });
   const log = new AlertLog(redis);
@@ -47,7 +47,7 @@ async function deleteSimulated(
   values: Date[],
   signal: AbortSignal,
 ): Promise<void> {
-  const statement = deleteAlertsWhere(`${condition} AND ${IS_SIMULATED_ALERT}`);
+  const statement = deleteAlertBatchSql(`${condition} AND ${IS_SIMULATED_ALERT_SQL}`);
   while (!signal.aborted) {
     const { rows } = await database.query<{ id: string }>(statement, values);
     if (rows.length === 0) return;

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
-import { countOlderWorkers } from '../../../control/system/chunks/older-processes.ts';
+import { countOutdatedWorkers } from '../../../control/system/chunks/older-processes.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -33,7 +33,7 @@ export class ChunkSwitch {
 
   async publish(): Promise<void> {
     if (this.#enabled === undefined) return;
-    const isSuspended = this.#enabled && (await countOlderWorkers(this.#redis)) > 0;
+    const isSuspended = this.#enabled && (await countOutdatedWorkers(this.#redis)) > 0;
     if (isSuspended && !this.#isSuspended) {
       this.#log.warn('a worker of an older release is running; waveforms are stored as rows until it stops');
     }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { deleteAlertsWhere } from '../../../control/system/retention/delete-alerts.ts';
+import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
 import { GROWING_TABLES, type GrowingTable, type RetentionDays } from '../../../control/system/retention/policies.ts';
 import type { WorkerObservers } from '../observers.ts';
 
@@ -24,7 +24,7 @@ const STATEMENTS: Partial<Record<GrowingTable, string>> = {
   storage_samples: deleteRowsWhere('storage_samples', 'time < $1'),
   drills: deleteRowsWhere('drills', 'ends_at < $1'),
   // `ended_at` is device time: `updated_at` protects an alert that was just raised from old readings.
-  alerts: deleteAlertsWhere(
+  alerts: deleteAlertBatchSql(
     `a.ended_at < $1 AND a.updated_at < $1
      AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting')`,
   ),

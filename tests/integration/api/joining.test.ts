@@ -7,7 +7,7 @@ import { addPushTarget } from '../../../control/notifications/channels/push-subs
 import { type JobData, JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS, JobService } from '../../../control/system/jobs/job-service.ts';
 import { parseInput } from '../../../control/outcome.ts';
-import { beginSecondFactor } from '../../../control/identity/second-factor/change-second-factor.ts';
+import { beginTwoFactorSetup } from '../../../control/identity/second-factor/change-second-factor.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { openJobQueue } from '../../../platform/jobs/job-queues.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -92,7 +92,7 @@ async function sealOthers(): Promise<number> {
   const { database, redis } = api.stores;
   const people = { database, keyRing: KeyRing.parse(OLD_KEY) };
   const person = { ...operator, name: 'operator:p1' } as const;
-  expectOk(await beginSecondFactor(people, person));
+  expectOk(await beginTwoFactorSetup(people, person));
   const channel = { kind: 'webhook', name: 'Siren', url: 'https://siren.example.org/hook' };
   expectOk(await addChannel(people, operator, valueOf(parseInput(newChannelSchema, channel))));
   const keys = { p256dh: 'B'.repeat(87), auth: 'a'.repeat(22) };

@@ -4,7 +4,7 @@ import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { LimitScript } from '../../../platform/redis/limit-script.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
-import { AttemptLimiter } from '../../../services/api/access/attempt-limiter.ts';
+import { AuthAttemptLimiter } from '../../../services/api/access/auth-attempt-limiter.ts';
 import { ApiRateLimiter } from '../../../services/api/security/traffic/rate-limiter.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -24,8 +24,8 @@ test('somebody who guesses gets no more attempts where several processes serve t
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
   const [one, other] = [
-    new AttemptLimiter({ ...opened, perMinute: 5 }),
-    new AttemptLimiter({ ...opened, perMinute: 5 }),
+    new AuthAttemptLimiter({ ...opened, perMinute: 5 }),
+    new AuthAttemptLimiter({ ...opened, perMinute: 5 }),
   ];
   const codes: string[] = [];
   for (const process of [one, other, one, other, one, other, one])
@@ -43,7 +43,7 @@ test('somebody who guesses gets no more attempts where several processes serve t
 test('each wait is twice as long as the one before', async () => {
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
-  const attempts = new AttemptLimiter({ ...opened, perMinute: 1 });
+  const attempts = new AuthAttemptLimiter({ ...opened, perMinute: 1 });
   const waits: number[] = [];
   for (let count = 0; count < 3; count += 1) {
     assert.equal(codeOf(await attempts.guard('here ana', wrong)), 'unauthorized');
@@ -58,7 +58,7 @@ test('each wait is twice as long as the one before', async () => {
 test('while Redis is away or silent nobody waits for it, and each process counts for itself', async () => {
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
-  const attempts = new AttemptLimiter({ ...opened, perMinute: 3 });
+  const attempts = new AuthAttemptLimiter({ ...opened, perMinute: 3 });
   const guess = async (who: string): Promise<readonly string[]> => {
     const codes: string[] = [];
     for (let count = 0; count < 4; count += 1) codes.push(codeOf(await attempts.guard(who, wrong)));

@@ -12,7 +12,7 @@ import { startRedis } from '../../support/redis.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
 import { auditAlerts, auditAlertStream, readNewestAlertCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
 import { auditReadings } from '../../../measure/chaos/audit/compare-readings.ts';
-import type { LedgerReading } from '../../../measure/chaos/load/phase-ledger.ts';
+import type { LedgerReading } from '../../../measure/chaos/load/chaos-load-ledger.ts';
 import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../../../measure/chaos/load/probe-rule.ts';
 
 const START_US = Date.now() * 1000;

@@ -7,7 +7,7 @@ import { formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
-import { WORKER_ID_PREFIX } from '../../../control/system/chunks/older-processes.ts';
+import { CHUNK_CAPABLE_WORKER_PREFIX } from '../../../control/system/chunks/older-processes.ts';
 import { ChunkSwitch } from '../../../services/worker/project/chunk-switch.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -50,7 +50,7 @@ test('ingest may write chunks only while they are enabled and every worker can r
     await chunkSwitch.publish();
     return await redis.pttl(redisKeys.chunksEnabled);
   };
-  await redis.zadd(redisKeys.workers, Date.now(), WORKER_ID_PREFIX + randomUUID());
+  await redis.zadd(redisKeys.workers, Date.now(), CHUNK_CAPABLE_WORKER_PREFIX + randomUUID());
   assert.ok((await expiresInMs()) > 0);
   const older = randomUUID();
   await redis.zadd(redisKeys.workers, Date.now(), older);

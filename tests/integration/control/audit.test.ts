@@ -5,7 +5,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { chainHash, formatAuditEntry } from '../../../control/security/audit/audit-entry.ts';
 import { listAudit } from '../../../control/security/audit/list-audit.ts';
 import { saveAuditCheckpoint } from '../../../control/security/audit/audit-checkpoint.ts';
-import { verifyAudit, type AuditBreak } from '../../../control/security/audit/verify-audit.ts';
+import { verifyAudit, type AuditChainBreak } from '../../../control/security/audit/verify-audit.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { actorWith, ADMIN, refusalOf, valueOf } from '../../support/control.ts';
@@ -22,10 +22,10 @@ before(async () => {
 });
 after(() => stores[Symbol.asyncDispose]());
 
-const findBreak = async (): Promise<AuditBreak | null> => valueOf(await verifyAudit(stores, ADMIN)).broken;
+const findBreak = async (): Promise<AuditChainBreak | null> => valueOf(await verifyAudit(stores, ADMIN)).broken;
 
 /** What somebody does who can write the database, and undoes what was done. */
-async function tamper(sql: string, check: (broken: AuditBreak | null) => void): Promise<void> {
+async function tamper(sql: string, check: (broken: AuditChainBreak | null) => void): Promise<void> {
   const copy = 'CREATE TABLE kept AS TABLE audit_entries; CREATE TABLE kept_head AS TABLE audit_head';
   const back = `TRUNCATE audit_entries, audit_head; INSERT INTO audit_entries TABLE kept; INSERT INTO audit_head TABLE kept_head;
     DROP TABLE kept, kept_head`;
@@ -65,7 +65,7 @@ test('whatever is altered, taken out, put in or cut off is found, and where it b
   await saveAuditCheckpoint(stores);
   const { entries, broken } = valueOf(await verifyAudit(stores, ADMIN));
   assert.equal(broken, null);
-  const at = (seq: number) => (found: AuditBreak | null) => assert.equal(found?.seq, seq, found?.reason);
+  const at = (seq: number) => (found: AuditChainBreak | null) => assert.equal(found?.seq, seq, found?.reason);
   await tamper(`UPDATE audit_entries SET entry = replace(entry, 'dev-1', 'dev-9') WHERE seq = 2`, at(2));
   await tamper(`UPDATE audit_entries SET actor = 'operator:bo' WHERE seq = 3`, at(3));
   await tamper('DELETE FROM audit_entries WHERE seq = 4', at(4));

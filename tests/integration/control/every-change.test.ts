@@ -25,7 +25,7 @@ import {
   type AddedInvitation,
 } from '../../../control/identity/invitations/invitations.ts';
 import {
-  beginSecondFactor,
+  beginTwoFactorSetup,
   disableSecondFactor,
   enableSecondFactor,
   renewRecoveryCodes,
@@ -93,7 +93,7 @@ import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { endSessions } from '../../../control/identity/sessions/manage-sessions.ts';
-import { signInByCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
+import { signInByTwoFactorCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import {
   confirmSubscription,
@@ -282,14 +282,14 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   revokeToken: async () => valueOf(await revokeToken(people, ADMIN, tokenId)),
   beginSecondFactor: async () => {
-    authenticator = new Authenticator(valueOf(await beginSecondFactor(people, MARIA)).secret);
+    authenticator = new Authenticator(valueOf(await beginTwoFactorSetup(people, MARIA)).secret);
   },
   enableSecondFactor: async () =>
     valueOf(await enableSecondFactor(people, MARIA, authenticator?.code(-1) ?? '', Date.now())),
   signInByCode: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM accounts WHERE handle = 'maria'`);
     const half = { account: rows[0]?.id ?? '', by: 'password' } as const;
-    valueOf(await signInByCode(people, half, authenticator?.code() ?? '', SOURCE, Date.now()));
+    valueOf(await signInByTwoFactorCode(people, half, authenticator?.code() ?? '', SOURCE, Date.now()));
   },
   renewRecoveryCodes: async () => {
     recoveryCodes = valueOf(await renewRecoveryCodes(people, MARIA, authenticator?.code(1) ?? '', Date.now()));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { createProgram } from '../../../cli/program.ts';
-import { runWithTerminal } from '../../../cli/terminal.ts';
+import { runWithCommandIo } from '../../../cli/terminal.ts';
 import type { OperationErrorCode } from '../../../contracts/operations/error-codes.ts';
 import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
@@ -49,7 +49,7 @@ async function codeOfCommand(args: readonly string[]): Promise<unknown> {
   const env = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
   const silent = { write: () => true };
   const run = (): Promise<unknown> => createProgram().parseAsync([...args], { from: 'user' });
-  return await runWithTerminal({ env, stdout: silent, stderr: silent }, run).then(
+  return await runWithCommandIo({ env, stdout: silent, stderr: silent }, run).then(
     () => undefined,
     (error: unknown) => (error instanceof Error && 'code' in error ? error.code : error),
   );

@@ -12,7 +12,12 @@ import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { Registry } from '../../support/registry.ts';
 import { signalBrokerReload } from '../../../cli/fleet/broker-logins/signal-broker.ts';
 import { BrokerLoginSync } from '../../../cli/fleet/broker-logins/broker-login-sync.ts';
-import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE, writeLogins } from '../../../cli/fleet/broker-logins/write-logins.ts';
+import {
+  ACL_FILE,
+  INGEST_LOGIN,
+  PASSWORD_FILE,
+  writeBrokerLoginFiles,
+} from '../../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { INGEST_PASSWORD, startBrokerWithLogins, type BrokerWithLogins } from '../../support/broker-with-logins.ts';
 import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
@@ -280,7 +285,7 @@ test('a link that lies where a file is written leads nowhere', async () => {
     const victim = join(folder, 'victim');
     await writeFile(victim, 'of somebody else');
     for (const name of [PASSWORD_FILE, ACL_FILE]) await symlink(victim, join(folder, `${name}.next`));
-    assert.equal(await writeLogins(folder, { ingestHash: hashForMosquitto('x'), devices: [] }), true);
+    assert.equal(await writeBrokerLoginFiles(folder, { ingestHash: hashForMosquitto('x'), devices: [] }), true);
     assert.equal(await readFile(victim, 'utf8'), 'of somebody else');
     for (const name of [PASSWORD_FILE, ACL_FILE]) assert.equal((await lstat(join(folder, name))).isFile(), true);
   } finally {
@@ -295,13 +300,13 @@ test('the files are for Mosquitto alone, and written only when they change', asy
     if (isRoot) await chown(folder, 1883, 1883);
     const { uid, gid } = await stat(folder);
     const logins = { ingestHash: hashForMosquitto('x'), devices: [{ deviceId: 'a', hash: hashForMosquitto('y') }] };
-    assert.equal(await writeLogins(folder, logins), true);
-    assert.equal(await writeLogins(folder, logins), false);
+    assert.equal(await writeBrokerLoginFiles(folder, logins), true);
+    assert.equal(await writeBrokerLoginFiles(folder, logins), false);
     for (const name of [PASSWORD_FILE, ACL_FILE]) {
       const file = await stat(join(folder, name));
       assert.deepEqual([file.mode & 0o777, file.uid, file.gid], [0o600, uid, gid]);
     }
-    assert.equal(await writeLogins(folder, { ...logins, devices: [] }), true);
+    assert.equal(await writeBrokerLoginFiles(folder, { ...logins, devices: [] }), true);
     assert.equal(await readFile(join(folder, PASSWORD_FILE), 'utf8'), `${INGEST_LOGIN}:${logins.ingestHash}\n`);
   } finally {
     await rm(folder, { recursive: true });
@@ -309,7 +314,7 @@ test('the files are for Mosquitto alone, and written only when they change', asy
 });
 
 test('ingest comes back to a broker that did not know its password yet', async () => {
-  await writeLogins(broker.logins.folder, { ingestHash: hashForMosquitto('another one'), devices: [] });
+  await writeBrokerLoginFiles(broker.logins.folder, { ingestHash: hashForMosquitto('another one'), devices: [] });
   process.kill(broker.running.process.pid, 'SIGHUP');
   await eventually(() => assert.rejects(broker.ingest('early')));
   const lines: string[] = [];

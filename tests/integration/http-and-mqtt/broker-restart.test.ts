@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connectAsync } from 'mqtt';
 import { signalBrokerReload } from '../../../cli/fleet/broker-logins/signal-broker.ts';
-import { writeLogins } from '../../../cli/fleet/broker-logins/write-logins.ts';
+import { writeBrokerLoginFiles } from '../../../cli/fleet/broker-logins/write-logins.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { Registry } from '../../support/registry.ts';
 import { findMosquitto, startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
@@ -36,7 +36,7 @@ before(async () => {
   port = await findFreePort();
   await writeFile(join(folder, 'ingest-password'), 'a password of ingest alone');
   // As init leaves them.
-  await writeLogins(folder, { ingestHash: hashForMosquitto('a password of ingest alone'), devices: [] });
+  await writeBrokerLoginFiles(folder, { ingestHash: hashForMosquitto('a password of ingest alone'), devices: [] });
 });
 after(async () => {
   await stores[Symbol.asyncDispose]();

@@ -1,7 +1,7 @@
-import type { PublicNames } from '../../../generate/release/public-names.ts';
+import type { PublicApiSurface } from '../../../generate/release/public-names.ts';
 
 /** Lists removed names, and inputs that a released command or service newly requires. */
-export function compareNames(released: PublicNames, current: PublicNames): string[] {
+export function compareNames(released: PublicApiSurface, current: PublicApiSurface): string[] {
   const isOfReleased = (input: string): boolean => released.provided.includes(input.slice(0, input.indexOf(': ')));
   return [
     ...released.provided.filter((name) => !current.provided.includes(name)).map((name) => `${name}: removed`),

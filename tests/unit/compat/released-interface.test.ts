@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createApiDocument } from '../../../generate/docs/api-document.ts';
 import { createAsyncApi } from '../../../generate/docs/asyncapi.ts';
-import { listPublicNames, type PublicNames } from '../../../generate/release/public-names.ts';
+import { listPublicNames, type PublicApiSurface } from '../../../generate/release/public-names.ts';
 import { compareAsyncApi, listMessages } from '../../support/compat/compare-asyncapi.ts';
 import { compareNames } from '../../support/compat/compare-names.ts';
 import { compareOpenApi } from '../../support/compat/compare-openapi.ts';
@@ -20,7 +20,10 @@ test('the AsyncAPI document has no breaking change since 38b2dba', () => {
 });
 
 test('every command, flag, setting, metric, npm script and client method of 38b2dba still exists', () => {
-  assert.deepEqual(compareNames(loadFixture('38b2dba', 'public-names.json') as PublicNames, listPublicNames()), []);
+  assert.deepEqual(
+    compareNames(loadFixture('38b2dba', 'public-names.json') as PublicApiSurface, listPublicNames()),
+    [],
+  );
 });
 
 test('AsyncAPI allows unknown fields in server messages, and not in client messages', () => {

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { resolveArea, countWarnings, sortPlacesForMenu, withOwnPlace } from '../../../console/pages/public/area.ts';
+import {
+  resolveArea,
+  countWarnings,
+  sortPlacesForMenu,
+  withSubscriberPlace,
+} from '../../../console/pages/public/area.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { shakingOfSites } from '../../support/shaking.ts';
 
@@ -58,6 +63,6 @@ test('the menu lists named places first, then towns alphabetically', () => {
 });
 
 test("the visitor's place comes first, also if it is not warned", () => {
-  const [own] = withOwnPlace(quake(-98.4), resolveArea({ radiusKm: 30 }, TOWNS, away));
+  const [own] = withSubscriberPlace(quake(-98.4), resolveArea({ radiusKm: 30 }, TOWNS, away));
   assert.deepEqual([own?.name, own?.intensity], ['Acapulco', 1]);
 });

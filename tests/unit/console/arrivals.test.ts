@@ -7,7 +7,7 @@ import {
   sWaveArrivalMs,
   sWaveRadiusM,
   pointToPosition,
-  secondsLeft,
+  countdownSeconds,
   type SeismicWave,
 } from '../../../console/components/arrivals.ts';
 import { distanceM } from '../../../core/geo/position.ts';
@@ -30,7 +30,7 @@ const PLACES = [
 
 test('the S wave reaches near places first', () => {
   const left = PLACES.slice(0, 2).map(({ position }) =>
-    secondsLeft(sWaveArrivalMs(WAVE, pointToPosition(position)), BEGAN + 42_000),
+    countdownSeconds(sWaveArrivalMs(WAVE, pointToPosition(position)), BEGAN + 42_000),
   );
   assert.deepEqual(left, [60, 3]);
 });

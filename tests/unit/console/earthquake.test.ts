@@ -7,7 +7,7 @@ import { intensityAreas, labelledRings } from '../../../console/map/intensity-ri
 import { isDuplicateLabel } from '../../../console/map/duplicate-label.ts';
 import { firstWarning } from '../../../console/pages/alert/warning-times.ts';
 import { coverageOutline } from '../../../console/pages/coverage/coverage-shapes.ts';
-import { summariseEarthquake, type Earthquake } from '../../../console/components/earthquake.ts';
+import { summariseEarthquake, type EarthquakeAlert } from '../../../console/components/earthquake.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import type { AlertTransition } from '../../../contracts/api/alerts.ts';
@@ -17,7 +17,7 @@ import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
 const EPICENTRE = { lat: 16.22, lon: -98.01 };
 const OMETEPEC = { id: 'ometepec', name: 'Ometepec', position: { lat: 16.69, lon: -98.41 } };
 
-function earthquake(magnitude: number): Earthquake {
+function earthquake(magnitude: number): EarthquakeAlert {
   const origin = { ...EPICENTRE, depth_m: 16_000, time_us: 0 };
   const wave = { at: new Date(0).toISOString(), depth_m: 16_000, error_m: 9000, fast_m_s: 6500, slow_m_s: 3700 };
   return {
@@ -26,7 +26,7 @@ function earthquake(magnitude: number): Earthquake {
     ...describeShaking({ origin, shaking: shakingOfMagnitude(EPICENTRE, magnitude) }, [OMETEPEC]),
   };
 }
-const summary = (alert: Earthquake, atS: number, t = en, locale = 'en-GB'): string =>
+const summary = (alert: EarthquakeAlert, atS: number, t = en, locale = 'en-GB'): string =>
   summariseEarthquake(alert, atS * 1000, t, locale, alert.places?.[0]).replaceAll('\u00a0', ' ');
 
 test('a place counts down, stays "now" while it may still shake, and only then is past', () => {
@@ -46,14 +46,14 @@ test('nothing is claimed for an alert without an estimate, or for a false alarm'
 
 test('an alert without an origin has an area around its sites and no countdown', () => {
   const shaking = shakingOfSites([OMETEPEC.position, EPICENTRE], 4.2);
-  const alert: Earthquake = { state: 'active', wave: null, ...describeShaking({ shaking }, [OMETEPEC]) };
+  const alert: EarthquakeAlert = { state: 'active', wave: null, ...describeShaking({ shaking }, [OMETEPEC]) };
   assert.equal(summary(alert, 5), 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
   const areas = intensityAreas(shaking).map(({ intensityClass, discs }) => `${intensityClass}: ${discs.length}`);
   assert.deepEqual(areas, ['3: 2', '4: 2']);
 });
 
 test('each circle is labelled once, with its highest class', () => {
-  const classesOf = (shaking: Earthquake['shaking']) =>
+  const classesOf = (shaking: EarthquakeAlert['shaking']) =>
     labelledRings(intensityAreas(shaking)).map(({ intensityClass }) => intensityClass);
   const sites = [...shakingOfSites([OMETEPEC.position], 7.2).sites, ...shakingOfSites([EPICENTRE], 5.1).sites];
   assert.deepEqual(classesOf({ sites, warned: sites, s_wave_m_s: 3700 }), [7, 5]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clipRing, type ScreenPoint } from '../../../console/map/ring-stroke.ts';
+import { clipRing, type ScreenPoint } from '../../../console/map/clipped-ring-path.ts';
 
 const VIEW = { width: 1000, height: 800 };
 const MIDDLE = { x: 500, y: 400 };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMetrics, formatReading } from '../../../console/format/measures.ts';
+import { formatMetricNames, formatReading } from '../../../console/format/measures.ts';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../console/components/alert-text.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
@@ -48,9 +48,9 @@ test('an exercise says so before anything else', () => {
 });
 
 test('axes of one sensor are read as axes', () => {
-  assert.equal(formatMetrics(['acc_x', 'acc_y', 'acc_z']), 'x y z');
-  assert.equal(formatMetrics(['temperature', 'humidity']), 'temperature, humidity');
-  assert.equal(formatMetrics(['acc_x']), 'acc_x');
+  assert.equal(formatMetricNames(['acc_x', 'acc_y', 'acc_z']), 'x y z');
+  assert.equal(formatMetricNames(['temperature', 'humidity']), 'temperature, humidity');
+  assert.equal(formatMetricNames(['acc_x']), 'acc_x');
 });
 
 /** What no device is told about a pack: they are about requests of other kinds. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AlertMessage } from '../../../clients/js/src/index.ts';
-import { applyAlertFrames } from '../../../console/live/streamed-alerts.ts';
+import { applyAlertMessages } from '../../../console/live/streamed-alerts.ts';
 import { alertSchema } from '../../../contracts/api/alerts.ts';
 import { createTransition } from '../../support/alert-requests.ts';
 import { shakingOfMagnitude } from '../../support/shaking.ts';
@@ -13,16 +13,16 @@ const frame = (kind: AlertMessage['kind'], version: number, more = {}): AlertMes
 const nameOf = (): string => 'Freezer';
 
 test('a frame adds, updates or ends an alert, but never takes the list back to an older version', () => {
-  const listed = applyAlertFrames([], [frame('updated', 2)], nameOf);
+  const listed = applyAlertMessages([], [frame('updated', 2)], nameOf);
   assert.equal(alertSchema.parse(listed[0]).device?.name, 'Freezer');
-  const [updated] = applyAlertFrames(
+  const [updated] = applyAlertMessages(
     listed,
     [frame('updated', 3, { severity: 'Extreme', acknowledged_by: 'ana' })],
     nameOf,
   );
   assert.deepEqual([updated?.severity, updated?.acknowledged?.by], ['Extreme', 'ana']);
-  assert.deepEqual(applyAlertFrames(listed, [frame('raised', 1, { severity: 'Minor' })], nameOf), listed);
-  assert.deepEqual(applyAlertFrames(listed, [frame('cleared', 3)], nameOf), []);
+  assert.deepEqual(applyAlertMessages(listed, [frame('raised', 1, { severity: 'Minor' })], nameOf), listed);
+  assert.deepEqual(applyAlertMessages(listed, [frame('cleared', 3)], nameOf), []);
 });
 
 test('without the API an earthquake still gets its magnitude and countdowns from the stream', () => {
@@ -30,7 +30,7 @@ test('without the API an earthquake still gets its magnitude and countdowns from
   const evidence = { rule_version: 1, readings: [], origin, shaking: shakingOfMagnitude(origin, 7) };
   const school = { id: 'school', name: 'School', named: true };
   const places = [{ ...school, position: { type: 'Point' as const, coordinates: [-98, 17.2] as [number, number] } }];
-  const [alert] = applyAlertFrames([], [frame('raised', 1, { rule_kind: 'quorum', evidence })], nameOf, places);
+  const [alert] = applyAlertMessages([], [frame('raised', 1, { rule_kind: 'quorum', evidence })], nameOf, places);
   const { shaking, places: [place] = [] } = alertSchema.parse(alert);
   assert.deepEqual([shaking?.magnitude, place?.name], [7, 'School']);
   assert.equal(Math.round((Date.parse(place?.arrives_at ?? '') - 1e12) / 1000), 30);

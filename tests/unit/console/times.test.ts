@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatClock, formatDateTime, formatTimeZone, roundDuration } from '../../../console/format/times.ts';
+import { formatTimeOfDay, formatDateTime, formatTimeZone, roundDuration } from '../../../console/format/times.ts';
 import { startOfRange, datesEndingAt, localMidnightMs } from '../../../console/format/days.ts';
 import { formatCsv } from '../../../console/format/csv.ts';
 
@@ -27,8 +27,8 @@ test('what people have written is text in a spreadsheet too', () => {
 
 test('a time is local, with its zone named as people there name it', () => {
   const reader = { locale: 'en-GB', timeZone: 'America/Mexico_City' };
-  assert.equal(formatClock(AT, reader), '17:39:47');
-  assert.equal(formatClock(AT, reader, 'tenth'), '17:39:47.9');
+  assert.equal(formatTimeOfDay(AT, reader), '17:39:47');
+  assert.equal(formatTimeOfDay(AT, reader, 'tenth'), '17:39:47.9');
   assert.equal(formatTimeZone(AT, reader), 'CST');
   assert.equal(formatTimeZone(AT, { locale: 'es', timeZone: 'Europe/Budapest' }), 'CET');
   // In July.

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseDeviceTable } from '../../../control/fleet/device-files/device-table.ts';
+import { parseDeviceCsv } from '../../../control/fleet/device-files/device-table.ts';
 
-const ids = (text: string) => parseDeviceTable(text).rows.map(({ line, device }) => [line, device.device]);
+const ids = (text: string) => parseDeviceCsv(text).rows.map(({ line, device }) => [line, device.device]);
 const mistakes = (text: string) =>
-  parseDeviceTable(text).mistakes.map(({ line, column, detail }) => `${line} ${column ?? '-'}: ${detail}`);
+  parseDeviceCsv(text).mistakes.map(({ line, column, detail }) => `${line} ${column ?? '-'}: ${detail}`);
 
 test('tables as people and spreadsheets save them', () => {
   const expected = [
@@ -25,12 +25,12 @@ test('tables as people and spreadsheets save them', () => {
 });
 
 test('an empty cell takes away what may be absent, and leaves the rest', () => {
-  const [row] = parseDeviceTable('id,name,site,class,status,tags,lat,lon\na,,,,,,,\n').rows;
+  const [row] = parseDeviceCsv('id,name,site,class,status,tags,lat,lon\na,,,,,,,\n').rows;
   assert.deepEqual(row?.device, { device: 'a', name: null, site: null, tags: [], keys: [] });
 });
 
 test('a number may be absent in other words, and metres may have their unit', () => {
-  const [row] = parseDeviceTable('id,lat,lon,altitude_m\na,n/a,NaN,12.5 m').rows;
+  const [row] = parseDeviceCsv('id,lat,lon,altitude_m\na,n/a,NaN,12.5 m').rows;
   assert.deepEqual(row?.device, { device: 'a', alt_m: 12.5, keys: [] });
 });
 
@@ -45,5 +45,5 @@ test('each mistake is named by its line and column, with what to write', () => {
   ]);
   assert.deepEqual(mistakes('id\na\nb\na'), ['4 id: a is already on line 2: keep one']);
   assert.match(mistakes('name,lat\nRoof,1')[0] ?? '', /^1 -: there is no header row with column names/);
-  assert.deepEqual(parseDeviceTable('id,notes\na,x').ignored, ['notes']);
+  assert.deepEqual(parseDeviceCsv('id,notes\na,x').ignored, ['notes']);
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { ATTACK_KINDS } from '../../../firmware-sim/attack/attack-kind.ts';
 import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
-import { FloodAllowance } from '../../../firmware-sim/attack/flood-allowance.ts';
+import { RateLimitVerifier } from '../../../firmware-sim/attack/rate-limit-verifier.ts';
 import { createAttackGenerator } from '../../../firmware-sim/attack/attack-generators.ts';
 import { planAttackers } from '../../../firmware-sim/attack/plan-attackers.ts';
 import { ACCEPTED_OUTCOME, BLOCKED_OUTCOME, rejectionOutcome } from '../../../firmware-sim/attack/required-outcome.ts';
@@ -75,7 +75,7 @@ test('what a flood may send is honest, what the limit refuses is an attack, and 
 });
 
 test('a limiter is held to the strictest of the policies that it states', () => {
-  const allowance = new FloodAllowance(0);
+  const allowance = new RateLimitVerifier(0);
   for (let taken = 0; taken < 300; taken += 1) allowance.recordAccepted();
   assert.equal(allowance.excess(1000), 0, 'no policy is known');
   allowance.recordPolicy('"burst";q=100;w=1');

@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { z } from 'zod';
 import { runCommandLine } from '../../../firmware-sim/command-line.ts';
 import { parseFleet } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { compiledProgram } from '../../../runtime/settings/compiled.ts';
+import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { openIngestDouble } from './ingest-double.ts';
 
 interface Ended {
@@ -48,7 +48,7 @@ async function refuse(context: TestContext, args: readonly string[]): Promise<Pi
 }
 
 async function simulate(args: readonly string[], onLine: (kill: () => void) => void = () => undefined): Promise<Ended> {
-  const child = spawn(process.execPath, [compiledProgram('firmware-sim/main.js'), ...args]);
+  const child = spawn(process.execPath, [compiledProgramPath('firmware-sim/main.js'), ...args]);
   let [output, errors] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output += text;

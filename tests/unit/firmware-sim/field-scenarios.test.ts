@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   createFieldScenario,
-  FIELD_KINDS,
-  type FieldKind,
+  FIELD_SCENARIO_KINDS,
+  type FieldScenarioKind,
   type FieldScenario,
 } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { fieldSites } from '../../../measure/bench/detection/field-network.ts';
@@ -12,7 +12,7 @@ const START_US = 1_700_000_000e6;
 const DURATION_S = 48;
 const SAMPLE_US = 20_000;
 
-function create(kind: FieldKind, seed = 1): FieldScenario {
+function create(kind: FieldScenarioKind, seed = 1): FieldScenario {
   const options = { seed, sites: fieldSites(seed), startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_US };
   return createFieldScenario(kind, options);
 }
@@ -28,7 +28,7 @@ function peakAt(scenario: FieldScenario, index: number, fromS: number, toS: numb
   return peak;
 }
 
-for (const kind of FIELD_KINDS) {
+for (const kind of FIELD_SCENARIO_KINDS) {
   test(`${kind} is the same for the same seed, and its truth is inside the network and in its time`, () => {
     const [one, other] = [create(kind), create(kind)];
     const site = fieldSites(1)[7];
@@ -75,11 +75,11 @@ test('ten devices of one owner tell of a quake that nobody else feels', () => {
 
 test('clocks, networks and sensors are as bad as a scenario says, and no worse', () => {
   const all = (value: (index: number) => number) => Array.from({ length: 60 }, (_, index) => value(index));
-  const errors = (kind: FieldKind) => all((index) => Math.abs(create(kind).sensorAt(index).clockErrorUs));
+  const errors = (kind: FieldScenarioKind) => all((index) => Math.abs(create(kind).sensorAt(index).clockErrorUs));
   assert.ok(Math.max(...errors('quake')) <= 100_000);
   assert.ok(Math.max(...errors('quake-with-bad-clocks')) > 1_500_000);
   assert.ok(Math.max(...errors('quake-with-bad-clocks')) <= 2_000_000);
-  const delays = (kind: FieldKind) =>
+  const delays = (kind: FieldScenarioKind) =>
     all((index) => (create(kind).arrivalUs(index, START_US + 5e6) ?? 0) - START_US - 5e6);
   assert.ok(Math.max(...delays('quake')) <= 120_000 && Math.min(...delays('quake')) >= 30_000);
   assert.ok(Math.max(...delays('slow-network')) > 500_000);

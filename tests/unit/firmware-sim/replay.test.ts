@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { placeReplayFleet } from '../../../firmware-sim/fleet/place-replay-fleet.ts';
-import type { Sample } from '../../../firmware-sim/pack.ts';
+import type { AccelerationSample } from '../../../firmware-sim/pack.ts';
 import { readRecording } from '../../../firmware-sim/replay/recording.ts';
 import { ReplaySource } from '../../../firmware-sim/replay/replay-source.ts';
-import { surveyRecording } from '../../../firmware-sim/replay/survey-recording.ts';
+import { scanRecording } from '../../../firmware-sim/replay/scan-recording.ts';
 
 const T0 = 1_580_339_699.55;
 const second = (deviceId: string, deviceT: number, gal: number, cloudT = deviceT + 0.4) => ({
@@ -29,7 +29,7 @@ function record(context: TestContext, records: readonly unknown[], cut = 0): str
 
 interface Reported {
   readonly id: string | undefined;
-  readonly samples: readonly Sample[];
+  readonly samples: readonly AccelerationSample[];
   readonly atMs: number;
 }
 
@@ -40,7 +40,7 @@ async function replay(
   durationS = 0,
   skipS = 0,
 ): Promise<readonly Reported[]> {
-  const survey = await surveyRecording(path);
+  const survey = await scanRecording(path);
   const recordedIds = [...survey.deviceIds].sort();
   const source = new ReplaySource({ path, survey, recordedIds, startUs, speed, durationS, skipS });
   const reported: Reported[] = [];
@@ -53,7 +53,7 @@ async function replay(
 
 test('only the recorded devices make up the fleet, at their places', async (context) => {
   const path = record(context, [second('018', T0, 1), second('017', T0 + 1, 1)]);
-  const survey = await surveyRecording(path);
+  const survey = await scanRecording(path);
   const fleet = placeReplayFleet(path, survey.deviceIds);
   assert.deepEqual(
     fleet.map(({ id, lat, lon }) => [id, lat, lon]),
@@ -67,7 +67,7 @@ test('only the recorded devices make up the fleet, at their places', async (cont
 
 test('a device without a position is an error that names it', async (context) => {
   const path = record(context, [second('555', T0, 1)]);
-  const { deviceIds } = await surveyRecording(path);
+  const { deviceIds } = await scanRecording(path);
   assert.throws(() => placeReplayFleet(path, deviceIds), /555/);
 });
 
@@ -131,21 +131,21 @@ test('a recording is read zipped or not, with blank lines and line ends of Windo
     gzipSync(`${text}\n\n`),
   ]) {
     writeFileSync(path, bytes);
-    assert.equal((await surveyRecording(path)).records, 2);
+    assert.equal((await scanRecording(path)).records, 2);
   }
 });
 
 test('a recording that is cut off or holds something else is an error, not an end', async (context) => {
   await assert.rejects(
-    surveyRecording(record(context, [second('018', T0, 1)], 12)),
+    scanRecording(record(context, [second('018', T0, 1)], 12)),
     /cannot be read to its end: its gzip compression is damaged, or its end is missing$/,
   );
-  await assert.rejects(surveyRecording(record(context, [{ device_id: '018' }])), /:1 is not a record/);
-  await assert.rejects(surveyRecording(record(context, [])), /no records/);
-  await assert.rejects(surveyRecording('/nonexistent.jsonl.gz'), /there is no such file$/);
+  await assert.rejects(scanRecording(record(context, [{ device_id: '018' }])), /:1 is not a record/);
+  await assert.rejects(scanRecording(record(context, [])), /no records/);
+  await assert.rejects(scanRecording('/nonexistent.jsonl.gz'), /there is no such file$/);
   const path = record(context, []);
   writeFileSync(path, Buffer.from('{"device_id": "Süd"}', 'latin1'));
-  await assert.rejects(surveyRecording(path), /it is not UTF-8; save it as UTF-8$/);
+  await assert.rejects(scanRecording(path), /it is not UTF-8; save it as UTF-8$/);
 });
 
 test('reading may stop early', async (context) => {

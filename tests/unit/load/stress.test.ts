@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import { isIngestPassed, type IngestStressReport } from '../../../measure/stress/ingest/stress-report.ts';
+import { isIngestStressPassed, type IngestStressReport } from '../../../measure/stress/ingest/stress-report.ts';
 import { parseStressOptions, type IngestStressOptions } from '../../../measure/stress/stress-options.ts';
 
 function parse(...args: readonly string[]): IngestStressOptions {
@@ -27,17 +27,17 @@ test('a number that makes no sense is refused with the name of its option', () =
 });
 
 test('a run proves something only when everybody honest and no attacker was accepted', () => {
-  assert.equal(isIngestPassed(proven), true);
-  assert.equal(isIngestPassed({ ...proven, honest_accepted: 9 }), false);
-  assert.equal(isIngestPassed({ ...proven, attacks_accepted: 1 }), false);
-  assert.equal(isIngestPassed({ ...proven, unexpected: 1 }), false);
-  assert.equal(isIngestPassed({ ...proven, statistics: 10 }), true);
-  assert.equal(isIngestPassed({ ...proven, statistics: 9 }), false);
+  assert.equal(isIngestStressPassed(proven), true);
+  assert.equal(isIngestStressPassed({ ...proven, honest_accepted: 9 }), false);
+  assert.equal(isIngestStressPassed({ ...proven, attacks_accepted: 1 }), false);
+  assert.equal(isIngestStressPassed({ ...proven, unexpected: 1 }), false);
+  assert.equal(isIngestStressPassed({ ...proven, statistics: 10 }), true);
+  assert.equal(isIngestStressPassed({ ...proven, statistics: 9 }), false);
 });
 
 test('a run without attacks, or without honest packs, proves nothing', () => {
-  assert.equal(isIngestPassed({ ...proven, attacks_sent: 0 }), false);
-  assert.equal(isIngestPassed({ ...proven, honest_sent: 0, honest_accepted: 0 }), false);
+  assert.equal(isIngestStressPassed({ ...proven, attacks_sent: 0 }), false);
+  assert.equal(isIngestStressPassed({ ...proven, honest_sent: 0, honest_accepted: 0 }), false);
 });
 
 test('the broadcast stress has 100 clients and 50 alerts unless told, and takes broadcasters that run', () => {

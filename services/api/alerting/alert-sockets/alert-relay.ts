@@ -7,17 +7,17 @@ import { requestService } from '../../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
 import { SERVICE_SIGNATURE_HEADER } from '../../../../platform/http/service-signature.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
-import type { AccessTokens, AlertsBearer } from '../../access/access-tokens.ts';
-import type { Denial } from '../../access/request-guard.ts';
+import type { AccessTokens, AlertStreamClaims } from '../../access/access-tokens.ts';
+import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import { RelayedSocket } from './relayed-socket.ts';
-import { checkAccess, type Access } from '../../http/access.ts';
+import { checkAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
 
 export const ALERTS_PATH = '/ws/alerts';
 /** Upgrades bypass Fastify's hooks. The broadcaster filters by the zones in the token. */
-const ACCESS: Access = { needs: 'viewer', scope: 'zone' };
+const ACCESS: RouteAccessPolicy = { needs: 'viewer', scope: 'zone' };
 
 /** A subscriber's role and zones at connection time. */
-type AdmittedBearer = AlertsBearer & Pick<CallerPermissions, 'role'>;
+type AdmittedBearer = AlertStreamClaims & Pick<CallerPermissions, 'role'>;
 
 interface Subscriber extends AdmittedBearer {
   /** The permissions that the database last returned. */
@@ -34,9 +34,9 @@ export interface AlertRelayOptions {
   readonly broadcaster: URL;
   readonly certificate: ServiceCertificate | undefined;
   readonly tokens: AccessTokens;
-  readonly explainDenial: (request: IncomingMessage) => Denial | undefined;
+  readonly explainDenial: (request: IncomingMessage) => RequestDenial | undefined;
   readonly addressOf: (request: IncomingMessage) => string | null;
-  readonly findPermissions: (bearer: AlertsBearer) => Promise<Outcome<CallerPermissions>>;
+  readonly findPermissions: (bearer: AlertStreamClaims) => Promise<Outcome<CallerPermissions>>;
   /**
    * Creates the header that authenticates the API and the client address to the broadcaster; undefined without service
    * keys.

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { FrameFollower } from './frame-follower.ts';
+import { FrameBoundaryTracker } from './frame-boundary-tracker.ts';
 
 const FINAL_TEXT = 0x81;
 const MASKED = 0x80;
@@ -22,8 +22,8 @@ const CLOSE_TIMEOUT_MS = 1000;
 export class RelayedSocket {
   readonly #client: Duplex;
   readonly #upstream: Duplex;
-  readonly #frames = new FrameFollower();
-  readonly #clientFrames = new FrameFollower('client');
+  readonly #frames = new FrameBoundaryTracker();
+  readonly #clientFrames = new FrameBoundaryTracker('client');
   #closeFrame: Buffer | undefined;
 
   /** @param head the broadcaster's handshake response, which has not been forwarded yet */

@@ -9,12 +9,12 @@ import { createSignInLink } from '../../../../control/identity/accounts/create-s
 import { findAccount, listAccounts } from '../../../../control/identity/accounts/find-accounts.ts';
 import type { AccountStores, AccountRecord } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
-import type { Operations } from '../../http/operation.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 import { readIfMatchVersion, setVersionEtag } from '../../http/versions.ts';
 
 const TAG = 'Accounts';
 
-export function addAccountRoutes(operations: Operations, stores: AccountStores): void {
+export function addAccountRoutes(operations: OperationRouter, stores: AccountStores): void {
   operations.add({
     method: 'GET',
     path: '/v1/accounts',

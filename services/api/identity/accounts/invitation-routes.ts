@@ -7,13 +7,13 @@ import {
   listInvitations,
 } from '../../../../control/identity/invitations/invitations.ts';
 import type { DatabaseStore } from '../../../../control/stores.ts';
-import type { Operations } from '../../http/operation.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 import type { IdempotencyStore } from '../../http/idempotency.ts';
 
 const common = { tag: 'Accounts', needs: 'admin', scope: 'zone' } as const;
 
 export function addInvitationRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: DatabaseStore,
   idempotency: IdempotencyStore,
 ): void {

@@ -15,20 +15,23 @@ import type { PasswordStores } from '../../../../control/identity/accounts/passw
 import { setOwnPassword } from '../../../../control/identity/accounts/set-password.ts';
 import { findOwnAccount, type AccountRecord } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
-import { decideReauthentication, findRecentSignIn } from '../../../../control/identity/sessions/reauthentication.ts';
-import { accept } from '../../../../core/result.ts';
-import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
+import {
+  decideReauthentication,
+  findRecentSignIn,
+} from '../../../../control/identity/sessions/reauthentication-input.ts';
+import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
-import type { Operations } from '../../http/operation.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 import { readIfMatchVersion, setVersionEtag } from '../../http/versions.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
 export function addProfileRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: PasswordStores,
-  { attempts, permissions }: { readonly attempts: AttemptLimiter; readonly permissions: PermissionsCache },
+  { attempts, permissions }: { readonly attempts: AuthAttemptLimiter; readonly permissions: PermissionsCache },
 ): void {
   const toMe = async (
     found: Outcome<AccountRecord>,

@@ -4,21 +4,21 @@ import type { AccountStores } from '../../../../control/identity/accounts/stored
 import type { Actor } from '../../../../control/actor.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import {
-  beginSecondFactor,
+  beginTwoFactorSetup,
   disableSecondFactor,
   enableSecondFactor,
   renewRecoveryCodes,
 } from '../../../../control/identity/second-factor/change-second-factor.ts';
-import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
+import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
-import type { Operations } from '../../http/operation.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
 export function addSecondFactorRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: AccountStores,
-  { attempts, permissions }: { readonly attempts: AttemptLimiter; readonly permissions: PermissionsCache },
+  { attempts, permissions }: { readonly attempts: AuthAttemptLimiter; readonly permissions: PermissionsCache },
 ): void {
   /** Rate-limits code checks, so that a stolen session cannot be used to guess codes. */
   const limited = async <T>(actor: Actor, change: () => Promise<Outcome<T>>): Promise<Outcome<T>> => {
@@ -37,7 +37,7 @@ export function addSecondFactorRoutes(
     status: 201,
     handle: async ({ actor, session }, { reply }) => {
       void reply.header('cache-control', 'no-store');
-      return await limited(actor, async () => beginSecondFactor(stores, actor, session));
+      return await limited(actor, async () => beginTwoFactorSetup(stores, actor, session));
     },
   });
 

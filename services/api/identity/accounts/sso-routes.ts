@@ -5,18 +5,18 @@ import { checkRegistration } from '../../../../control/identity/accounts/registe
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { findOwnAccount } from '../../../../control/identity/accounts/stored-account.ts';
 import { rejectWith } from '../../../../control/outcome.ts';
-import { reauthenticate } from '../../../../control/identity/sessions/reauthentication.ts';
+import { reauthenticate } from '../../../../control/identity/sessions/reauthentication-input.ts';
 import { unlinkOwnIdentity } from '../../../../control/identity/sso/stored-identity.ts';
-import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
+import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
-import type { Operations } from '../../http/operation.ts';
-import type { ProviderFlow } from '../sessions/provider-flow.ts';
+import type { OperationRouter } from '../../http/operation.ts';
+import type { OidcSignInFlow } from '../sessions/oidc-sign-in-flow.ts';
 
 interface SsoRouteOptions {
   /** Undefined if single sign-on is not configured. */
-  readonly flow: ProviderFlow | undefined;
+  readonly flow: OidcSignInFlow | undefined;
   readonly stores: PasswordStores;
-  readonly attempts: AttemptLimiter;
+  readonly attempts: AuthAttemptLimiter;
   readonly maySignUp: boolean;
   readonly addressOf: (request: FastifyRequest) => string | null;
 }
@@ -32,7 +32,7 @@ const ssoNotConfigured = () =>
   rejectWith('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');
 
 export function addSsoRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   { flow, stores, attempts, maySignUp, addressOf }: SsoRouteOptions,
 ): void {
   operations.add({

@@ -2,14 +2,14 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { AccountStores } from '../../../../control/identity/accounts/stored-account.ts';
 import type { OperationError } from '../../../../control/outcome.ts';
 import { findSessionPermissions } from '../../../../control/identity/sessions/find-permissions.ts';
-import { linkOwnIdentity, type Identity } from '../../../../control/identity/sso/stored-identity.ts';
+import { linkOwnIdentity, type SsoIdentity } from '../../../../control/identity/sso/stored-identity.ts';
 import { signInByIdentity } from '../../../../control/identity/sso/sign-in-by-identity.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
-import { SSO_START_PATH, SSO_CALLBACK_PATH, type SsoIntent, type ProviderFlow } from './provider-flow.ts';
+import { SSO_START_PATH, SSO_CALLBACK_PATH, type SsoIntent, type OidcSignInFlow } from './oidc-sign-in-flow.ts';
 import { describeProviderError } from './provider.ts';
 
-export interface ProviderRouteOptions {
-  readonly flow: ProviderFlow;
+export interface OidcRedirectRouteOptions {
+  readonly flow: OidcSignInFlow;
   readonly stores: AccountStores;
   readonly maySignUp: boolean;
   readonly addressOf: (request: FastifyRequest) => string | null;
@@ -25,7 +25,7 @@ const REASONS: Partial<Record<OperationError['code'], string>> = {
 };
 
 /** Redirects to the provider and back. The console then opens the session with a one-time code. */
-export function addProviderRoutes(server: FastifyInstance, options: ProviderRouteOptions): void {
+export function addOidcRedirectRoutes(server: FastifyInstance, options: OidcRedirectRouteOptions): void {
   const { flow, addressOf, log } = options;
   const hidden = { schema: { hide: true }, config: { access: 'public' } } as const;
 
@@ -49,8 +49,8 @@ export function addProviderRoutes(server: FastifyInstance, options: ProviderRout
 
 /** Returns the console page to redirect to. */
 async function handleIdentity(
-  { stores, maySignUp, log }: ProviderRouteOptions,
-  identity: Identity,
+  { stores, maySignUp, log }: OidcRedirectRouteOptions,
+  identity: SsoIdentity,
   { linkToSession, registration }: SsoIntent,
   address: string | null,
 ): Promise<string> {

@@ -17,7 +17,7 @@ import {
 } from 'openid-client';
 import { z } from 'zod';
 import { emailSchema } from '../../../../contracts/operations/account.ts';
-import type { Identity } from '../../../../control/identity/sso/stored-identity.ts';
+import type { SsoIdentity } from '../../../../control/identity/sso/stored-identity.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 
 type Claims = Readonly<Record<string, unknown>>;
@@ -26,7 +26,7 @@ type Claims = Readonly<Record<string, unknown>>;
 const TRUE_VALUES: readonly unknown[] = [true, 'true', '1'];
 const MAX_NAME_LENGTH = 100;
 
-function parseIdentity(idToken: IDToken, userInfo: Claims): Identity {
+function parseIdentity(idToken: IDToken, userInfo: Claims): SsoIdentity {
   // The two sources are not merged: a verification flag applies only to the address that came with it.
   const emails = [userInfo, idToken].map(parseEmail).filter((email) => email !== undefined);
   return {
@@ -38,7 +38,7 @@ function parseIdentity(idToken: IDToken, userInfo: Claims): Identity {
 }
 
 /** Entra ID has no `email_verified`; its `xms_edov` says that the owner of the address's domain is verified. */
-function parseEmail({ email, email_verified: verified, xms_edov: domainVerified }: Claims): Identity['email'] {
+function parseEmail({ email, email_verified: verified, xms_edov: domainVerified }: Claims): SsoIdentity['email'] {
   const address = emailSchema.safeParse(email).data;
   return address === undefined ? undefined : { address, isVerified: TRUE_VALUES.includes(verified ?? domainVerified) };
 }
@@ -102,7 +102,7 @@ export class OidcProvider {
    * Exchanges the code and verifies the state and nonce.
    * @param url the callback URL that the browser requested
    */
-  async finish(url: URL, { state, nonce, verifier }: OidcChecks): Promise<Identity> {
+  async finish(url: URL, { state, nonce, verifier }: OidcChecks): Promise<SsoIdentity> {
     const configuration = await this.#discover();
     const tokens = await authorizationCodeGrant(configuration, url, {
       pkceCodeVerifier: verifier,

@@ -21,33 +21,33 @@ import { endSessions, listSessions } from '../../../../control/identity/sessions
 import type { OpenedSession, SignInSource } from '../../../../control/identity/sessions/open-session.ts';
 import { refreshSession } from '../../../../control/identity/sessions/refresh-session.ts';
 import {
-  isBrowserSecret,
+  isValidBrowserSecret,
   makeBrowserSecret,
   createTwoFactorChallenge,
   makeRefreshToken,
   verifyTwoFactorChallenge,
-  readRefreshToken,
+  verifyRefreshToken,
 } from '../../../../control/identity/sessions/session-secrets.ts';
 import {
-  signInByCode,
+  signInByTwoFactorCode,
   signInByLink,
   signInByPassword,
   type SignInResult,
 } from '../../../../control/identity/sessions/sign-in.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { AccessTokens } from '../../access/access-tokens.ts';
-import type { AttemptLimiter } from '../../access/attempt-limiter.ts';
+import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
-import type { Operations } from '../../http/operation.ts';
-import { PrivateCookie, type PrivateCookieOptions } from '../../http/private-cookie.ts';
-import { requestNotes } from '../../security/traffic/request-notes.ts';
+import type { OperationRouter } from '../../http/operation.ts';
+import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only-cookie.ts';
+import { getRequestMetadata } from '../../security/traffic/request-metadata.ts';
 
-export interface SessionOptions {
+export interface SessionRouteOptions {
   readonly stores: PasswordStores;
   readonly tokens: AccessTokens;
   readonly permissions: PermissionsCache;
-  readonly attempts: AttemptLimiter;
-  readonly cookie: PrivateCookie;
+  readonly attempts: AuthAttemptLimiter;
+  readonly cookie: HttpOnlyCookie;
   readonly addressOf: (request: FastifyRequest) => string | null;
   readonly maySignUp: boolean;
   /** The OpenID Connect provider, if single sign-on is configured. */
@@ -58,7 +58,7 @@ export interface SessionOptions {
 const TAG = 'Sessions';
 const emptySchema = z.null();
 
-export function addSessionRoutes(operations: Operations, options: SessionOptions): void {
+export function addSessionRoutes(operations: OperationRouter, options: SessionRouteOptions): void {
   const { stores, tokens, permissions, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
 
   const openSession = async (
@@ -74,7 +74,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
         const pending = verifyTwoFactorChallenge(stores.keyRing, body.challenge, Date.now());
         if (pending === undefined)
           return rejectWith('unauthorized', 'the sign-in has expired: start again with your password');
-        const opened = await signInByCode(stores, pending, body.code, source, Date.now());
+        const opened = await signInByTwoFactorCode(stores, pending, body.code, source, Date.now());
         return opened.ok ? { ok: true, value: { opened: opened.value } } : opened;
       }
     }
@@ -82,7 +82,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
 
   /** Issues the session's tokens. A browser gets its refresh token in a cookie, a script in the body. */
   const issueTokens = async (opened: OpenedSession, reply: FastifyReply): Promise<Session> => {
-    requestNotes(reply.request).who = `operator:${opened.account.handle}`;
+    getRequestMetadata(reply.request).who = `operator:${opened.account.handle}`;
     const access = await tokens.issue(opened.session);
     const refreshToken = makeRefreshToken(stores.keyRing, opened);
     const common = { access_token: access.token, expires_in_s: access.expiresInS };
@@ -106,7 +106,7 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
       const signedIn = await attempts.guard(key, async () => await openSession(body, source));
       if (!signedIn.ok) {
         // Log only known usernames, never the typed text: it may be a password entered in the wrong field.
-        requestNotes(request).tried = signedIn.error.about ?? '';
+        getRequestMetadata(request).tried = signedIn.error.about ?? '';
         return signedIn;
       }
       if ('opened' in signedIn.value) return { ok: true, value: await issueTokens(signedIn.value.opened, reply) };
@@ -200,11 +200,11 @@ export function addSessionRoutes(operations: Operations, options: SessionOptions
     reply: sessionSchema,
     handle: async ({ body, request, reply }) => {
       const client = 'secret' in body ? 'browser' : 'script';
-      const claim = readRefreshToken(
+      const claim = verifyRefreshToken(
         stores.keyRing,
         ('secret' in body ? cookie.read(request) : body.refresh_token) ?? '',
       );
-      const isVerified = !('secret' in body) || isBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
+      const isVerified = !('secret' in body) || isValidBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
       if (claim === undefined || !isVerified) {
         return rejectWith('unauthorized', 'there is no session to refresh: sign in');
       }
@@ -273,5 +273,5 @@ function attemptKeyOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): st
 }
 
 /** The cookie that holds a browser's refresh token. */
-export const openSessionCookie = (server: Pick<PrivateCookieOptions, 'port' | 'isSecure'>): PrivateCookie =>
-  new PrivateCookie({ ...server, name: 'telltale-refresh', path: '/v1/sessions', maxAgeS: 30 * 86_400 });
+export const createSessionCookie = (server: Pick<HttpOnlyCookieOptions, 'port' | 'isSecure'>): HttpOnlyCookie =>
+  new HttpOnlyCookie({ ...server, name: 'telltale-refresh', path: '/v1/sessions', maxAgeS: 30 * 86_400 });

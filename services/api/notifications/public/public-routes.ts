@@ -9,8 +9,8 @@ import { newSubscriptionSchema } from '../../../../contracts/operations/subscrip
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
 import { rejectWith } from '../../../../control/outcome.ts';
 import { confirmSubscription, subscribe } from '../../../../control/notifications/subscribers/subscriptions.ts';
-import { accept } from '../../../../core/result.ts';
-import type { Operations } from '../../http/operation.ts';
+import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 import type { PublicPageCache } from './page-cache.ts';
 
 const TAG = 'Public page';
@@ -18,7 +18,7 @@ const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
 /** Unauthenticated routes, registered only if the public page is enabled. */
 export function addPublicRoutes(
-  operations: Operations,
+  operations: OperationRouter,
   stores: ChannelStores & { readonly cache: Pick<PublicPageCache, 'read'> },
   addressOf: (request: FastifyRequest) => string | null,
 ): void {

@@ -20,7 +20,7 @@ import { isPublicPageView } from '../../notifications/public/page-view.ts';
 import { ClientBlockCache } from './block-cache.ts';
 import { ApiRateLimiter } from './rate-limiter.ts';
 import { RequestLog } from './request-log.ts';
-import { requestNotes } from './request-notes.ts';
+import { getRequestMetadata } from './request-metadata.ts';
 import { TrafficGuard } from './traffic-guard.ts';
 
 interface LogOptions {
@@ -43,7 +43,7 @@ function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOpti
     const isView = isPublicPageView(request) && probe === null && !isRejected(reply, route);
     if (!isAsset && !isView && !isHealthCheck(request)) {
       const address = sourceOf(request);
-      const { who = null, tried = null } = requestNotes(request);
+      const { who = null, tried = null } = getRequestMetadata(request);
       log.note({
         ...{ atMs: Date.now(), address, method: request.method, route, who, tried, status: reply.statusCode },
         probe,
@@ -92,7 +92,7 @@ const MAX_GUESSED_ACCOUNTS = 5;
 export async function startTrafficControl(parts: TrafficControlOptions): Promise<TrafficControl> {
   const { config, stores, registry, resources, log, watchEveryMs = ABUSE_CHECK_INTERVAL_MS } = parts;
   const sourceOf = (request: FastifyRequest): string | null =>
-    (requestNotes(request).source ??= parts.sourceOf(request));
+    (getRequestMetadata(request).source ??= parts.sourceOf(request));
   const metrics = createTrafficMetrics(registry);
   const requests = new RequestLog(stores.database, (count) => metrics.unlogged.inc(count));
   const places = new GeoIpLookup(config.TELLTALE_API_GEOIP_PATH, log);

@@ -4,11 +4,11 @@ import type { Actor } from '../../../../control/actor.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import { formatRateLimitPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
-import type { Denial } from '../../access/request-guard.ts';
+import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import type { Authenticate, Caller } from '../../http/operation.ts';
 import { sendOperationError } from '../../http/problem-reply.ts';
 import { isPublicPageView } from '../../notifications/public/page-view.ts';
-import { requestNotes } from './request-notes.ts';
+import { getRequestMetadata } from './request-metadata.ts';
 import type { ClientBlockCache } from './block-cache.ts';
 import type { ApiRateLimiter } from './rate-limiter.ts';
 
@@ -53,7 +53,7 @@ export class TrafficGuard {
       if (block !== undefined) await sendOperationError(reply, rejectBlocked(block).error);
     });
     server.addHook('onSend', (request, reply, _payload, done) => {
-      const { rateLimit } = requestNotes(request);
+      const { rateLimit } = getRequestMetadata(request);
       if (rateLimit !== undefined) {
         void reply.headers({
           'ratelimit-policy': formatRateLimitPolicy(rateLimit.policy),
@@ -66,7 +66,7 @@ export class TrafficGuard {
   }
 
   /** Checks operator blocks for a connection that bypasses the hooks, such as a WebSocket upgrade. */
-  checkConnection(source: string | null): Denial | undefined {
+  checkConnection(source: string | null): RequestDenial | undefined {
     const { blocks, places } = this.#options;
     const block = isLoopback(source) ? undefined : blocks.findForAll(source, places.find(source).country);
     return block && { status: 403, ...rejectBlocked(block).error };
@@ -83,7 +83,7 @@ export class TrafficGuard {
       const caller = await authenticate(request);
       if (!caller.ok) return this.#checkAnonymous(request, source) ?? caller;
       const { name } = caller.value.actor;
-      requestNotes(request).who = name;
+      getRequestMetadata(request).who = name;
       if (isLoopback(source)) return caller;
       const block = blocks.findFor(source, name);
       return block === undefined ? (this.#limit(request, 'authenticated', name) ?? caller) : rejectBlocked(block);
@@ -112,7 +112,7 @@ export class TrafficGuard {
 
   #limit(request: FastifyRequest, role: 'anonymous' | 'authenticated', key: string): Rejected | undefined {
     const { isAllowed, status } = this.#options.limits.consume(role, key, request.routeOptions.url, Date.now());
-    requestNotes(request).rateLimit = status;
+    getRequestMetadata(request).rateLimit = status;
     if (isAllowed) return undefined;
     const rejection = rejectWith('quota-exceeded', `too many requests: try again in ${status.resetS} s`);
     return { ok: false, error: { ...rejection.error, retryAfterS: status.resetS } };
@@ -123,7 +123,7 @@ export class TrafficGuard {
     if (reply.statusCode !== 201 || routeOf(request) !== `POST ${SIGN_IN}`) return;
     const { sourceOf, blocks, liftBlocks } = this.#options;
     const source = sourceOf(request);
-    const { who } = requestNotes(request);
+    const { who } = getRequestMetadata(request);
     if (source === null || who === undefined || blocks.findForAnonymous(source) === undefined) return;
     await liftBlocks({ name: who as Actor['name'], via: 'api', from: source, role: 'viewer', zones: [] }, source);
   }

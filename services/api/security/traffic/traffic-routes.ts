@@ -16,14 +16,14 @@ import {
 import { loadAuditIntegrity } from '../../../../control/security/audit/verify-audit.ts';
 import type { Stores } from '../../../../control/stores.ts';
 import { blockClient, unblockClient, listClientBlocks } from '../../../../control/security/traffic/block-client.ts';
-import { describeSecurity } from '../../../../control/security/traffic/describe-security.ts';
+import { loadSecuritySummary } from '../../../../control/security/traffic/load-security-summary.ts';
 import { endAccountSessions, listOpenSessions } from '../../../../control/security/traffic/open-sessions.ts';
 import { exportRequests, listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { listSecurityEvents } from '../../../../control/security/traffic/list-events.ts';
-import { accept } from '../../../../core/result.ts';
+import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
-import type { Operations } from '../../http/operation.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 import { loadTokenNames } from '../../../../control/identity/tokens/token-names.ts';
 
 const TAG = 'Security';
@@ -34,7 +34,10 @@ interface TrafficRouteOptions {
   readonly permissions: PermissionsCache;
 }
 
-export function addTrafficRoutes(operations: Operations, { stores, places, permissions }: TrafficRouteOptions): void {
+export function addTrafficRoutes(
+  operations: OperationRouter,
+  { stores, places, permissions }: TrafficRouteOptions,
+): void {
   operations.add({
     method: 'GET',
     path: '/v1/security',
@@ -44,7 +47,7 @@ export function addTrafficRoutes(operations: Operations, { stores, places, permi
     scope: 'global',
     reply: securitySummarySchema,
     handle: async ({ actor }) => {
-      const described = await describeSecurity(stores, actor);
+      const described = await loadSecuritySummary(stores, actor);
       return described.ok
         ? accept({
             ...described.value,

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { jobDetailsSchema, jobSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
 import type { JobService } from '../../../../control/system/jobs/job-service.ts';
-import type { Operations } from '../../http/operation.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 import { loadTokenNames } from '../../../../control/identity/tokens/token-names.ts';
 import type { DatabaseStore } from '../../../../control/stores.ts';
 
 const TAG = 'Jobs';
 const params = z.object({ id: z.uuid('must be a job id') });
 
-export function addJobRoutes(operations: Operations, jobs: JobService, { database }: DatabaseStore): void {
+export function addJobRoutes(operations: OperationRouter, jobs: JobService, { database }: DatabaseStore): void {
   operations.add({
     method: 'GET',
     path: '/v1/jobs',

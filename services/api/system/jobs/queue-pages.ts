@@ -5,13 +5,13 @@ import { BullMQAdapter } from '@bull-board/api/bullMQAdapter';
 import { FastifyAdapter } from '@bull-board/fastify';
 import type { FastifyInstance } from 'fastify';
 import type { Queue } from '../../../../platform/jobs/job-queues.ts';
-import { QUEUES_TOKEN_TTL_S, type AccessTokens } from '../../access/access-tokens.ts';
-import type { Authenticate, Operations } from '../../http/operation.ts';
-import { PrivateCookie, type PrivateCookieOptions } from '../../http/private-cookie.ts';
-import { checkAccess, registerWithAccess, type Access } from '../../http/access.ts';
+import { QUEUE_DASHBOARD_TOKEN_TTL_S, type AccessTokens } from '../../access/access-tokens.ts';
+import type { Authenticate, OperationRouter } from '../../http/operation.ts';
+import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only-cookie.ts';
+import { checkAccess, registerWithAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
 import { z } from 'zod';
 import { rejectWith } from '../../../../control/outcome.ts';
-import { accept } from '../../../../core/result.ts';
+import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
 
 const require = createRequire(import.meta.url);
 
@@ -29,8 +29,8 @@ const CONTENT_SECURITY_POLICY = [
   "img-src 'self' data:",
 ].join('; ');
 
-export const openQueuesCookie = (server: Pick<PrivateCookieOptions, 'port' | 'isSecure'>): PrivateCookie =>
-  new PrivateCookie({ ...server, name: 'telltale-queues', path: PATH, maxAgeS: QUEUES_TOKEN_TTL_S });
+export const createQueueDashboardCookie = (server: Pick<HttpOnlyCookieOptions, 'port' | 'isSecure'>): HttpOnlyCookie =>
+  new HttpOnlyCookie({ ...server, name: 'telltale-queues', path: PATH, maxAgeS: QUEUE_DASHBOARD_TOKEN_TTL_S });
 
 /** A bull-board adapter without the routes that modify queues. */
 class ReadOnlyAdapter extends FastifyAdapter {
@@ -73,18 +73,19 @@ export async function serveQueueDashboard(
       },
     },
   });
-  await registerWithAccess(server, QUEUES_ACCESS, async (scope) => {
+  await registerWithAccess(server, QUEUE_DASHBOARD_POLICY, async (scope) => {
     scope.addHook('onRequest', async (request, reply) => {
       const caller = await authenticate(request);
       void reply.headers({
         'cache-control': 'no-store',
         'content-security-policy': CONTENT_SECURITY_POLICY,
         // Return to the console when the cookie expires.
-        refresh: `${QUEUES_TOKEN_TTL_S}; url=${JOBS_PAGE}`,
+        refresh: `${QUEUE_DASHBOARD_TOKEN_TTL_S}; url=${JOBS_PAGE}`,
       });
       // Redirect instead of rejecting: the page keeps polling after its cookie expires, which would get the user
       // blocked.
-      if (!caller.ok || checkAccess(QUEUES_ACCESS, caller.value.actor) !== undefined) await reply.redirect(JOBS_PAGE);
+      if (!caller.ok || checkAccess(QUEUE_DASHBOARD_POLICY, caller.value.actor) !== undefined)
+        await reply.redirect(JOBS_PAGE);
     });
     scope.addHook('onSend', (_request, reply, payload, done) => {
       const isPage = String(reply.getHeader('content-type')).startsWith('text/html');
@@ -95,16 +96,16 @@ export async function serveQueueDashboard(
 }
 
 /** Queues contain the jobs of all users. */
-export const QUEUES_ACCESS: Access = { needs: 'admin', scope: 'global' };
+export const QUEUE_DASHBOARD_POLICY: RouteAccessPolicy = { needs: 'admin', scope: 'global' };
 
 /** Issues the cookie for the queue dashboard, which cannot send an access token. */
-export function addQueueRoutes(operations: Operations, tokens: AccessTokens, cookie: PrivateCookie): void {
+export function addQueueRoutes(operations: OperationRouter, tokens: AccessTokens, cookie: HttpOnlyCookie): void {
   operations.add({
     method: 'POST',
     path: '/v1/jobs/queues',
     summary: 'Get a cookie for the queues at /admin/jobs, valid for ten minutes',
     tag: 'Jobs',
-    ...QUEUES_ACCESS,
+    ...QUEUE_DASHBOARD_POLICY,
     reply: z.null(),
     status: 204,
     handle: async ({ session }, { reply }) => {

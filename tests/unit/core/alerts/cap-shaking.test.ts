@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeAlertCap, type CapAlertTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
+import { buildAlertCapXml, type CapAlertTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { destination } from '../../../../core/geo/position.ts';
 import { areaCovers } from '../../../../core/geo/zone-area.ts';
@@ -18,7 +18,7 @@ function capOf(shaking: Shaking, changes: Partial<CapAlertTransition> = {}, cap?
     ...{ position: EPICENTRE, zones: [], evidence: { rule_version: 1, origin, shaking, readings: [] }, ...changes },
   };
   const rule = quorumRuleSchema.parse({ ...QUORUM_RULES[0], cap });
-  return writeAlertCap({ transition, earlier: [] }, rule, { sender: 'example.org' });
+  return buildAlertCapXml({ transition, earlier: [] }, rule, { sender: 'example.org' });
 }
 
 const textsOf = (xml: string, name: string): string[] =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeNear, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
+import { describeNearbyPlace, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
 import type { Shaking } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
@@ -60,11 +60,11 @@ test('the title prefers a named place and does not follow a revised epicentre', 
   // The larger estimate replaces the first one in `warned`.
   const before = estimate(first, 5);
   const after = estimate(revised, 7.5, before);
-  assert.equal(describeNear({ shaking: before }, first, [])?.name, 'Spoleto');
-  assert.equal(describeNear({ shaking: after }, revised, [])?.name, 'Spoleto');
-  assert.equal(describeNear({ shaking: after }, revised, [NORCIA])?.name, 'Norcia');
+  assert.equal(describeNearbyPlace({ shaking: before }, first, [])?.name, 'Spoleto');
+  assert.equal(describeNearbyPlace({ shaking: after }, revised, [])?.name, 'Spoleto');
+  assert.equal(describeNearbyPlace({ shaking: after }, revised, [NORCIA])?.name, 'Norcia');
   assert.equal(
-    describeNear({ shaking: shakingOfMagnitude(PINOTEPA, 6) }, PINOTEPA, [NORCIA])?.name,
+    describeNearbyPlace({ shaking: shakingOfMagnitude(PINOTEPA, 6) }, PINOTEPA, [NORCIA])?.name,
     'Pinotepa Nacional',
   );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FrameFollower } from '../../../../services/api/alerting/alert-sockets/frame-follower.ts';
+import { FrameBoundaryTracker } from '../../../../services/api/alerting/alert-sockets/frame-boundary-tracker.ts';
 
 const HEAD = Buffer.from('HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n');
 
@@ -22,7 +22,7 @@ test('it finds the ends of frames however the bytes are cut', () => {
   for (const { length } of frames) ends.add((end += length));
   const all = Buffer.concat([HEAD, ...frames]);
   for (const step of [1, 2, 3, 7, 1000, all.length]) {
-    const follower = new FrameFollower();
+    const follower = new FrameBoundaryTracker();
     for (let at = 0; at < all.length; at += step) {
       const chunk = all.subarray(at, at + step);
       const expected = [...ends].find((each) => each > at && each <= at + chunk.length);
@@ -33,7 +33,7 @@ test('it finds the ends of frames however the bytes are cut', () => {
 });
 
 test('nothing of ours may begin before the handshake is over', () => {
-  const follower = new FrameFollower();
+  const follower = new FrameBoundaryTracker();
   assert.equal(follower.isBetweenFrames, false);
   follower.push(HEAD.subarray(0, -1));
   assert.equal(follower.isBetweenFrames, false);

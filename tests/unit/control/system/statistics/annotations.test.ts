@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findOfflinePeak } from '../../../../../control/system/statistics/annotations.ts';
-import type { IntakeBucket } from '../../../../../control/system/statistics/intake-statistics.ts';
+import type { IngestStatsBucket } from '../../../../../control/system/statistics/intake-statistics.ts';
 
 const COAST = { id: 'coast', name: 'Coast' };
 const HILLS = { id: 'hills', name: 'Hills' };
 const STEPS_S = [0, 3600, 7200];
 
 /** Of 5 devices in each zone, looked at ten times. */
-const stepOf = (step: number, zone: string, heard: number): IntakeBucket => {
+const stepOf = (step: number, zone: string, heard: number): IngestStatsBucket => {
   return { step, zones: [zone], readings: 0, packs: 0, samples: 10, devices: 50, heard: heard * 10 };
 };
 const found = (...coast: readonly number[]) =>

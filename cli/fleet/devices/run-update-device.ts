@@ -1,0 +1,65 @@
+import { deviceChangeSchema } from '../../../contracts/operations/device.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { parseInput, rejectWith } from '../../../control/outcome.ts';
+import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { localOperator } from '../../operator.ts';
+import { parseDuration } from '../../options/duration.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { applyRegistryChange } from '../../stores/with-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { DEVICE_OPTION_NAMES } from './add-device.ts';
+
+interface DescribeOptions extends OutputOptions {
+  readonly name?: string;
+  readonly status?: string;
+  readonly tag?: readonly string[];
+  /** False if `--no-tags` was given. */
+  readonly tags?: boolean;
+  readonly reportInterval?: string;
+}
+
+/** Implements `devices describe`: updates a device's name, status, tags or reporting interval. */
+export async function runUpdateDevice(deviceId: string, options: DescribeOptions): Promise<void> {
+  if (options.tags === false && options.tag !== undefined) {
+    throw new UsageFailure('--tag and --no-tags cannot be used together');
+  }
+  const input = {
+    name: options.name,
+    status: options.status,
+    tags: options.tags === false ? [] : options.tag,
+    report_interval_s: parseInterval(options.reportInterval),
+  };
+  const change = unwrapOutcome(parseInput(deviceChangeSchema, input), {
+    ...DEVICE_OPTION_NAMES,
+    report_interval_s: '--report-interval',
+  });
+  if (Object.values(change).every((value) => value === undefined)) {
+    throw new UsageFailure('nothing to change: give --name, --status, --tag, --no-tags or --report-interval');
+  }
+  const {
+    name,
+    status,
+    tags,
+    report_interval_s: intervalS,
+  } = await applyRegistryChange(async (stores) => {
+    const outcome = await updateDevice(stores, localOperator(), deviceId, change);
+    if (outcome.ok || outcome.error.code !== 'not-found') return outcome;
+    return rejectWith('not-found', `no device has the id ${deviceId}`);
+  });
+  printConfirmation(
+    options,
+    {
+      device: deviceId,
+      ...(name !== null && { name }),
+      status,
+      tags,
+      ...(intervalS !== null && { report_interval_s: intervalS }),
+    },
+    `${deviceId} is updated`,
+  );
+}
+
+function parseInterval(text: string | undefined): number | null | undefined {
+  if (text === undefined) return undefined;
+  return text === 'auto' ? null : parseDuration(text) / 1000;
+}

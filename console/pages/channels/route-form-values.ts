@@ -1,0 +1,100 @@
+import type { Route } from '../../../contracts/operations/routes.ts';
+import type { Severity } from '../../../core/alerts/alert.ts';
+
+/** The inline-editable parts of a route as `<select>` values; `OTHER` stands for a value that only the API can set. */
+export interface RouteFormValues {
+  readonly severity: string;
+  readonly zone: string;
+  readonly hours: string;
+  readonly who: string;
+  readonly by: string;
+  /** Escalation delay in minutes; empty for no escalation. */
+  readonly wait: string;
+  readonly next: string;
+}
+export type RouteFormField = keyof RouteFormValues;
+
+export const OTHER = 'other';
+export const EARTHQUAKES_ONLY = 'quakes';
+const ALL_DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
+const HOURS = { day: { from: '07:00', to: '22:00' }, night: { from: '22:00', to: '07:00' } } as const;
+export const ESCALATION_DELAYS_MIN = [1, 5, 15] as const;
+
+type Audience = Route['to'];
+
+export function toRouteFormValues(route: Route): RouteFormValues {
+  const { min_severity: minSeverity, kinds, rules, zones, schedule, to, channels, escalation } = route;
+  const [step, ...others] = escalation;
+  const isQuakes = kinds?.length === 1 && kinds[0] === 'quorum' && minSeverity === undefined;
+  return {
+    severity:
+      rules !== undefined || (kinds !== undefined && !isQuakes)
+        ? OTHER
+        : isQuakes
+          ? EARTHQUAKES_ONLY
+          : (minSeverity ?? ''),
+    zone: zones === undefined ? '' : zones.length === 1 ? (zones[0] ?? '') : OTHER,
+    hours: readHours(schedule),
+    who: readAudience(to),
+    by: channels.length === 1 ? (channels[0] ?? '') : OTHER,
+    wait: step === undefined ? '' : others.length > 0 ? OTHER : String(step.after_s / 60),
+    next: step === undefined ? 'admin' : readAudience(step.to),
+  };
+}
+
+function readHours(schedule: Route['schedule']): string {
+  if (schedule === undefined) return '';
+  const [window, ...others] = schedule.windows;
+  const found = Object.entries(HOURS).find(
+    ([, { from, to }]) => window?.from === from && window.to === to && new Set(window.days).size === ALL_DAYS.length,
+  );
+  return others.length === 0 ? (found?.[0] ?? OTHER) : OTHER;
+}
+
+/** Encodes an audience as a role name or `@username`. */
+function readAudience({ people, roles }: Audience): string {
+  if (people.length === 0) return roles.length === 0 ? '' : roles.length === 1 ? (roles[0] ?? '') : OTHER;
+  return people.length === 1 && roles.length === 0 ? `@${people[0] ?? ''}` : OTHER;
+}
+
+function writeAudience(value: string): Audience {
+  if (value.startsWith('@')) return { people: [value.slice(1)], roles: [] };
+  return { people: [], roles: value === '' ? [] : [value as Audience['roles'][number]] };
+}
+
+/**
+ * Returns the route with one part replaced; the value `OTHER` changes nothing.
+ * @param timeZone the time zone of a new schedule
+ */
+export function withRouteField(route: Route, part: RouteFormField, value: string, timeZone: string): Route {
+  if (value === OTHER) return route;
+  switch (part) {
+    case 'severity': {
+      const { min_severity: _minSeverity, kinds: _kinds, rules: _rules, ...rest } = route;
+      if (value === EARTHQUAKES_ONLY) return { ...rest, kinds: ['quorum'] };
+      return value === '' ? rest : { ...rest, min_severity: value as Severity };
+    }
+    case 'zone': {
+      const { zones: _zones, ...rest } = route;
+      return value === '' ? rest : { ...rest, zones: [value] };
+    }
+    case 'hours': {
+      const { schedule: _schedule, ...rest } = route;
+      if (value !== 'day' && value !== 'night') return rest;
+      return { ...rest, schedule: { time_zone: timeZone, windows: [{ days: [...ALL_DAYS], ...HOURS[value] }] } };
+    }
+    case 'who':
+      return { ...route, to: writeAudience(value) };
+    case 'by':
+      return { ...route, channels: [value] };
+    case 'wait': {
+      if (value === '') return { ...route, escalation: [] };
+      const [step = { to: writeAudience('admin') }] = route.escalation;
+      return { ...route, escalation: [{ ...step, after_s: Math.round(Number(value) * 60) }] };
+    }
+    case 'next': {
+      const [step = { after_s: 300 }] = route.escalation;
+      return { ...route, escalation: [{ ...step, to: writeAudience(value) }] };
+    }
+  }
+}

@@ -1,0 +1,255 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { Drill } from '../../../contracts/api/drills.ts';
+import type { HealthFinding } from '../../../contracts/api/health.ts';
+import type { Platform } from '../../../contracts/api/platform.ts';
+import { now, serverNowMs } from '../../api/clock.ts';
+import { currentUser } from '../../api/session.ts';
+import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
+import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { LoadFailure } from '../../components/async-content.tsx';
+import { DateTime } from '../../components/badges.tsx';
+import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
+import { summariseEarthquake } from '../../components/earthquake.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { useDrills } from '../../components/use-drills.ts';
+import { formatDateTime, roundDuration } from '../../format/times.ts';
+import { healthTexts } from '../../i18n/health.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { health, capitalise } from '../../live/health.ts';
+import { alertStreamStatus } from '../../live/live-alerts.ts';
+import { AlertCard } from './alert-card.tsx';
+import { DemoRow } from './demo.tsx';
+import { MapDeviceList } from './map-device-list.tsx';
+import { NoActiveAlerts } from './no-active-alerts.tsx';
+import { RemoveDemoRow } from './remove-demo.tsx';
+
+const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor' } as const;
+const ROUTING_CODES = new Set([
+  'no-channel',
+  'no-route',
+  'no-recipient',
+  'channels-failing',
+  'routes-closed',
+  'summary-only',
+]);
+const DEVICE_CODES = new Set(['clocks-off', 'devices-offline', 'shared-votes', 'too-few-sensors']);
+
+function FindingRow({ finding }: { readonly finding: HealthFinding }) {
+  const { level, title, cause, fix, since } = finding;
+  const link = linkOf(finding);
+  return (
+    <li class="row finding">
+      <Icon name={ICONS[level]} />
+      <div>
+        <h3>{capitalise(title)}</h3>
+        <p>{capitalise(cause)}.</p>
+        <p>
+          <b>{healthTexts.value.fix}:</b> {fix}.
+        </p>
+      </div>
+      {since !== null && (
+        <time dateTime={since}>{texts.value.span(roundDuration((now.value - Date.parse(since)) / 1000))}</time>
+      )}
+      {link !== undefined && (
+        <a class="act" href={link.to}>
+          {link.text}
+        </a>
+      )}
+    </li>
+  );
+}
+
+function linkOf({ code, subject }: HealthFinding): { readonly to: string; readonly text: string } | undefined {
+  const t = healthTexts.value.links;
+  if (ROUTING_CODES.has(code) || subject?.type === 'route' || subject?.type === 'channel') {
+    return currentUser.value?.role === 'viewer' ? undefined : { to: '/settings/channels', text: t.channels };
+  }
+  if (code === 'zone-offline') {
+    return {
+      to: `/devices?state=silent${subject === null ? '' : `&zone=${encodeURIComponent(subject.id)}`}`,
+      text: t.devices,
+    };
+  }
+  if (DEVICE_CODES.has(code) || code.startsWith('voter')) return { to: '/devices', text: t.devices };
+  if (code === 'no-rule') return { to: '/rules', text: t.rules };
+  return subject === null ? undefined : { to: `/rules/${encodeURIComponent(subject.id)}`, text: t.rule };
+}
+
+interface Props {
+  readonly alerts: readonly Alert[] | undefined;
+  readonly platform: Platform | undefined;
+  readonly devices: readonly MapDevice[] | undefined;
+  readonly error: unknown;
+  /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
+  readonly isStale: boolean;
+  readonly reload: () => void;
+  readonly onAlertChange: (alert: Alert) => void;
+}
+
+/** Maximum number of full alert cards; further alerts are compact rows, so that they stay visible. */
+const MAX_CARDS = 3;
+/** Maximum rows per group; a link leads to the full list on the alerts page. */
+const MAX_ROWS = 50;
+
+/** The overview's list in order of urgency: unacknowledged alerts, problems, then everything else. */
+export function AlertsAndProblemsList({ alerts, platform, devices, error, isStale, reload, onAlertChange }: Props) {
+  const t = texts.value.now;
+  const active = alerts ?? [];
+  const unacknowledged = active.filter(needsAcknowledgement).sort(byUrgency);
+  const actual = unacknowledged.filter(({ status }) => status === 'Actual');
+  const practice = unacknowledged.filter(({ status }) => status !== 'Actual');
+  // Exercises and tests get full cards only if there is no actual alert.
+  const [first, rest] = actual.length > 0 ? [actual, practice] : [practice, []];
+  const acknowledged = active.filter((alert) => !needsAcknowledgement(alert));
+  const { running = [], next = null } = useDrills() ?? {};
+  const isDisconnected = alertStreamStatus.value.state === 'disconnected';
+  const hasNoAlerts = alerts !== undefined && active.length === 0 && !isDisconnected && !isStale;
+  return (
+    <>
+      <div class="list">
+        {isDisconnected && <DisconnectedNotice />}
+        {alerts === undefined && error !== undefined && <LoadFailure error={error} reload={reload} />}
+        {alerts !== undefined && isStale && !isDisconnected && (
+          <p class="stale" role="status">
+            {t.stale}
+          </p>
+        )}
+        {first.slice(0, MAX_CARDS).map((alert) => (
+          <AlertCard
+            key={alert.id}
+            alert={alert}
+            showDeliveries={first.length <= MAX_CARDS}
+            onAlertChange={onAlertChange}
+          />
+        ))}
+        <Group name={texts.value.alerts.title} count={first.length - MAX_CARDS}>
+          <AlertRows alerts={first.slice(MAX_CARDS)} />
+        </Group>
+        <Findings level="problem" />
+        {hasNoAlerts && <NoActiveAlerts platform={platform} nextDrill={next} />}
+        <Findings level="unknown" />
+        <Findings level="warning" />
+        <Group name={t.acknowledged} count={acknowledged.length}>
+          <AlertRows alerts={acknowledged} />
+        </Group>
+        <Group name={t.exercises} count={rest.length + running.length}>
+          {running.map((drill) => (
+            <DrillRow key={drill.id} drill={drill} />
+          ))}
+          <AlertRows alerts={rest} />
+        </Group>
+        <Findings level="setup" />
+        {platform?.demo && <DemoRow demo={platform.demo} />}
+        {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
+      </div>
+      {!isStale && <MapDeviceList devices={devices} platform={platform} />}
+    </>
+  );
+}
+
+function Findings({ level }: { readonly level: HealthFinding['level'] }) {
+  const { findings = [], finding_count: count = 0 } = health.value ?? {};
+  const shown = findings.filter((finding) => finding.level === level);
+  const unlisted = findings.at(-1)?.level === level ? count - findings.length : 0;
+  return (
+    <Group name={healthTexts.value.groups[level]} count={shown.length}>
+      {shown.map((finding) => (
+        <FindingRow key={`${finding.code} ${finding.title} ${finding.cause}`} finding={finding} />
+      ))}
+      {unlisted > 0 && (
+        <li class="row">
+          <p class="act">{healthTexts.value.more(unlisted)}</p>
+        </li>
+      )}
+    </Group>
+  );
+}
+
+function AlertRows({ alerts }: { readonly alerts: readonly Alert[] }) {
+  return (
+    <>
+      {alerts.slice(0, MAX_ROWS).map((alert) => (
+        <AlertRow key={alert.id} alert={alert} />
+      ))}
+      {alerts.length > MAX_ROWS && (
+        <li class="row">
+          <a class="act" href="/alerts">
+            {texts.value.alerts.showAll}
+          </a>
+        </li>
+      )}
+    </>
+  );
+}
+
+interface GroupProps {
+  readonly name: string;
+  readonly count: number;
+  readonly children: preact.ComponentChildren;
+}
+
+function Group({ name, count, children }: GroupProps) {
+  if (count <= 0) return null;
+  return (
+    <>
+      <h2 class="group">
+        {name} <span>{count}</span>
+      </h2>
+      <ul>{children}</ul>
+    </>
+  );
+}
+
+const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown'];
+
+function byUrgency(a: Alert, b: Alert): number {
+  const severity = SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
+  return severity === 0 ? Date.parse(b.raised_at) - Date.parse(a.raised_at) : severity;
+}
+
+function DrillRow({ drill }: { readonly drill: Drill }) {
+  const t = texts.value;
+  const { id, name, answered, people, starts_at: startsAt } = drill;
+  return (
+    <li class="row exercise striped">
+      <Icon name="severe-o" />
+      <div>
+        <h3>
+          <span class="status status-exercise">{t.status.Exercise}</span> <a href={`/drills/${id}`}>{name}</a>
+        </h3>
+        <p>{t.drills.responded(answered, people)}</p>
+      </div>
+      <DateTime at={startsAt} />
+    </li>
+  );
+}
+
+function AlertRow({ alert }: { readonly alert: Alert }) {
+  const t = texts.value;
+  const { locale } = userLocale.value;
+  const isActual = alert.status === 'Actual';
+  const status = alert.status.toLowerCase();
+  return (
+    <li class={`row${isActual ? '' : ` ${status}`}${alert.status === 'Exercise' ? ' striped' : ''}`}>
+      <span class={isActual ? `sev-${alert.severity.toLowerCase()}` : undefined}>
+        <Icon name={severityIcon(alert.severity, alert.status)} />
+      </span>
+      <div>
+        <h3>
+          {!isActual && <span class={`status status-${status}`}>{t.status[alert.status]}</span>}
+          <a href={`/alerts/${alert.id}`}>{formatAlertTitle({ ...alert, status: 'Actual' }, t)}</a>
+        </h3>
+        {alert.shaking !== undefined && <p>{summariseEarthquake(alert, now.value, t, locale)}</p>}
+        {!needsAcknowledgement(alert) ? (
+          <p>{describeAlertState(alert, t, userLocale.value)}</p>
+        ) : (
+          alert.shaking === undefined && <p>{describeEvidence(alert, t, locale)}</p>
+        )}
+      </div>
+      <time dateTime={alert.raised_at}>
+        {formatDateTime(Date.parse(alert.raised_at), userLocale.value, serverNowMs())}
+      </time>
+    </li>
+  );
+}

@@ -1,0 +1,87 @@
+import type { Pool } from 'pg';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Place } from '../../../core/places/place.ts';
+import type { Actor } from '../../actor.ts';
+import { describeNearbyPlace, describeShaking } from '../places/alert-places.ts';
+import { listNamedPlaces } from '../places/list-places.ts';
+import { describeQuorum, describeWave } from './quorum-summary.ts';
+import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
+import type { StoredAlert } from './stored-alert.ts';
+import { timestampOrNull, toTimestamp, toPoint, optionalTokenName } from './wire.ts';
+
+/** Converts stored alerts to their API form, omitting devices that are hidden from the actor. */
+export async function toAlertResponses(
+  database: Pool,
+  actor: Actor,
+  alerts: readonly StoredAlert[],
+): Promise<readonly Alert[]> {
+  const ids = alerts.flatMap(({ subject, evidence }) => [subject, ...evidence.readings.map(({ device }) => device)]);
+  const visible = alerts.length === 0 ? new Map() : await loadVisibleDevices(database, actor, ids);
+  const named = alerts.some(({ evidence }) => evidence.shaking ?? evidence.origin)
+    ? await listNamedPlaces(database, actor)
+    : [];
+  return alerts.map((alert) => toAlertResponse(alert, visible, named));
+}
+
+/** @param named the named places that the reader may see */
+export function toAlertResponse(stored: StoredAlert, visible: VisibleDevices, named: readonly Place[]): Alert {
+  const { id, version, state, severity, status, headline, subject, evidence, zones, lat, lon } = stored;
+  const { acknowledged_by: by, acknowledged_ms: acknowledgedMs, cause, cause_by: causeBy } = stored;
+  const device = stored.rule_kind === 'quorum' ? undefined : visible.get(subject);
+  const wave = describeWave(stored.rule, evidence);
+  // The stored position is the first estimate; prefer the latest one.
+  const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
+  const peak = stored.peak_evidence && findStrongest(stored.peak_evidence, visible);
+  return {
+    ...{ id, version, state, severity, status, headline },
+    rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
+    device: device === undefined ? null : { id: device.id, name: device.name },
+    position,
+    near:
+      position && describeNearbyPlace(evidence, { lat: position.coordinates[1], lon: position.coordinates[0] }, named),
+    zones: [...zones],
+    began_at: toTimestamp(stored.began_ms),
+    raised_at: toTimestamp(stored.raised_ms),
+    updated_at: toTimestamp(stored.updated_ms),
+    ended_at: timestampOrNull(stored.ended_ms),
+    acknowledged:
+      by === null
+        ? null
+        : {
+            by,
+            ...optionalTokenName(stored.acknowledged_token),
+            at: toTimestamp(acknowledgedMs ?? stored.updated_ms),
+            until: timestampOrNull(stored.until_ms),
+          },
+    cause:
+      cause === null
+        ? null
+        : {
+            text: cause,
+            by: causeBy ?? '',
+            ...optionalTokenName(stored.cause_token),
+            at: toTimestamp(stored.cause_ms ?? 0),
+          },
+    agreement: describeQuorum(stored.rule, evidence, (voter) => visible.has(voter)),
+    strongest: findStrongest(evidence, visible),
+    ...(peak && { peak: { value: peak.value, unit: peak.unit } }),
+    wave,
+    ...(stored.past === true && { past: true as const }),
+    ...(stored.is_outside === true && { warned_only: true as const }),
+    ...describeShaking(evidence, named),
+  };
+}
+
+function findStrongest(evidence: StoredAlert['evidence'], visible: VisibleDevices): Alert['strongest'] {
+  const byStrength = evidence.readings
+    .filter(({ device }) => visible.has(device))
+    .sort((a, b) => Math.abs(b.value) - Math.abs(a.value));
+  const [strongest] = byStrength;
+  const device = visible.get(strongest?.device ?? '');
+  if (strongest === undefined || device === undefined) return null;
+  return {
+    device: { id: device.id, name: device.name },
+    value: strongest.value,
+    unit: evidence.unit ?? device.units[strongest.metric] ?? null,
+  };
+}

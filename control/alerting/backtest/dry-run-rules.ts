@@ -1,0 +1,85 @@
+import { DetectionRun, type RunDevice, type RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { ZoneArea } from '../../../core/geo/zone-area.ts';
+import { describeTransition, type BacktestTransition } from './describe-transition.ts';
+
+/** The input of a rule dry run. */
+export interface RuleDryRunInput {
+  readonly rules: readonly Rule[];
+  readonly devices: readonly RunDevice[];
+  readonly areas: ReadonlyMap<string, ZoneArea>;
+  /** Packs in arrival order. */
+  readonly packs: AsyncIterable<RunPack>;
+  /** End of the simulated time in Unix microseconds; undefined ends at the last pack's arrival. */
+  readonly toUs: number | undefined;
+}
+
+export interface DryRunResult {
+  readonly rules: number;
+  readonly devices: number;
+  readonly readings: number;
+  readonly raised: number;
+  readonly transitions: readonly BacktestTransition[];
+}
+
+/**
+ * Evaluates rules over packs with the live detection code, without raising alerts. Returns undefined if interrupted.
+ */
+export async function dryRunRules(
+  { rules, devices, areas, packs, toUs }: RuleDryRunInput,
+  { interrupt, onPack }: { readonly interrupt: AbortSignal; readonly onPack: (pack: RunPack) => Promise<void> },
+): Promise<DryRunResult | undefined> {
+  const run = new RuleDryRunner({ rules, devices, areas });
+  let readings = 0;
+  let lastUs = -Infinity;
+  for await (const pack of packs) {
+    if (interrupt.aborted) return undefined;
+    readings += pack.readings.length;
+    lastUs = pack.arrivedUs;
+    run.receive(pack);
+    await onPack(pack);
+  }
+  const endUs = toUs ?? lastUs;
+  if (Number.isFinite(endUs)) run.endAt(endUs);
+  const { transitions } = run;
+  const raised = transitions.filter(({ kind }) => kind === 'raised').length;
+  return { rules: rules.length, devices: devices.length, readings, raised, transitions };
+}
+
+/** Evaluates a set of rules over packs and collects the resulting transitions. */
+export class RuleDryRunner {
+  readonly #devices: ReadonlyMap<string, RunDevice>;
+  readonly #run: DetectionRun;
+  readonly transitions: BacktestTransition[] = [];
+
+  constructor({ rules, devices, areas }: Pick<RuleDryRunInput, 'rules' | 'devices' | 'areas'>) {
+    this.#devices = new Map(devices.map((device) => [device.device, device]));
+    this.#run = new DetectionRun(
+      rules.map((rule) => ({ ...rule, enabled: true })),
+      devices,
+      areas,
+    );
+  }
+
+  receive(pack: RunPack): void {
+    this.#collect(this.#run.receive(pack), pack.arrivedUs);
+  }
+
+  /** Advances time to `nowUs` and fires the timers that are due. */
+  endAt(nowUs: number): void {
+    this.#collect(this.#run.advanceTo(nowUs), nowUs);
+  }
+
+  #collect(found: ReturnType<DetectionRun['receive']>, nowUs: number): void {
+    for (const each of found) {
+      const described = describeTransition(each, this.#devices);
+      if (described !== undefined) this.transitions.push(described);
+    }
+    for (const { rule, device, raised, cleared } of this.#run.takePastAlerts()) {
+      for (const transition of [raised, cleared]) {
+        const described = describeTransition({ of: 'device', nowUs, rule, device, transition }, this.#devices);
+        if (described !== undefined) this.transitions.push({ ...described, past: true });
+      }
+    }
+  }
+}

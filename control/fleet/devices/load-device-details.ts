@@ -1,0 +1,97 @@
+import type { Device } from '../../../contracts/api/devices.ts';
+import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
+import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { Actor } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
+import type { DeviceStores } from './presence.ts';
+import { describeSensorHealth, readSensorState } from './sensor-health.ts';
+import { findDeviceRecord } from './device-directory.ts';
+import { toDeviceListItems, DEVICE_LIST_COLUMNS, type DeviceListRow } from './device-summary.ts';
+
+export interface DeviceDetailStores extends DeviceStores {
+  readonly rules: ActiveRuleCache;
+}
+
+export interface VersionedDevice {
+  readonly device: Device;
+  /** Version to send with the next update (optimistic locking). */
+  readonly version: number;
+}
+
+interface DetailRow extends DeviceListRow {
+  readonly created_at: Date;
+  /** Uptime over the last 30 days, from 0 to 1. */
+  readonly availability: number | null;
+  readonly all_zones: readonly string[];
+  /** Readings per second, by metric. */
+  readonly per_s: Readonly<Record<string, number>> | null;
+}
+
+/** Readings per second over the last ten complete minutes, or fewer if the device started sending later. */
+const RATES = `(SELECT jsonb_object_agg(name, readings / minutes / 60) FROM (
+    SELECT m.name, sum(r.readings)::float8 AS readings,
+           greatest(1, extract(epoch FROM date_trunc('minute', now()) - min(r.time)) / 60)::float8 AS minutes
+    FROM metrics m JOIN readings_minute r ON r.device_id = m.device_id AND r.metric_id = m.metric_id
+      AND r.time >= date_trunc('minute', now()) - interval '10 minutes' AND r.time < date_trunc('minute', now())
+    WHERE m.device_id = d.id GROUP BY m.name) rates)`;
+
+export async function loadDeviceDetails(
+  stores: DeviceDetailStores,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<VersionedDevice>> {
+  const { database, redis, contacts, rules } = stores;
+  const known = await findDeviceRecord(stores, actor, id);
+  if (!known.ok) return known;
+  const { rows } = await database.query<DetailRow>(
+    `SELECT ${DEVICE_LIST_COLUMNS}, d.created_at, ${RATES} AS per_s,
+       ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS all_zones,
+       (SELECT sum(heard)::float8 / nullif(sum(samples), 0) FROM device_hours
+        WHERE device_id = d.id AND time > now() - interval '30 days') AS availability
+     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2`,
+    [actor.zones, id],
+  );
+  const [fleet, sensor] = await Promise.all([contacts.read(), readSensorState(redis, id)]);
+  const [listed] = await toDeviceListItems(redis, fleet, rows);
+  const learnedUs = fleet.find(id)?.periodUs;
+  const [details] = rows;
+  if (listed === undefined || details === undefined) throw new Error('a device is never deleted');
+  const {
+    site,
+    owner,
+    keys,
+    api_keys: apiKeys,
+    metrics,
+    alt_m: altitude,
+    retired_at: retiredAt,
+    version,
+  } = known.value;
+  const applicable = await rules.applicableTo({ device: id, zones: details.all_zones, tags: details.tags }, [
+    ...metrics.map(({ metric }) => metric),
+    POSITION_METRIC,
+  ]);
+  return accept({
+    version,
+    device: {
+      ...listed,
+      altitude_m: altitude,
+      site,
+      owner,
+      created_at: details.created_at.toISOString(),
+      retired_at: retiredAt,
+      keys: keys.map((key) => ({ ...key })),
+      api_keys: apiKeys.map((key) => ({ ...key })),
+      metrics: metrics.map(({ metric: name, unit, time: at, value }) => {
+        return { name, unit, at, value, per_s: details.per_s?.[name] ?? null };
+      }),
+      rules: named(applicable),
+      availability: details.availability,
+      report_interval_s: known.value.report_interval_s,
+      learned_interval_s: learnedUs === undefined ? null : learnedUs / 1e6,
+      ...(sensor && { health: describeSensorHealth(sensor) }),
+    },
+  });
+}
+
+const named = ({ rules }: ApplicableRules): Device['rules'] => rules.map(({ id, headline }) => ({ id, headline }));

@@ -1,0 +1,98 @@
+import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { NOTIFY_CURSOR_FIELD, parseProbeRecord } from '../../../contracts/redis/probe-record.ts';
+import { ASSOCIATE_POSITION_FIELD } from '../../../contracts/redis/quorum-checkpoint.ts';
+import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
+import { PIPELINE_LINKS, WORKER_STREAMS } from '../../../core/health/finding.ts';
+import type { PipelineState, ProbeResult } from '../../../core/health/pipeline.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { BacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import type { StoredProbeStage } from './read-database.ts';
+
+/** The notifier probes every 10 s, and a probe that times out takes up to 20 s more. */
+const PROBE_STALE_AFTER_MS = 35_000;
+
+export async function readRedisClockMs(redis: Redis): Promise<number> {
+  const [seconds = 0, micros = 0] = (await redis.time()).map(Number);
+  return seconds * 1000 + Math.floor(micros / 1000);
+}
+
+/** Reads leases and backlogs directly from Redis, using its clock, so that no service has to report them. */
+export async function readPipelineState(redis: Redis, readBacklog: BacklogReader): Promise<PipelineState> {
+  const [nowMs, count] = await Promise.all([readRedisClockMs(redis), redis.get(redisKeys.shardCount)]);
+  const shards = Array.from({ length: Number(count) || 0 }, (_, shard) => shard);
+  const ownerOf = async (tag: LeaseTag): Promise<string | undefined> => {
+    const [owner, until] = await redis.hmget(redisKeys.lease(tag), 'owner', 'until');
+    return Number(until ?? 0) > nowMs ? (owner ?? undefined) : undefined;
+  };
+  const ageAfterS = async (stream: string, position: string | null): Promise<number> => {
+    const [next] = await redis.xrange(stream, `(${position ?? '0'}`, '+', 'COUNT', 1);
+    return next === undefined ? 0 : Math.max(0, nowMs - Number(next[0].split('-')[0])) / 1000;
+  };
+  const storingOf = async (stream: string) =>
+    (await readBacklog(stream, consumerGroups.persist)) ?? {
+      entries: await redis.xlen(stream),
+      ageS: await ageAfterS(stream, null),
+    };
+  const [shardOwners, streamOwners, storing, detection, association, alerts, cursor, brokerFailure] = await Promise.all(
+    [
+      Promise.all(shards.map(ownerOf)),
+      Promise.all(WORKER_STREAMS.map(ownerOf)),
+      Promise.all(shards.map((shard) => storingOf(redisKeys.readings(shard)))),
+      Promise.all(
+        shards.map(
+          async (shard) =>
+            await ageAfterS(redisKeys.readings(shard), await redis.hget(redisKeys.detect(shard), POSITION_FIELD)),
+        ),
+      ),
+      redis
+        .hget(redisKeys.associate, ASSOCIATE_POSITION_FIELD)
+        .then((position) => ageAfterS(redisKeys.triggers, position)),
+      readBacklog(redisKeys.alerts, consumerGroups.storeAlerts),
+      redis.hget(redisKeys.notifyLog, NOTIFY_CURSOR_FIELD),
+      redis.get(redisKeys.brokerFailure),
+    ],
+  );
+  return {
+    workers: new Set([...shardOwners, ...streamOwners].filter((owner) => owner !== undefined)).size,
+    unownedShards: shards.filter((shard) => shardOwners[shard] === undefined),
+    unownedStreams: WORKER_STREAMS.filter((_, index) => streamOwners[index] === undefined),
+    detectionAgeS: Math.max(association, ...detection),
+    storing: {
+      entries: storing.reduce((sum, { entries }) => sum + entries, 0),
+      ageS: Math.max(0, ...storing.map(({ ageS }) => ageS)),
+    },
+    brokerFailure: brokerFailure ?? undefined,
+    unstoredAlertAgeS: alerts?.ageS ?? 0,
+    unnotifiedAlertAgeS: cursor === null ? 0 : await ageAfterS(redisKeys.alerts, String(JSON.parse(cursor))),
+  };
+}
+
+/** Returns the newer of the probe results in Redis and PostgreSQL; undefined if no notifier has ever probed. */
+export async function readProbeResult(
+  redis: Redis,
+  stored: readonly StoredProbeStage[],
+): Promise<ProbeResult | undefined> {
+  const [nowMs, json] = await Promise.all([readRedisClockMs(redis), redis.get(redisKeys.probe)]);
+  const record = parseProbeRecord(json);
+  if (record === undefined && stored.length === 0) return undefined;
+  const recordAgeMs = record === undefined ? Infinity : nowMs - record.checked_ms;
+  const storedAgeMs = Math.min(...stored.map(({ age_ms: ageMs }) => ageMs));
+  const isRecord = record !== undefined && recordAgeMs <= storedAgeMs;
+  // Ignore stale rows of stages that are no longer probed.
+  const latest = stored.filter(({ age_ms: ageMs }) => ageMs === storedAgeMs);
+  const links = (isRecord ? record.links : latest).filter(({ link }) => link !== 'channels');
+  const passedMs = Math.min(...links.map(({ passed_ms: ms }) => ms ?? 0));
+  const isStale = Math.min(recordAgeMs, storedAgeMs) > PROBE_STALE_AFTER_MS;
+  return {
+    passedMs: passedMs > 0 && passedMs < Infinity ? passedMs : undefined,
+    broken: isStale
+      ? [{ link: 'notifier', failure: 'the notifier does not run' }]
+      : PIPELINE_LINKS.flatMap((link) => {
+          const failure = links.find((each) => each.link === link)?.failure ?? null;
+          return failure === null ? [] : [{ link, failure }];
+        }),
+    isEndToEnd: links.some(({ link }) => link === 'ingest'),
+    writeFailure: isRecord && !isStale ? (record.write_failure ?? undefined) : undefined,
+    isStreamOnly: record?.stream_only ?? false,
+  };
+}

@@ -1,0 +1,77 @@
+import type { Pool } from 'pg';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+
+const DAY_MS = 86_400_000;
+
+export interface SeededHistory {
+  /** Total readings in the database after the write. */
+  readonly readings: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Batch size that keeps each statement within the statement timeout. */
+const ROWS_PER_STATEMENT = 500_000;
+
+/**
+ * Writes `readings` readings per device, spread evenly over the past `days`, and the rollups that the worker would have
+ * built.
+ */
+export async function seedReadingHistory(
+  database: Pool,
+  devices: readonly string[],
+  { readings, days }: { readonly readings: number; readonly days: number },
+): Promise<SeededHistory> {
+  const toMs = Math.floor(Date.now() / DAY_MS) * DAY_MS;
+  const fromMs = toMs - days * DAY_MS;
+  const partitions = new PartitionCreator(database);
+  const daysUs = Array.from({ length: days }, (_, day) => (fromMs + day * DAY_MS) * 1000);
+  for (const table of ['readings', 'readings_minute', 'readings_hour', 'device_hours'] as const) {
+    await partitions.ensureFor(table, daysUs);
+  }
+  await database.query(
+    `INSERT INTO metrics (device_id, metric_id, name, unit) SELECT id, 1, 'temperature', 'Cel' FROM unnest($1::text[]) id`,
+    [devices],
+  );
+  const stepUs = Math.round((days * DAY_MS * 1000) / readings);
+  const perDay = Math.ceil(readings / days);
+  const together = Math.max(1, Math.floor(ROWS_PER_STATEMENT / perDay));
+  for (let first = 0; first < devices.length; first += together) {
+    const some = devices.slice(first, first + together);
+    for (const [day, fromUs] of daysUs.entries()) {
+      await database.query(
+        `INSERT INTO readings (device_id, metric_id, time, value, received_at, late)
+         SELECT id, 1, time, 20 + 5 * sin(n / 1000.0), time, false
+         FROM unnest($1::text[]) id,
+              (SELECT n, timestamptz 'epoch' + ($2::bigint + n * $3::bigint) * interval '1 microsecond' AS time
+               FROM generate_series(0, $4::bigint - 1) n) made`,
+        [some, fromUs, stepUs, Math.min(perDay, readings - day * perDay)],
+      );
+    }
+    await writeRollups(database, some);
+  }
+  await database.query('VACUUM ANALYZE');
+  const { rows } = await database.query<{ count: string }>('SELECT sum(readings)::text AS count FROM readings_hour');
+  return { readings: Number(rows[0]?.count), fromMs, toMs };
+}
+
+async function writeRollups(database: Pool, devices: readonly string[]): Promise<void> {
+  const sums = 'count(*), count(value), sum(value), min(value), max(value)';
+  for (const [table, unit] of [
+    ['readings_minute', 'minute'],
+    ['readings_hour', 'hour'],
+  ] as const) {
+    await database.query(
+      `INSERT INTO ${table} (device_id, metric_id, time, readings, numbers, sum, min, max)
+       SELECT device_id, metric_id, date_trunc('${unit}', time, 'UTC'), ${sums} FROM readings
+       WHERE device_id = ANY($1) GROUP BY 1, 2, 3`,
+      [devices],
+    );
+  }
+  await database.query(
+    `INSERT INTO device_hours (device_id, time, samples, heard, packs)
+     SELECT device_id, time, 60, 60, sum(readings) OVER (PARTITION BY device_id ORDER BY time) FROM readings_hour
+     WHERE device_id = ANY($1)`,
+    [devices],
+  );
+}

@@ -1,0 +1,30 @@
+import { readCpuMs, readProcessTreeCpuMs, readMachineCpuMs } from '../process-cost.ts';
+
+export const PROCESSES = ['load', 'ingest', 'redis', 'worker', 'postgres'] as const;
+export type ProcessName = (typeof PROCESSES)[number];
+
+/** CPU time by process. */
+export type CpuTimeByProcess = Readonly<Record<ProcessName, number>>;
+
+export interface MachineTimes {
+  readonly byProcess: CpuTimeByProcess;
+  /** CPU time of the entire machine, including other programs. */
+  readonly all: number;
+}
+
+/** Cumulative CPU times in milliseconds; PostgreSQL includes its backends. */
+export function readCpuTimeByProcess(pids: Readonly<Record<Exclude<ProcessName, 'load'>, number>>): MachineTimes {
+  const byProcess = {
+    load: readCpuMs(process.pid),
+    ingest: readCpuMs(pids.ingest),
+    redis: readCpuMs(pids.redis),
+    worker: readCpuMs(pids.worker),
+    postgres: readProcessTreeCpuMs(pids.postgres),
+  };
+  return { byProcess, all: readMachineCpuMs() };
+}
+
+export function mapProcesses(compute: (name: ProcessName) => number): CpuTimeByProcess {
+  const [load, ingest, redis, worker, postgres] = PROCESSES.map(compute) as [number, number, number, number, number];
+  return { load, ingest, redis, worker, postgres };
+}

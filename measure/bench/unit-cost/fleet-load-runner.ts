@@ -1,0 +1,158 @@
+import { connect, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
+import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import type { BenchIngestProcess } from '../load/bench-ingest-process.ts';
+import { PacedLoad } from '../load/paced-load.ts';
+import { signRequests } from '../load/sign-requests.ts';
+import type { BenchServiceProcess } from '../bench-service-process.ts';
+import { readResidentBytes } from '../process-cost.ts';
+import { mapComponents, readCpuTimeByComponent, type ComponentPids, type CpuTimeByComponent } from './part-times.ts';
+
+const CONNECTIONS = 100;
+const IDLE_MS = 10_000;
+const STORED_WITHIN_MS = 120_000;
+/** Allows for stream trimming, which follows storage and detection. */
+const SETTLE_MS = 3000;
+const IDLE_SOCKETS = 2000;
+
+export interface RoundPlan {
+  readonly devices: readonly FleetDevice[];
+  readonly packs: number;
+  readonly readings: number;
+  readonly perS: number;
+  /** Reading timestamps; see `SigningOptions`. */
+  readonly spacingMs?: number;
+  readonly ageS?: number;
+}
+
+export interface RoundCost {
+  readonly accepted: number;
+  readonly readings: number;
+  /** CPU time per pack in microseconds, excluding idle CPU use. */
+  readonly usPerPack: CpuTimeByComponent;
+}
+
+interface Parts {
+  readonly ingest: BenchIngestProcess;
+  readonly worker: BenchServiceProcess;
+  readonly pids: ComponentPids;
+  readonly shards: number;
+  readonly stop: AbortSignal;
+}
+
+export class FleetLoadRunner {
+  readonly problems: string[] = [];
+  readonly #parts: Parts;
+  #idle: CpuTimeByComponent = mapComponents(() => 0);
+  /** Total readings acknowledged so far. */
+  #acknowledged = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Measures idle CPU milliseconds per second, which later rounds subtract. */
+  async measureIdle(): Promise<CpuTimeByComponent> {
+    const { pids, stop } = this.#parts;
+    const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
+    await delay(IDLE_MS, undefined, { signal: stop });
+    const [after, tookS] = [readCpuTimeByComponent(pids), (performance.now() - beganMs) / 1000];
+    this.#idle = mapComponents((part) => (after[part] - before[part]) / tookS);
+    return this.#idle;
+  }
+
+  /** Measures a round until all of it is stored and evaluated. */
+  async measureEndToEnd(plan: RoundPlan): Promise<RoundCost> {
+    return await this.#measure(plan, async (requests) => {
+      const accepted = await this.#send(requests, plan);
+      await this.#untilStored();
+      return accepted;
+    });
+  }
+
+  /** Measures ingest and Redis only; accepted packs stay in the streams. */
+  async measureAdmission(plan: RoundPlan): Promise<RoundCost> {
+    return await this.#measure(plan, (requests) => this.#send(requests, plan));
+  }
+
+  /** Resumes the worker and measures it draining the packs of these rounds. */
+  async measureStorage(rounds: readonly RoundCost[]): Promise<CpuTimeByComponent> {
+    const accepted = rounds.reduce((sum, round) => sum + round.accepted, 0);
+    const [before, beganMs] = [readCpuTimeByComponent(this.#parts.pids), performance.now()];
+    this.resumeWorker();
+    await this.#untilStored();
+    return this.#perPack(before, accepted, beganMs);
+  }
+
+  /** Suspends the worker instead of stopping it, so that it stays JIT-warm. */
+  pauseWorker(): void {
+    process.kill(this.#parts.pids.worker, 'SIGSTOP');
+  }
+
+  resumeWorker(): void {
+    process.kill(this.#parts.pids.worker, 'SIGCONT');
+  }
+
+  /** Measures ingest's memory per idle connection, in bytes. */
+  async measureSocket(): Promise<number> {
+    const { pid, port } = this.#parts.ingest;
+    const before = readResidentBytes(pid);
+    const sockets: Socket[] = [];
+    try {
+      for (let index = 0; index < IDLE_SOCKETS; index += 1) {
+        const socket = connect({ host: '127.0.0.1', port, localAddress: localAddressOf(index) });
+        sockets.push(socket);
+        await once(socket, 'connect');
+      }
+      return Math.max(0, readResidentBytes(pid) - before) / IDLE_SOCKETS;
+    } finally {
+      for (const socket of sockets) socket.destroy();
+    }
+  }
+
+  async #measure(plan: RoundPlan, run: (requests: Buffer[][]) => Promise<number>): Promise<RoundCost> {
+    const { devices, packs, readings, spacingMs = 1, ageS = 0 } = plan;
+    const requests = await signRequests(devices, {
+      connections: CONNECTIONS,
+      requests: (devices.length * packs) / CONNECTIONS,
+      host: `127.0.0.1:${this.#parts.ingest.port}`,
+      stop: this.#parts.stop,
+      ...{ readings, spacingMs, ageS },
+    });
+    const [before, beganMs] = [readCpuTimeByComponent(this.#parts.pids), performance.now()];
+    const accepted = await run(requests);
+    return { accepted, readings: plan.readings, usPerPack: this.#perPack(before, accepted, beganMs) };
+  }
+
+  async #send(requests: Buffer[][], { perS, readings }: RoundPlan): Promise<number> {
+    const { ingest, stop } = this.#parts;
+    const { accepted, rejected } = await new PacedLoad({ port: ingest.port, requests, perS, warmUpMs: 0, stop }).run();
+    // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
+    for (const [status, count] of rejected) if (status !== 0) this.problems.push(`${count} packs got status ${status}`);
+    this.#acknowledged += accepted * readings;
+    return accepted;
+  }
+
+  #perPack(before: CpuTimeByComponent, accepted: number, beganMs: number): CpuTimeByComponent {
+    const [after, tookS] = [readCpuTimeByComponent(this.#parts.pids), (performance.now() - beganMs) / 1000];
+    return mapComponents((part) => ((after[part] - before[part] - this.#idle[part] * tookS) * 1000) / accepted);
+  }
+
+  async #untilStored(): Promise<void> {
+    const { worker, stop } = this.#parts;
+    const deadlineMs = performance.now() + STORED_WITHIN_MS;
+    for (;;) {
+      const metrics = await readMetrics(worker.adminPort).catch(() => '');
+      const stored = sumMetric(metrics, 'persist_rows_total');
+      // The lag is summed over shards; a shard that has caught up lags less than one second.
+      if (stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards) break;
+      if (performance.now() > deadlineMs) throw new Error(`${stored} of ${this.#acknowledged} readings are stored`);
+      await delay(100);
+      stop.throwIfAborted();
+    }
+    await delay(SETTLE_MS);
+  }
+}

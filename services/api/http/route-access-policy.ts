@@ -1,0 +1,64 @@
+import type { FastifyInstance } from 'fastify';
+import { checkRole, checkGlobalAccess, type Actor, type Role } from '../../../control/actor.ts';
+import type { OperationError } from '../../../control/outcome.ts';
+import { problemOf, sendProblem } from './problem-reply.ts';
+
+const SCOPES = {
+  global: 'denied to accounts and tokens that are limited to zones',
+  zone: "limited to the caller's zones",
+  self: "concerns the caller's own account, sessions or jobs",
+} as const;
+
+export interface RouteAccessPolicy {
+  readonly needs: Role;
+  /** `global` is enforced before the handler runs. With `zone` and `self`, the handler filters by the actor. */
+  readonly scope: keyof typeof SCOPES;
+}
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Required; see `denyUndeclaredRoutes`. */
+    access?: RouteAccessPolicy | 'public';
+  }
+}
+
+/** Default deny: a route that does not declare its access rejects every request. */
+export function denyUndeclaredRoutes(server: FastifyInstance): void {
+  server.addHook('onRequest', async (request, reply) => {
+    if (request.is404 || request.routeOptions.config.access !== undefined) return;
+    await sendProblem(reply, problemOf(403, 'forbidden', { detail: 'this route declares no role and scope' }));
+  });
+}
+
+/** Declares the access of all routes that `register` adds, such as those of a plugin. Unless it is public, `register` must enforce it. */
+export async function registerWithAccess(
+  server: FastifyInstance,
+  access: RouteAccessPolicy | 'public',
+  register: (scope: FastifyInstance) => Promise<void>,
+): Promise<void> {
+  await server.register(async (scope) => {
+    scope.addHook('onRoute', (route) => {
+      route.config = { ...route.config, access };
+    });
+    await register(scope);
+  });
+}
+
+export function checkAccess(
+  { needs, scope }: RouteAccessPolicy,
+  actor: Pick<Actor, 'name' | 'role' | 'zones'>,
+): OperationError | undefined {
+  return checkRole(needs, actor) ?? (scope === 'global' ? checkGlobalAccess(actor) : undefined);
+}
+
+/** Converts an access declaration to fields of an OpenAPI operation. */
+export function toOpenApiAccessFields(access: RouteAccessPolicy | 'public'): object {
+  if (access === 'public') return { 'x-scope': 'public' };
+  const { needs, scope } = access;
+  return {
+    security: [{ bearer: [] }],
+    description: `Needs the role \`${needs}\`. Scope \`${scope}\`: ${SCOPES[scope]}.`,
+    'x-role': needs,
+    'x-scope': scope,
+  };
+}

@@ -1,0 +1,23 @@
+import type { FastifyRequest } from 'fastify';
+import type { RateLimitStatus } from '../../../../core/limits/rate-limit-status.ts';
+
+/** Per-request data collected for the response headers and the request log. */
+export interface RequestMetadata {
+  /**
+   * Client address (the /64 for IPv6); null if unknown. Captured early, because the socket may close before logging.
+   */
+  source?: string | null;
+  /** `operator:<handle>` or `token:<id>`. */
+  who?: string;
+  /** The account of a failed sign-in; empty if the account does not exist. */
+  tried?: string;
+  rateLimit?: RateLimitStatus;
+}
+
+const notes = new WeakMap<FastifyRequest, RequestMetadata>();
+
+export function getRequestMetadata(request: FastifyRequest): RequestMetadata {
+  const known = notes.get(request) ?? {};
+  notes.set(request, known);
+  return known;
+}
