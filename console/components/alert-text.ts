@@ -44,7 +44,7 @@ export function describeQuorum(
   if (tookS === null) return `${count}.`;
   // The API rounds to whole seconds if a triggered station is hidden: "3.0 s" would overstate the precision.
   const took = `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : 1)}${NBSP}s`;
-  return `${count}; ${t.earthquake.nthAfter(needed, took)}.`;
+  return `${count}; ${t.earthquake.quorumReachedAfter(needed, took)}.`;
 }
 
 export function describePeakReading(

@@ -48,7 +48,7 @@ export function shakingPhase({ fromMs, untilMs }: ShakingPeriod, nowMs: number):
 /** Countdown label: `in 40 s`, `now` or `passed`. */
 export function formatCountdown(period: ShakingPeriod, nowMs: number, t: Texts): string {
   const phase = shakingPhase(period, nowMs);
-  return phase === 'ahead' ? t.alert.inLong(countdownSeconds(period.fromMs, nowMs)) : t.earthquake[phase];
+  return phase === 'ahead' ? t.alert.inSeconds(countdownSeconds(period.fromMs, nowMs)) : t.earthquake[phase];
 }
 
 /** Describes the magnitude: `M6.8 (estimated).` Undefined for an alert without an estimate, and for a false alarm. */

@@ -26,11 +26,11 @@ export function EnrolmentLabels({ labels }: { readonly labels: readonly Enrolmen
       <div class="toolbar">
         {sheets.length > 1 && (
           <Select
-            aria-label={t.which}
+            aria-label={t.devicesToPrint}
             value={from}
             options={sheets.map((first) => [
               first,
-              t.range(first + 1, Math.min(first + LABELS_PER_BATCH, labels.length), labels.length),
+              t.pageRange(first + 1, Math.min(first + LABELS_PER_BATCH, labels.length), labels.length),
             ])}
             onValueChange={(value) => setFrom(Number(value))}
           />

@@ -137,7 +137,7 @@ test('whoever opens the console on a phone makes it a device by a tap', async ()
     dispatchEvent(new DeviceMotionEvent('devicemotion', { accelerationIncludingGravity }));
   }, 16)`);
   await page.click('::-p-text(This phone)');
-  await page.click('::-p-text(Measure with this phone)');
+  await page.click('::-p-text(Use this phone as a sensor)');
   await says(page, 'Sending readings as my-sensor');
   await says(page, 'First reading received');
   await page.click('::-p-text(Stop measuring)');

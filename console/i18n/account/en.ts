@@ -6,13 +6,13 @@ export const signIn = {
   password: 'Password',
   submit: 'Sign in',
   withProvider: (provider: string) => `Sign in with ${provider}`,
-  always: 'Notifications are sent even when no one is signed in.',
-  wrong: 'Wrong username, email or password.',
+  notificationsNote: 'Notifications are sent even when no one is signed in.',
+  wrongCredentials: 'Wrong username, email or password.',
   tooMany: (seconds: number) => `Too many attempts. Try again in ${seconds} s.`,
   linkUsed: 'This link has been used or has expired. Use “Forgot password?” to get a new one.',
-  toAcknowledge: 'Sign in to acknowledge the alert',
-  toConfirm: 'Sign in with your username to confirm your email address.',
-  opening: 'Signing in',
+  reasonAcknowledge: 'Sign in to acknowledge the alert',
+  reasonConfirmEmail: 'Sign in with your username to confirm your email address.',
+  signingIn: 'Signing in',
   back: 'Back to sign-in',
 
   forgot: 'Forgot password?',
@@ -74,7 +74,7 @@ export const profile = {
 
   resetTitle: 'Choose a new password',
   resetHint: (username: string) => `For the account ${username}. Its other sessions will be signed out.`,
-  later: 'Not now',
+  skipPasswordReset: 'Not now',
 
   sso: 'Single sign-on',
   linked: 'Linked',

@@ -7,13 +7,13 @@ export const signIn: typeof english.signIn = {
   password: 'Contraseña',
   submit: 'Iniciar sesión',
   withProvider: (provider) => `Iniciar sesión con ${provider}`,
-  always: 'Las notificaciones se envían aunque nadie haya iniciado sesión.',
-  wrong: 'Usuario, correo o contraseña incorrectos.',
+  notificationsNote: 'Las notificaciones se envían aunque nadie haya iniciado sesión.',
+  wrongCredentials: 'Usuario, correo o contraseña incorrectos.',
   tooMany: (seconds) => `Demasiados intentos. Vuelva a intentarlo en ${seconds} s.`,
   linkUsed: 'Este enlace ya se usó o ha caducado. Use «¿Olvidó su contraseña?» para obtener otro.',
-  toAcknowledge: 'Inicie sesión para reconocer la alerta',
-  toConfirm: 'Inicie sesión con su nombre de usuario para confirmar su correo.',
-  opening: 'Iniciando sesión',
+  reasonAcknowledge: 'Inicie sesión para reconocer la alerta',
+  reasonConfirmEmail: 'Inicie sesión con su nombre de usuario para confirmar su correo.',
+  signingIn: 'Iniciando sesión',
   back: 'Volver al inicio de sesión',
 
   forgot: '¿Olvidó su contraseña?',
@@ -76,7 +76,7 @@ export const profile: typeof english.profile = {
 
   resetTitle: 'Elija una contraseña nueva',
   resetHint: (username) => `Para la cuenta ${username}. Se cerrarán sus demás sesiones.`,
-  later: 'Ahora no',
+  skipPasswordReset: 'Ahora no',
 
   sso: 'Inicio de sesión único',
   linked: 'Vinculado',

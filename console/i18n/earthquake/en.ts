@@ -42,7 +42,7 @@ export const earthquake = {
   place: 'Place',
   intensity: 'Intensity',
   warningTime: 'Warning time',
-  noWarning: 'none',
+  noWarningTime: 'none',
   warningHint: 'Time from the first warning for the place to the S-wave arrival, excluding delivery time.',
   hadWarning: (place: string, time: string) => `${place} had ${time} of warning.`,
   firstExpected: (intensityClass: number) => `initial estimate: ${className(intensityClass).toLowerCase()} shaking`,
@@ -57,7 +57,8 @@ export const earthquake = {
   stations: (count: number) => `${count} stations triggered`,
   stationsOf: (count: number, online: number, within: string) =>
     `${count} of ${online} online stations within ${within} triggered and counted`,
-  nthAfter: (nth: number, time: string) => `the ${ORDINALS[nth - 1] ?? `last of the ${nth} required`} after ${time}`,
+  quorumReachedAfter: (nth: number, time: string) =>
+    `the ${ORDINALS[nth - 1] ?? `last of the ${nth} required`} after ${time}`,
   alsoActive: 'Also active',
 };
 
@@ -88,25 +89,25 @@ export const coverage = {
   notCovered: (what: string) => `${what}: no coverage`,
   soon: (seconds: number) => `Detected within ${seconds} s`,
   late: (seconds: number) => `Detected after more than ${seconds} s`,
-  never: 'Not detected, in your zones',
+  notDetected: 'Not detected, in your zones',
   edge: 'Edge of coverage',
-  needs: (k: number, within: string, online: number) =>
+  quorumRequirement: (k: number, within: string, online: number) =>
     `The quorum requires ${k} independent stations within ${within} of the source. Online: ${online}.`,
   strongMotion:
     'Strong-motion detection, if enabled, is not shown. It may still report strong shaking, without a countdown.',
   warningTimes: 'Warning time',
   byDistance: 'by distance to the epicentre',
   warningHint: (seconds: number) =>
-    `For earthquakes inside the coverage, from the worst direction to the best. Assumes ${seconds} s for triggering and delivery.`,
+    `Warning time, worst to best case, for earthquakes in the coverage area. Assumes ${seconds} s for triggering and delivery.`,
   noWarning: 'none',
   noneDetected: 'No countdown: too few stations to locate an earthquake within 400 km.',
   noPlaces: 'Name a place to see how much warning it would get.',
   managePlaces: 'Places',
   range: (from: string, to: string, unit: string) => `${from} to ${to}${NBSP}${unit}`,
   repairs: 'Repair priorities',
-  gain: 'coverage gained',
+  coverageGained: 'coverage gained',
   gainInZones: 'gained in your zones',
-  sooner: (area: string) => `${area} detected earlier`,
+  areaDetectedEarlier: (area: string) => `${area} detected earlier`,
   noRepairInZones: 'No single repair improves coverage in your zones.',
   noRepair: 'No single repair improves coverage.',
   newStation: 'Best site for a new station',

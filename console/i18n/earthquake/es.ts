@@ -52,7 +52,7 @@ export const earthquake: typeof en.earthquake = {
   place: 'Lugar',
   intensity: 'Intensidad',
   warningTime: 'Tiempo de aviso',
-  noWarning: 'ninguno',
+  noWarningTime: 'ninguno',
   warningHint: 'Tiempo desde el primer aviso para el lugar hasta la llegada de la onda S, sin contar la entrega.',
   hadWarning: (place, time) => `${place} tuvo ${time} de aviso.`,
   firstExpected: (intensityClass) => `estimación inicial: ${shaking(intensityClass)}`,
@@ -67,7 +67,7 @@ export const earthquake: typeof en.earthquake = {
   stations: (count) => `Se activaron ${count} estaciones`,
   stationsOf: (count, online, within) =>
     `Se activaron y contaron ${count} de ${online} estaciones en línea en un radio de ${within}`,
-  nthAfter: (nth, time) => `la ${ORDINALS[nth - 1] ?? `última de las ${nth} necesarias`}, a los ${time}`,
+  quorumReachedAfter: (nth, time) => `la ${ORDINALS[nth - 1] ?? `última de las ${nth} necesarias`}, a los ${time}`,
   alsoActive: 'También en curso',
 };
 
@@ -98,9 +98,9 @@ export const coverage: typeof en.coverage = {
   notCovered: (what) => `${what}: sin cobertura`,
   soon: (seconds) => `Detectado en ${seconds} s o menos`,
   late: (seconds) => `Detectado tras más de ${seconds} s`,
-  never: 'No detectado, en sus zonas',
+  notDetected: 'No detectado, en sus zonas',
   edge: 'Límite de la cobertura',
-  needs: (k, within, online) =>
+  quorumRequirement: (k, within, online) =>
     `El quórum requiere ${k} estaciones independientes a menos de ${within} del origen. En línea: ${online}.`,
   strongMotion:
     'No se muestra la detección por movimiento fuerte. Si está activada, aún puede avisar de una sacudida fuerte, sin cuenta atrás.',
@@ -114,9 +114,9 @@ export const coverage: typeof en.coverage = {
   managePlaces: 'Lugares',
   range: (from, to, unit) => `${from} a ${to}${NBSP}${unit}`,
   repairs: 'Reparaciones prioritarias',
-  gain: 'cobertura ganada',
+  coverageGained: 'cobertura ganada',
   gainInZones: 'ganada en sus zonas',
-  sooner: (area) => `${area} con detección más rápida`,
+  areaDetectedEarlier: (area) => `${area} con detección más rápida`,
   noRepairInZones: 'Ninguna reparación mejora por sí sola la cobertura en sus zonas.',
   noRepair: 'Ninguna reparación mejora por sí sola la cobertura.',
   newStation: 'Mejor sitio para una estación nueva',

@@ -40,7 +40,7 @@ export const management = {
     deleteHint: 'Its active alerts are cancelled. Past alerts stay in the history.',
     deleteConfirm: 'Delete rule',
     deleted: (headline: string) => `“${headline}” deleted`,
-    keep: 'Keep rule',
+    dismissDeleteDialog: 'Keep rule',
     conflict: (version: number) =>
       `Not saved: another user has saved version ${version}. Your edits are kept on top of that version.`,
     notSet: 'not set',
@@ -92,7 +92,7 @@ export const management = {
       z_score: 'Outlier (z-score)',
     } as Readonly<Record<string, string | undefined>>,
     backtest: 'Backtest',
-    length: 'Time range',
+    backtestRange: 'Time range',
     periods: { day: 'Day', week: 'Week', month: '30 days' },
     backtestRunning: 'Running backtest…',
     fixErrorsFirst: 'Fix the validation errors to run the backtest.',
@@ -103,7 +103,7 @@ export const management = {
         ? `, the same as version ${version}.`
         : `, ${Math.abs(more)} ${more < 0 ? 'fewer' : 'more'} than version ${version}.`,
     noMatchingDevices: 'No devices match this rule.',
-    shortened: 'The time range was shortened because it contains too much data.',
+    backtestTruncated: 'The time range was shortened because it contains too much data.',
     plotLabel: (count: number, before: number) =>
       `Readings and threshold: ${count} ${plural(count, 'alert', 'alerts')} with your change, ${before} before`,
     versionShort: (version: number) => `Version ${version}`,
@@ -113,10 +113,10 @@ export const management = {
     alerts: 'Alerts',
     measured: 'Peak value',
     magnitude: (magnitude: string) => `M${magnitude} (estimated)`,
-    severeFrom: (severity: string) => `${severity} from`,
+    severityThreshold: (severity: string) => `${severity} from`,
     cause: 'Cause',
     noCause: 'Not recorded',
-    several: 'multiple devices',
+    multipleDevices: 'multiple devices',
     readings: 'Readings',
   },
 
@@ -124,7 +124,7 @@ export const management = {
     title: 'Jobs',
     job: 'Job',
     requestedBy: 'Requested by',
-    since: 'Created',
+    createdColumn: 'Created',
     state: 'Status',
     kinds: { 'rule-backtest': 'Backtest', 'device-import': 'Import' },
     states: { waiting: 'Queued', running: 'Running', done: 'Completed', failed: 'Failed', stopped: 'Stopped' },
@@ -150,13 +150,13 @@ export const management = {
   labels: {
     print: 'Print',
     code: (device: string) => `QR code with the enrolment token of ${device}`,
-    which: 'Devices to print',
-    range: (first: number, last: number, all: number) => `${first} to ${last} of ${all}`,
+    devicesToPrint: 'Devices to print',
+    pageRange: (first: number, last: number, all: number) => `${first} to ${last} of ${all}`,
   },
 
   audit: {
     title: 'Audit log',
-    hint: 'Changes by user and resource',
+    hint: 'Who changed what, and when',
     actor: 'Actor, such as operator:ana',
     subject: 'Resource, such as rule: or device:dev-1',
     none: 'No matching entries',

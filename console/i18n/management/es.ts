@@ -51,7 +51,7 @@ export const management: typeof english = {
     deleteHint: 'Se cancelan sus alertas activas. Las anteriores siguen en el historial.',
     deleteConfirm: 'Eliminar regla',
     deleted: (headline) => `Se eliminó «${headline}»`,
-    keep: 'Conservar regla',
+    dismissDeleteDialog: 'Conservar regla',
     conflict: (version) =>
       `No se guardó: otro usuario guardó la versión ${version}. Sus cambios se conservan sobre esa versión.`,
     notSet: 'sin definir',
@@ -103,7 +103,7 @@ export const management: typeof english = {
       z_score: 'Valor atípico (z-score)',
     },
     backtest: 'Prueba con datos históricos',
-    length: 'Periodo',
+    backtestRange: 'Periodo',
     periods: { day: 'Día', week: 'Semana', month: '30 días' },
     backtestRunning: 'Ejecutando la prueba…',
     fixErrorsFirst: 'Corrija los errores de validación para ejecutar la prueba.',
@@ -114,7 +114,7 @@ export const management: typeof english = {
         ? `, tantas como la versión ${version}.`
         : `, ${Math.abs(more)} ${more < 0 ? 'menos' : 'más'} que la versión ${version}.`,
     noMatchingDevices: 'Ningún dispositivo coincide con esta regla.',
-    shortened: 'El periodo se acortó porque contiene demasiados datos.',
+    backtestTruncated: 'El periodo se acortó porque contiene demasiados datos.',
     plotLabel: (count, before) =>
       `Lecturas y umbral: ${count} ${plural(count, 'alerta', 'alertas')} con su cambio, ${before} antes`,
     versionShort: (version) => `Versión ${version}`,
@@ -124,10 +124,10 @@ export const management: typeof english = {
     alerts: 'Alertas',
     measured: 'Valor pico',
     magnitude: (magnitude) => `M${magnitude} (estimada)`,
-    severeFrom: (severity) => `${severity} desde`,
+    severityThreshold: (severity) => `${severity} desde`,
     cause: 'Causa',
     noCause: 'Sin registrar',
-    several: 'varios dispositivos',
+    multipleDevices: 'varios dispositivos',
     readings: 'Lecturas',
   },
 
@@ -135,7 +135,7 @@ export const management: typeof english = {
     title: 'Tareas',
     job: 'Tarea',
     requestedBy: 'Solicitada por',
-    since: 'Creada',
+    createdColumn: 'Creada',
     state: 'Estado',
     kinds: { 'rule-backtest': 'Prueba con datos históricos', 'device-import': 'Importación' },
     states: { waiting: 'En cola', running: 'En marcha', done: 'Completada', failed: 'Fallida', stopped: 'Detenida' },
@@ -162,8 +162,8 @@ export const management: typeof english = {
   labels: {
     print: 'Imprimir',
     code: (device) => `Código QR con el token de alta de ${device}`,
-    which: 'Dispositivos que imprimir',
-    range: (first, last, all) => `${first} a ${last} de ${all}`,
+    devicesToPrint: 'Dispositivos que imprimir',
+    pageRange: (first, last, all) => `${first} a ${last} de ${all}`,
   },
 
   audit: {

@@ -34,7 +34,7 @@ function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps)
       title={t.cancelTitle}
       hint={t.cancelHint}
       submitLabel={t.cancelConfirm}
-      cancelLabel={t.keep}
+      cancelLabel={t.dismissCancelDialog}
       onSubmit={cancel}
       onClose={onClose}
     >
@@ -86,9 +86,9 @@ export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
               {t.alert.acknowledge}
             </button>
             <select ref={length} class="select" aria-label={t.alertPage.duration}>
-              <option value={HOUR_MS}>{t.alertPage.forHour}</option>
-              <option value={8 * HOUR_MS}>{t.alertPage.forShift}</option>
-              <option value="">{t.alertPage.toEnd}</option>
+              <option value={HOUR_MS}>{t.alertPage.acknowledgeFor1h}</option>
+              <option value={8 * HOUR_MS}>{t.alertPage.acknowledgeFor8h}</option>
+              <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
             </select>
           </span>
           {!alert.spans_other_zones && (
@@ -114,7 +114,7 @@ function describeWarningTime(alert: AlertDetails, t: Texts): string | undefined 
   if (place === undefined || warning === undefined || state === 'cancelled') return undefined;
   const { seconds, lowerClass } = warning;
   if (seconds <= 0) return t.earthquake.hadNoWarning(place.name);
-  const time = t.alert.in(Math.round(seconds));
+  const time = t.alert.secondsShort(Math.round(seconds));
   if (lowerClass === undefined) return t.earthquake.hadWarning(place.name, time);
   return t.earthquake.hadWarningOf(place.name, time, lowerClass);
 }

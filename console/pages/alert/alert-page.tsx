@@ -222,7 +222,7 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
                 </td>
                 {wave !== null && (
                   <td class="num">
-                    {seconds > 0 ? words.in(seconds) : t.noWarning}
+                    {seconds > 0 ? words.secondsShort(seconds) : t.noWarningTime}
                     {seconds > 0 && warning?.lowerClass !== undefined && (
                       <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
                     )}

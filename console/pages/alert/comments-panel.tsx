@@ -52,7 +52,7 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
               onInput={(event) => setText(event.currentTarget.value)}
             />
             <button class="btn" disabled={isBusy}>
-              {t.send}
+              {t.postComment}
             </button>
           </Form>
         )}

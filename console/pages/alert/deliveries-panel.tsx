@@ -68,7 +68,7 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
   return (
     <Table
       class="deliveries"
-      columns={[t.deliveries.channel, [t.deliveries.arrived, 'num'], [t.deliveries.medianDelay, 'num']]}
+      columns={[t.deliveries.channel, [t.deliveries.deliveredColumn, 'num'], [t.deliveries.medianDelay, 'num']]}
     >
       {[...channels.values()].map((own) => {
         const channel = own[0]?.channel;
@@ -78,7 +78,9 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
             <td>
               {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel?.name}
             </td>
-            <td class="num">{t.deliveries.of(formatNumber(arrived, locale), formatNumber(own.length, locale))}</td>
+            <td class="num">
+              {t.deliveries.deliveredOfTotal(formatNumber(arrived, locale), formatNumber(own.length, locale))}
+            </td>
             <td class="num">{halfS === undefined ? '–' : formatDelay(halfS, t, locale)}</td>
           </tr>
         );

@@ -70,7 +70,7 @@ export function RecordSectionRow({ row, reason, middle, scale }: SectionRowProps
           <path class="arrival" d={`M${x(shakingS)} ${middle - HALF + 3}v${2 * HALF - 6}`} />
           {x(shakingS) - x(raisedS) > 32 && (
             <text class="lead-word" x={x(raisedS) + 6} y={middle - 4}>
-              {t.alert.in(Math.round(shakingS - raisedS))}
+              {t.alert.secondsShort(Math.round(shakingS - raisedS))}
             </text>
           )}
         </>

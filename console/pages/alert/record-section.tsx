@@ -82,7 +82,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
       {waveforms?.complete === false && (
         <p class="hint" role="status">
           <Icon name="clock" />
-          <span>{t.alertPage.waiting}</span>
+          <span>{t.alertPage.evidencePending}</span>
         </p>
       )}
       {alert.delay !== null && <Delay delay={alert.delay} />}
@@ -97,7 +97,7 @@ function Delay({ delay }: { readonly delay: NonNullable<AlertDetails['delay']> }
     <p class="hint">
       <Icon name="silent" />
       <span>
-        {t.alertPage.sooner(t.and(delay.devices.map(({ name }) => name)), t.span(roundDuration(delay.s)))}{' '}
+        {t.alertPage.earlierIfOnline(t.and(delay.devices.map(({ name }) => name)), t.span(roundDuration(delay.s)))}{' '}
         <a href="/devices?state=silent">{t.now.seeDevices(delay.devices.length)}</a>
       </span>
     </p>
@@ -124,11 +124,17 @@ function ticksOf(endS: number, isSmall: boolean): readonly number[] {
 
 /** Describes a station's trigger order, or why it did not count towards the quorum. */
 function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, t: Texts): string {
-  if (vote !== null) return t.alertPage.vote(vote.order);
+  if (vote !== null) return t.alertPage.triggerOrder(vote.order);
   if (noVote === null) return '';
   const { reason, since, behind_ms: behindMs } = noVote;
   if (reason === 'clock' && behindMs !== null) {
-    return t.alertPage.noVote(reason, t.clockOffset(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0));
+    return t.alertPage.notCountedReason(
+      reason,
+      t.clockOffset(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0),
+    );
   }
-  return t.alertPage.noVote(reason, since === null ? '' : t.span(roundDuration((raisedMs - Date.parse(since)) / 1000)));
+  return t.alertPage.notCountedReason(
+    reason,
+    since === null ? '' : t.span(roundDuration((raisedMs - Date.parse(since)) / 1000)),
+  );
 }

@@ -53,7 +53,7 @@ export function buildTimeline(
     const isWorse = index > 0 && transition.kind === 'updated' && isKey && measure !== undefined && readings.length > 0;
     const strongest = Math.max(...readings.map(({ value }) => value));
     const more = isWorse
-      ? t.alertPage.upTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
+      ? t.alertPage.peakUpTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
     const foreign = index === 0 && foreignVotes > 0 ? t.alertPage.triggeredOutsideZones(foreignVotes) : undefined;
     const at = alert.past === true ? transition.at : transition.decided_at;

@@ -26,8 +26,12 @@ export function TriggeredStationsPanel({ alert, waveforms }: Props) {
   return (
     <Panel
       id="votes"
-      title={all.length > votes.length ? t.firstTriggeredStations(votes.length, all.length) : t.votes(votes.length)}
-      aside={first?.near && t.window(Math.round(lengthS(first.near)), axesOf(first))}
+      title={
+        all.length > votes.length
+          ? t.firstTriggeredStations(votes.length, all.length)
+          : t.triggeredStationCount(votes.length)
+      }
+      aside={first?.near && t.waveformWindow(Math.round(lengthS(first.near)), axesOf(first))}
     >
       <ol class="votes">
         {votes.map(({ id, name, order, severity }) => {
@@ -113,7 +117,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
               {second(endMs - triggerMs)}
             </text>
             <text class="halo" x={width} y={14} text-anchor="end">
-              {t.upTo(formatAmplitude(strongest, localeSettings.locale))}
+              {t.peakUpTo(formatAmplitude(strongest, localeSettings.locale))}
             </text>
           </>
         );

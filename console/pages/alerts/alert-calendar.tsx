@@ -23,7 +23,7 @@ export function AlertCalendar({ days, counted, isActual, chosen, choose }: Alert
   const byDay = new Map(counted?.items.map(({ day, alerts }) => [day, alerts]));
   const localeSettings = { ...userLocale.value, timeZone: 'UTC' };
   return (
-    <div class="days" role="group" aria-label={t.alerts.days}>
+    <div class="days" role="group" aria-label={t.alerts.chartLabel}>
       {days.map((day, index) => {
         const alerts = byDay.get(day) ?? {};
         const all = severitySchema.options.flatMap((severity) => Array<Severity>(alerts[severity] ?? 0).fill(severity));

@@ -16,7 +16,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
     <table class="table cards past">
       <thead>
         <tr>
-          <th>{t.when(formatTimeZone(now.value, userLocale.value))}</th>
+          <th>{t.timeColumn(formatTimeZone(now.value, userLocale.value))}</th>
           <th>{t.severity}</th>
           <th>{t.alert}</th>
           <th class="zone">{t.zone}</th>

@@ -47,7 +47,13 @@ function WebhookFields({ settings }: FieldsProps) {
   return (
     <>
       <SelectField label={t.preset} name="preset" options={Object.entries(t.presets)} defaultValue={settings?.preset} />
-      <Setting label={t.url} name="url" type="url" required={isNew} placeholder={isNew ? 'https://' : t.unchanged} />
+      <Setting
+        label={t.url}
+        name="url"
+        type="url"
+        required={isNew}
+        placeholder={isNew ? 'https://' : t.secretUnchangedPlaceholder}
+      />
       <Secret label={t.token} name="token" isStored={settings?.has_token === true} />
     </>
   );
@@ -116,7 +122,7 @@ export function ChannelFields({ kind, settings }: FieldsProps & { readonly kind:
   const t = texts.value.channels;
   const Fields = FIELDS[kind];
   const hasCa = kind === 'email' || kind === 'webhook';
-  const limit = { type: 'number', placeholder: t.byDefault } as const;
+  const limit = { type: 'number', placeholder: t.defaultPlaceholder } as const;
   return (
     <>
       <Fields settings={settings} />
@@ -131,7 +137,7 @@ export function ChannelFields({ kind, settings }: FieldsProps & { readonly kind:
           </Field>
         )}
         {!hasCa && kind !== 'push' && (
-          <Setting label={t.apiUrl} name="api_url" value={settings?.api_url} placeholder={t.byDefault} />
+          <Setting label={t.apiUrl} name="api_url" value={settings?.api_url} placeholder={t.defaultPlaceholder} />
         )}
       </Section>
     </>
@@ -157,7 +163,7 @@ function Setting({ value, type = 'text', ...props }: SettingProps) {
 /** A write-only field: leaving it empty keeps the stored secret. */
 function Secret({ isStored, required = false, ...field }: SettingProps & { readonly isStored: boolean }) {
   const t = texts.value.channels;
-  const stored = isStored ? { placeholder: t.unchanged, hint: t.secretAgain } : {};
+  const stored = isStored ? { placeholder: t.secretUnchangedPlaceholder, hint: t.secretAgain } : {};
   return <Setting {...stored} {...field} type="password" required={required && !isStored} />;
 }
 

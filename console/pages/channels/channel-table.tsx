@@ -23,7 +23,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
       <thead>
         <tr>
           <th>{t.name}</th>
-          <th>{t.last}</th>
+          <th>{t.lastResultColumn}</th>
           <th class="last">{t.recent}</th>
           <th class="num used">{t.medianDelay}</th>
           <th>

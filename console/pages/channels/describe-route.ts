@@ -57,7 +57,7 @@ export class RouteDescription {
   /** A route to a role also notifies more privileged roles, so only the least privileged one is shown. */
   audience(to: Audience, channels = this.#route.channels): string {
     const { and, routes: t } = this.#t;
-    if (isEmpty(to)) return this.#find(channels).some(hasFixedRecipients) ? t.channelRecipients : t.nobody;
+    if (isEmpty(to)) return this.#find(channels).some(hasFixedRecipients) ? t.channelRecipients : t.noRecipients;
     const role = ROLES.find((each) => to.roles.includes(each));
     const names = to.people.map(
       (handle) => this.#choices.people.find((each) => each.handle === handle)?.name || handle,
@@ -88,7 +88,7 @@ export class RouteDescription {
       .map(({ after_s: afterS, to, channels }) => {
         const audience = this.usesAudience(channels) ? ` ${t.to} ${this.audience(to, channels)}` : '';
         const by = channels !== undefined || audience === '' ? ` ${t.by} ${this.channels(channels)}` : '';
-        return `${t.after(this.duration(afterS))}${audience}${by}`;
+        return `${t.escalationDelay(this.duration(afterS))}${audience}${by}`;
       });
     return t.escalate(steps.join('; '));
   }

@@ -36,7 +36,7 @@ export function RouteSentenceEditor({ route, saved, choices, disabled, change }:
   );
   return (
     <>
-      {slot('severity')} {t.routes.in} {slot('zone')}, {slot('hours')}
+      {slot('severity')} {t.routes.zonesPrefix} {slot('zone')}, {slot('hours')}
       {route.schedule !== undefined && ` (${route.schedule.time_zone})`},{' '}
       {description.usesAudience() && (
         <>
@@ -150,7 +150,7 @@ function currentLabel(
 const EMPTY_AUDIENCE: Route['to'] = { people: [], roles: [] };
 
 const waitLabel = (seconds: number, description: RouteDescription, { routes }: Texts): string =>
-  routes.escalate(routes.after(description.duration(seconds)));
+  routes.escalate(routes.escalationDelay(description.duration(seconds)));
 
 function standardOptions(
   part: RouteFormField,
@@ -174,8 +174,8 @@ function standardOptions(
     case 'hours':
       return [
         ['', routes.anyHour],
-        ['day', routes.day],
-        ['night', routes.night],
+        ['day', routes.dayShift],
+        ['night', routes.nightShift],
       ];
     case 'who':
     case 'next':
@@ -188,7 +188,7 @@ function standardOptions(
       return channels.map(({ id }) => [id, description.channels([id])]);
     case 'wait':
       return [
-        ['', routes.never],
+        ['', routes.noEscalation],
         ...ESCALATION_DELAYS_MIN.map((minutes) => [String(minutes), waitLabel(minutes * 60, description, t)] as const),
       ];
   }

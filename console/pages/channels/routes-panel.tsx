@@ -172,7 +172,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
         />
       </p>
       <p class="deliveries">
-        <b>{t.alerts(alerts)}</b> {t.inDays}
+        <b>{t.alerts(alerts)}</b> {t.matchPeriodSuffix}
         {mayChange && (
           <button class="btn bare square" aria-label={t.remove} onClick={() => void remove()}>
             <Icon name="cross" />
@@ -219,7 +219,7 @@ function Preview({ route, before }: { readonly route: Route; readonly before?: n
   if (alerts === undefined) return <span />;
   return (
     <span>
-      {before === undefined ? t.wouldMatch(alerts) : `${t.wouldMatch(alerts)}, ${t.difference(alerts - before)}`}.
+      {before === undefined ? t.wouldMatch(alerts) : `${t.wouldMatch(alerts)}, ${t.matchCountChange(alerts - before)}`}.
       {preview.data.value?.warnings?.map((warning) => (
         <strong key={warning} class="route-warning">
           {capitalise(warning)}.

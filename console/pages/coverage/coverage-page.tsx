@@ -73,8 +73,8 @@ function Summary({
   const formatArea = (value: number): string => `${formatNumber(value, locale)}${NBSP}km²`;
   const km2 = (value: number): string => formatArea(roundArea(value));
   const gain = ({ soon, noticed }: { readonly soon: number; readonly noticed: number }): string =>
-    noticed > 0 ? `+${km2(noticed)}` : t.sooner(km2(soon));
-  const gainLabel = report.in_zones ? t.gainInZones : t.gain;
+    noticed > 0 ? `+${km2(noticed)}` : t.areaDetectedEarlier(km2(soon));
+  const gainLabel = report.in_zones ? t.gainInZones : t.coverageGained;
   return (
     <section class="sidebar" aria-labelledby="gist">
       <header>
@@ -92,7 +92,7 @@ function Summary({
           {report.in_zones && (
             <li>
               <i class="never" />
-              {t.never} <b>{km2(report.area_km2.never)}</b>
+              {t.notDetected} <b>{km2(report.area_km2.never)}</b>
             </li>
           )}
           <li>
@@ -101,7 +101,7 @@ function Summary({
           </li>
         </ul>
         <p class="small">
-          {t.needs(rule.k, formatKm(rule.within_m, locale), online)} {places !== null && t.strongMotion}
+          {t.quorumRequirement(rule.k, formatKm(rule.within_m, locale), online)} {places !== null && t.strongMotion}
         </p>
       </header>
       {places !== null && <WarningTimes places={places} />}
@@ -185,7 +185,7 @@ function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport[
   const { coverage: t, alert } = texts.value;
   const timeOf = ({ min_s: minS, max_s: maxS }: WarningBand): string => {
     if (maxS === 0) return t.noWarning;
-    return minS === maxS ? alert.in(maxS) : t.range(String(minS), String(maxS), 's');
+    return minS === maxS ? alert.secondsShort(maxS) : t.range(String(minS), String(maxS), 's');
   };
   return (
     <>

@@ -36,7 +36,7 @@ export function ClockPanel({ id }: { readonly id: string }) {
 
 function describeOffset(behindMs: number, t: Texts, locale: string): string {
   if (Math.abs(behindMs) < 1) return t.device.clockInSync;
-  return t.device.clockIs(t.clockOffset(formatDuration(Math.abs(behindMs), t, locale), behindMs > 0));
+  return t.device.clockOffsetSentence(t.clockOffset(formatDuration(Math.abs(behindMs), t, locale), behindMs > 0));
 }
 
 /** Formats a duration as `20 ms`, `1.2 s` or `32 min`. */

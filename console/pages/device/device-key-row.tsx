@@ -37,7 +37,7 @@ export function DeviceKeyRow({ item, validLabel, path, reload }: KeyRowProps) {
         <h3 class={status === 'signs' ? undefined : 'soft'}>
           <code>{item.id}</code> {status === 'signs' ? validLabel : t[status]}
         </h3>
-        <p>{status === 'signs' && end !== null ? t.until(day(end)) : t.since(day(item.created_at))}</p>
+        <p>{status === 'signs' && end !== null ? t.keyExpires(day(end)) : t.keyCreated(day(item.created_at))}</p>
       </div>
       {isRevocable && path !== undefined ? (
         <ConfirmButton

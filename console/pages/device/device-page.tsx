@@ -213,10 +213,10 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
           </span>
         )),
     ],
-    [t.availability, availability === null ? '' : t.ofMonth(formatPercent(availability, locale))],
+    [t.availability, availability === null ? '' : t.uptime30Days(formatPercent(availability, locale))],
   ];
   return (
-    <Panel id="facts" class="facts-panel" title={t.about}>
+    <Panel id="facts" class="facts-panel" title={t.details}>
       <dl class="facts body">
         {facts
           .filter(([, value]) => value !== null && value !== '' && value !== false)
@@ -234,7 +234,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
 function intervalOf({ report_interval_s: setS, learned_interval_s: learnedS }: Device): string {
   const t = texts.value;
   if (typeof setS === 'number') return t.span(roundDuration(setS));
-  return typeof learnedS === 'number' ? t.sensorHealth.automatic(t.span(roundDuration(learnedS))) : '';
+  return typeof learnedS === 'number' ? t.sensorHealth.learnedInterval(t.span(roundDuration(learnedS))) : '';
 }
 
 function placeOf(position: NonNullable<Device['position']>, locale: string): string {

@@ -62,12 +62,12 @@ function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonl
         <h3>{t.sensorHealth.skipped(cause)}</h3>
         <p>
           {t.sensorHealth.skippedBy(metric)} <a href={`/rules/${encodeURIComponent(rule)}`}>{rule}</a>.{' '}
-          {!isCurrent && t.sensorHealth.noLonger}
+          {!isCurrent && t.sensorHealth.problemEnded}
         </p>
         <p class="fix">{fix}</p>
       </div>
       <span class="aside">
-        {t.device.times(
+        {t.device.rejectionCountAndTime(
           formatNumber(count, localeSettings.locale),
           formatDateTime(Date.parse(at), localeSettings, now.value),
         )}

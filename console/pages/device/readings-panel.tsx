@@ -69,7 +69,10 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
           <SegmentedControl
             label={t.device.timeRange}
             value={length}
-            choices={(Object.keys(RANGE_MS) as RangeName[]).map((value) => ({ value, text: t.device.lengths[value] }))}
+            choices={(Object.keys(RANGE_MS) as RangeName[]).map((value) => ({
+              value,
+              text: t.device.timeRanges[value],
+            }))}
             onChange={(value) => {
               setZoom(undefined);
               setLength(value);
@@ -152,7 +155,7 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
       Math.max(...max.map((value) => value ?? -Infinity)),
     ];
     const [low = '', high = ''] = ends.map((value) => formatQuantity(value, unit, localeSettings.locale));
-    return t.device.between(metric, low, high);
+    return t.device.chartMetricRange(metric, low, high);
   });
   const [from, to] = range.map((ms) => formatDateTime(ms, localeSettings, range[1]));
   return (

@@ -57,7 +57,7 @@ function RejectionRow({
         <span class="mono">{code}</span>
       </div>
       <span class="aside">
-        {t.device.times(
+        {t.device.rejectionCountAndTime(
           formatNumber(count, localeSettings.locale),
           formatDateTime(Date.parse(at), localeSettings, now.value),
         )}

@@ -90,7 +90,7 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
             <DeviceKeyRow
               key={key.id}
               item={key}
-              validLabel={isOnly ? t.keyActive : t.signs}
+              validLabel={isOnly ? t.keyActive : t.keyValid}
               path={mayChange ? pathOf(key.id) : undefined}
               reload={reload}
             />

@@ -53,14 +53,14 @@ export function AddDeviceDrawer() {
       </header>
       <Form class="steps">
         <SegmentedControl
-          label={t.kind}
+          label={t.setupMethod}
           value={kind}
           choices={[
             { value: 'cli', text: t.commandLine },
-            { value: 'shell', text: t.shell },
+            { value: 'shell', text: t.curlTab },
             { value: 'esp32', text: 'ESP32' },
             { value: 'here', text: t.qrCode },
-            { value: 'phone', text: texts.value.phone.kind },
+            { value: 'phone', text: texts.value.phone.tab },
           ]}
           onChange={setKind}
         />
@@ -85,13 +85,13 @@ export function AddDeviceDrawer() {
               <PhoneSensorSetup {...device} />
             ) : (
               <div class="field">
-                {t.runHere}
+                {t.commandHint}
                 <CopyableCode text={setupCommands(kind, device)} />
               </div>
             )}
             {kind === 'esp32' && (
               <div class="field">
-                {t.inFirmware}
+                {t.firmwareSnippet}
                 <CopyableCode text={firmwareSnippet({ id: name })} />
               </div>
             )}
@@ -163,7 +163,7 @@ function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }) {
       <p>{t.tokenOnce}</p>
       <EnrolmentLabels labels={[{ device: device.id, token }]} />
       <div class="field">
-        {t.runHere}
+        {t.commandHint}
         <CopyableCode text={enrolmentCommands(device, token)} />
       </div>
     </>
@@ -196,7 +196,7 @@ function PhoneSensorSetup({ id, lat, lon }: Props) {
   if (current !== undefined) {
     return (
       <div class="field" role="status">
-        <p>{current.refused === null ? t.measures(current.device) : t.rejected(current.refused)}</p>
+        <p>{current.refused === null ? t.sending(current.device) : t.rejected(current.refused)}</p>
         <button type="button" class="btn" onClick={stopPhoneSensor}>
           {t.stop}
         </button>

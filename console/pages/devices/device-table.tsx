@@ -109,8 +109,8 @@ function describeState(device: DeviceOverview, nowMs: number, t: Texts): string 
   if (state !== 'silent') return undefined;
   if (refused !== null) return t.devices.rejected((t.rejections[refused]?.[0] ?? refused).toLowerCase());
   return lastSeenAt === null
-    ? t.devices.never
-    : t.devices.for(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));
+    ? t.devices.neverSeen
+    : t.devices.statusDuration(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));
 }
 
 function ActiveAlertLink({ alert }: { readonly alert: NonNullable<DeviceOverview['alert']> }) {

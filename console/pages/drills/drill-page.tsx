@@ -56,7 +56,7 @@ export function DrillPage({ id }: { readonly id: string }) {
                 class="btn main"
                 href={`/drills?people=${unanswered.map(({ person }) => person.handle).join('+')}#start`}
               >
-                {t.drills.repeat(unanswered.length)}
+                {t.drills.repeatForNonResponders(unanswered.length)}
               </a>
             )}
             {drill.state !== 'over' && !drill.read_only && <EndDrill drill={drill} reload={report.reload} />}
@@ -75,10 +75,10 @@ export function DrillPage({ id }: { readonly id: string }) {
                 !hasStarted
                   ? t.drills.participants
                   : unanswered.length === 0
-                    ? t.drills.all
+                    ? t.drills.allResponded
                     : t.drills.noResponseCount(unanswered.length)
               }
-              aside={unreached > 0 && t.drills.unreachedOf(unreached)}
+              aside={unreached > 0 && t.drills.notDeliveredCount(unreached)}
             >
               <ul>
                 {unanswered.map((participant) => (
@@ -87,7 +87,7 @@ export function DrillPage({ id }: { readonly id: string }) {
               </ul>
             </Panel>
             {drill.answered > 0 && (
-              <Panel id="fast" title={t.drills.responseTimes} aside={t.drills.dot}>
+              <Panel id="fast" title={t.drills.responseTimes} aside={t.drills.chartLegend}>
                 <div class="fast">
                   <ResponseTimePlot drill={drill} />
                 </div>
@@ -145,7 +145,7 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
       title={isPlanned ? t.cancelTitle : t.endTitle}
       hint={isPlanned ? t.cancelHint : t.endHint}
       submitLabel={action}
-      cancelLabel={t.keep}
+      cancelLabel={t.dismissDialog}
       onSubmit={end}
     />
   );
@@ -159,7 +159,7 @@ interface UnansweredRowProps {
 function UnansweredRow({ participant, isPlanned }: UnansweredRowProps) {
   const t = texts.value.drills;
   const { person, state, channel, reached_at: reachedAt, reason, zones } = participant;
-  const title = state === 'reached' ? t.reached : state === 'waiting' ? t.waiting : t.unreached;
+  const title = state === 'reached' ? t.deliveredNoResponse : state === 'waiting' ? t.waiting : t.notDeliveredTo;
   return (
     <ListRow
       icon={channel === null ? 'cross' : channelIcon(channel.kind)}

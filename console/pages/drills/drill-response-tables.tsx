@@ -34,7 +34,7 @@ function Groups({ id, title, what, groups }: GroupsProps) {
           <tr key={name}>
             <td>{name}</td>
             <td class={`num${answered < people ? ' missing' : ''}`}>
-              {t.deliveries.of(formatNumber(answered, locale), formatNumber(people, locale))}
+              {t.deliveries.deliveredOfTotal(formatNumber(answered, locale), formatNumber(people, locale))}
             </td>
             <td class="num">{medianS === undefined ? '–' : t.span(roundDuration(medianS))}</td>
           </tr>

@@ -82,7 +82,7 @@ function StartDrill() {
       </header>
       <Form class="body start" onSubmit={start}>
         <p class="soft">{t.startHint}</p>
-        <TextField label={t.name} name="name" required maxLength={100} defaultValue={t.monthly} />
+        <TextField label={t.name} name="name" required maxLength={100} defaultValue={t.defaultName} />
         <TextField
           label={t.people}
           hint={t.peopleHint}

@@ -40,7 +40,7 @@ export function JobsPage() {
       <section class="panel" aria-label={t.title}>
         <AsyncList from={jobs} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
-            <Table class="cards" columns={[t.job, t.requestedBy, t.since, t.state, null]}>
+            <Table class="cards" columns={[t.job, t.requestedBy, t.createdColumn, t.state, null]}>
               {found.map((job) => (
                 <JobRow key={job.id} job={job} stop={() => void stop(job)} />
               ))}

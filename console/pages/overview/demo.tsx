@@ -20,7 +20,7 @@ export function DemoBanner({ demo }: { readonly demo: NonNullable<Platform['demo
       </span>
       {hasGlobalRole('operator') && (
         <button class="btn" onClick={() => void startDemoQuake()}>
-          {t.now.shake}
+          {t.now.simulateQuake}
         </button>
       )}
     </div>
@@ -38,7 +38,7 @@ export function DemoRow({ demo }: { readonly demo: NonNullable<Platform['demo']>
       </h3>
       {hasGlobalRole('operator') && (
         <button class="act link" onClick={() => void startDemoQuake()}>
-          {t.now.shake}
+          {t.now.simulateQuake}
         </button>
       )}
     </div>
@@ -48,7 +48,7 @@ export function DemoRow({ demo }: { readonly demo: NonNullable<Platform['demo']>
 async function startDemoQuake(): Promise<void> {
   try {
     await callApi(demoQuakeSchema, '/v1/demo/quakes', { method: 'POST' });
-    showToast(texts.value.now.shaken);
+    showToast(texts.value.now.quakeSimulated);
   } catch (error) {
     showErrorToast(error);
   }

@@ -167,7 +167,7 @@ function deviceProblemNotes(
   for (const { id, state, heard_at: lastSeenAt } of devices) {
     if (state !== 'silent') continue;
     const offlineS = lastSeenAt === null ? undefined : (serverNowMs() - Date.parse(lastSeenAt)) / 1000;
-    notes.set(id, offlineS === undefined ? t.devices.never : t.now.offlineFor(t.span(roundDuration(offlineS))));
+    notes.set(id, offlineS === undefined ? t.devices.neverSeen : t.now.offlineFor(t.span(roundDuration(offlineS))));
   }
   for (const { details } of findings) {
     if (details?.kind !== 'clocks-off') continue;

@@ -134,7 +134,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
           <span class="name">{name}</span>
           <small>{email ?? (pending === null ? t.people.noEmail : t.people.unconfirmed(pending))}</small>
           <small>
-            {[handle, isOwn && t.people.you, disabled && t.people.disabled].filter(Boolean).join(', ')}{' '}
+            {[handle, isOwn && t.people.currentUserBadge, disabled && t.people.disabled].filter(Boolean).join(', ')}{' '}
             <button class="link" aria-label={t.people.editAccount(name)} onClick={() => setEditing(true)}>
               {t.people.edit}
             </button>{' '}
@@ -189,12 +189,12 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
           t.people.authenticator
         ) : (
           <span class={lacksTwoFactor(account) ? 'flagged' : 'quiet'} data-label={`${t.people.twoFactor}: `}>
-            {t.people.none}
+            {t.people.noTwoFactor}
           </span>
         )}
       </td>
       <td class="num seen">
-        {seenAt === null ? t.people.never : t.ago(roundDuration((now.value - Date.parse(seenAt)) / 1000))}
+        {seenAt === null ? t.people.neverSeen : t.ago(roundDuration((now.value - Date.parse(seenAt)) / 1000))}
       </td>
     </tr>
   );

@@ -45,7 +45,7 @@ export function InvitePanel() {
     <Panel id="invite" title={t.invite}>
       <Form class="form" onSubmit={invite}>
         <div class="field">
-          {t.as}
+          {t.inviteRole}
           <SegmentedControl
             label={t.roleHead}
             value={role}
@@ -56,7 +56,7 @@ export function InvitePanel() {
         </div>
         {(zones.data.value?.items.length ?? 0) > 0 && (
           <div class="field" role="group" aria-label={t.zones}>
-            {t.for}
+            {t.inviteZones}
             <div class="zones">
               {zones.data.value?.items.map(({ id, name }) => (
                 <Checkbox
@@ -102,8 +102,8 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
   return (
     <ListRow
       icon="clock"
-      title={t.invited(t.role[role], formatZoneAccess(zones))}
-      description={t.notOpened(formatLongDay(Date.parse(createdAt), userLocale.value))}
+      title={t.invitationGrant(t.role[role], formatZoneAccess(zones))}
+      description={t.invitationPending(formatLongDay(Date.parse(createdAt), userLocale.value))}
     >
       <button class="link act" onClick={() => void revoke()}>
         {t.revokeInvitation}

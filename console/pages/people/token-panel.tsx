@@ -88,7 +88,7 @@ function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: (
       </td>
       <td class="num">
         <span class={idleMs > IDLE_WARNING_MS ? 'flagged' : undefined}>
-          {usedAt === null ? t.people.never : t.ago(roundDuration(idleMs / 1000))}
+          {usedAt === null ? t.people.neverSeen : t.ago(roundDuration(idleMs / 1000))}
         </span>
         <br />
         <button class="link" onClick={revoke}>
@@ -132,7 +132,10 @@ function NewToken({ close }: { readonly close: () => void }) {
         label={t.expires}
         name="days"
         defaultValue={LIFETIMES_DAYS[1]}
-        options={[...LIFETIMES_DAYS.map((days): SelectOption => [days, t.days(days)]), ['0', t.neverExpires]]}
+        options={[
+          ...LIFETIMES_DAYS.map((days): SelectOption => [days, t.tokenLifetimeDays(days)]),
+          ['0', t.neverExpires],
+        ]}
       />
       <FormActions submitLabel={t.createToken} onCancel={close} />
     </Form>

@@ -25,7 +25,7 @@ export function PasswordResetDialog({ username }: { readonly username: string })
       title={t.resetTitle}
       hint={t.resetHint(username)}
       submitLabel={people.passwordChoose}
-      cancelLabel={t.later}
+      cancelLabel={t.skipPasswordReset}
       onSubmit={save}
       onClose={() => setOpen(false)}
     >

@@ -99,7 +99,7 @@ function CodeForm({ send, close, children }: CodeFormProps) {
     <Form class="form" onSubmit={() => send(code.trim())}>
       {children}
       <TextField label={t.code} autocomplete="one-time-code" required autofocus value={code} onValueChange={setCode} />
-      <FormActions submitLabel={t.send} onCancel={close} />
+      <FormActions submitLabel={t.verifyCode} onCancel={close} />
     </Form>
   );
 }

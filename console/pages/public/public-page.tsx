@@ -249,7 +249,7 @@ function AlertHistory({
 }) {
   const t = texts.value;
   return (
-    <Panel id="past" title={t.publicPage.past} aside={t.publicPage.days}>
+    <Panel id="past" title={t.publicPage.past} aside={t.publicPage.historyPeriod}>
       {!isComplete && <p class="body soft">{t.publicPage.incomplete}</p>}
       {alerts.length === 0 ? (
         isComplete && <p class="body soft">{t.publicPage.none}</p>

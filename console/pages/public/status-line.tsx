@@ -28,7 +28,7 @@ export function PublicStatusLine({ status: { network, earthquake } }: { readonly
       </span>
       <time dateTime={beganAt}>
         {network === 'unavailable'
-          ? t.publicPage.stale
+          ? t.publicPage.staleBadge
           : t.span(roundDuration((now.value - Date.parse(beganAt)) / 1000))}
       </time>
     </a>

@@ -57,7 +57,7 @@ export function RequestLogPage() {
         <SegmentedControl
           label={t.refused}
           value={only}
-          choices={ONLY.map((value) => ({ value, text: t.only[value] }))}
+          choices={ONLY.map((value) => ({ value, text: t.outcomeFilter[value] }))}
           onChange={(value) => setQuery({ only: value === 'all' ? undefined : value, after: undefined })}
         />
       </div>
@@ -99,19 +99,19 @@ function RequestRow({ request }: { readonly request: LoggedRequest }) {
         <DateTime at={at} />
       </td>
       <td>
-        <span class="mono">{from ?? t.unknownPlace}</span> <small>{place}</small>
+        <span class="mono">{from ?? t.unknownLocation}</span> <small>{place}</small>
       </td>
       <td>
         {request.token_name ??
           who?.replace(/^operator:/, '') ??
-          (tried === null || tried === '' ? '' : t.triedNames(tried))}
+          (tried === null || tried === '' ? '' : t.attemptedUsernames(tried))}
       </td>
       <td>
         <span class="mono">{route === null ? t.unknownPath : `${method} ${route}`}</span>{' '}
         {probe !== null && <small>{probe}</small>}
       </td>
       <td class="num">
-        {status} {times > 1 && <small>{t.times(formatNumber(times, localeSettings.locale))}</small>}
+        {status} {times > 1 && <small>{t.repeatCount(formatNumber(times, localeSettings.locale))}</small>}
       </td>
     </tr>
   );

@@ -41,7 +41,7 @@ export function BacktestPanel({
         <span class="end">
           {progress !== undefined && <progress aria-label={t.backtestRunning} value={progress} />}
           <SegmentedControl
-            label={t.length}
+            label={t.backtestRange}
             value={period}
             choices={PERIODS.map((value) => ({ value, text: t.periods[value] }))}
             onChange={setPeriod}
@@ -99,7 +99,7 @@ function BacktestSummary({ result }: { readonly result: BacktestResult }) {
     <p class="verdict" role="status">
       <b>{t.alertsIn(count, length)}</b>
       {version === null ? '.' : t.comparedWith(count - before, version)}{' '}
-      {result.devices === 0 ? t.noMatchingDevices : result.shortened && t.shortened}
+      {result.devices === 0 ? t.noMatchingDevices : result.shortened && t.backtestTruncated}
     </p>
   );
 }
@@ -125,7 +125,7 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
       {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
         <tr key={`${at}${device ?? ''}`}>
           <td>
-            {formatDateTime(Date.parse(at), localeSettings, now.value)}, {device ?? t.several}{' '}
+            {formatDateTime(Date.parse(at), localeSettings, now.value)}, {device ?? t.multipleDevices}{' '}
             <span class="quiet">{texts.value.severity[severity]}</span>
           </td>
           <td class="num">

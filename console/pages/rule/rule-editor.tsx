@@ -95,7 +95,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
                 title={t.deleteTitle(current.headline)}
                 hint={t.deleteHint}
                 submitLabel={t.deleteConfirm}
-                cancelLabel={t.keep}
+                cancelLabel={t.dismissDeleteDialog}
                 onSubmit={remove}
               />
             )}

@@ -211,7 +211,7 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
             <li key={severity}>
               <SeverityBadge severity={severity} />
               <RuleFieldInput
-                label={t.severeFrom(texts.value.severity[severity])}
+                label={t.severityThreshold(texts.value.severity[severity])}
                 value={levels.find((level) => level.severity === severity)?.limit}
                 field={{ path: '', label: 'limit', input: 'number' }}
                 isInvalid={false}

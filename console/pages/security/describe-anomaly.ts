@@ -51,23 +51,23 @@ function meaningOf(
   locale: string,
 ): string {
   const number = formatNumber(count ?? 0, locale);
-  const from = address ?? t.unknownPlace;
+  const from = address ?? t.unknownLocation;
   switch (kind) {
     case 'new-country':
-      return t.means.newCountry(
+      return t.anomalyDetails.newCountry(
         formatCountry(country ?? '', locale),
         and(before.map((each) => formatCountry(each, locale))),
       );
     case 'session-stolen':
-      return t.means.stolen;
+      return t.anomalyDetails.stolen;
     case 'refused-often':
-      return t.means.refused(number, from);
+      return t.anomalyDetails.refused(number, from);
     case 'wrong-passwords':
     case 'many-accounts':
-      return t.means.passwords(from);
+      return t.anomalyDetails.passwords(from);
     case 'weak-spots':
-      return t.means.weakSpots(number, and(tried.slice(0, 2)), from);
+      return t.anomalyDetails.weakSpots(number, and(tried.slice(0, 2)), from);
     case 'unknown-pages':
-      return t.means.pages(number, from);
+      return t.anomalyDetails.pages(number, from);
   }
 }

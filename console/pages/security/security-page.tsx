@@ -172,7 +172,7 @@ function Overview({ security, reload }: { readonly security: SecuritySummary; re
             title={open.length === 0 ? t.security.nothingToReview : t.security.needsReview}
             anomalies={open}
           />
-          {stopped.length > 0 && <AnomaliesPanel id="stopped" title={t.security.stopped} anomalies={stopped} />}
+          {stopped.length > 0 && <AnomaliesPanel id="stopped" title={t.security.blockedHeading} anomalies={stopped} />}
         </div>
         <TrafficPanel security={security} reload={reload} />
       </div>

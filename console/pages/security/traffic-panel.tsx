@@ -101,7 +101,7 @@ export function TrafficPanel({ security: { hours, visitors }, reload }: Props) {
       <div class="hours">
         <HourlyRequestsPlot hours={hours} />
       </div>
-      <Table class="cards traffic" columns={[t.from, t.who, [t.refused, 'num'], [t.action, 'num']]}>
+      <Table class="cards traffic" columns={[t.from, t.who, [t.refused, 'num'], [t.blockStatusColumn, 'num']]}>
         {visitors.map((visitor) => (
           <ClientRow key={visitor.address} visitor={visitor} reload={reload} />
         ))}
@@ -123,10 +123,10 @@ function ClientRow({ visitor, reload }: { readonly visitor: ClientTraffic; reado
         <small>{placeOf(visitor, t, locale)}</small>
       </td>
       <td>{describeUsers(visitor, t)}</td>
-      <td class="num">{t.security.of(formatNumber(refused, locale), formatNumber(requests, locale))}</td>
+      <td class="num">{t.security.rejectedOfTotal(formatNumber(refused, locale), formatNumber(requests, locale))}</td>
       <td class="num">
         {block === null ? (
-          <span class="soft">{t.security.allowed}</span>
+          <span class="soft">{t.security.notBlocked}</span>
         ) : (
           <>
             <BlockedUntil block={block} />
@@ -165,12 +165,12 @@ export async function removeClientBlock({ id, address, country }: ClientBlock): 
 
 function placeOf({ address, country, city }: ClientTraffic, { security: t }: Texts, locale: string): string {
   if (address === '127.0.0.1' || address === '::/64') return t.localhost;
-  if (country === null) return t.unknownPlace;
+  if (country === null) return t.unknownLocation;
   return [city, formatCountry(country, locale)].filter((part) => part !== null).join(', ');
 }
 
 function describeUsers({ people, people_count: count, tried }: ClientTraffic, { security: t, and }: Texts): string {
   if (people.length > 0)
     return count === people.length ? and(people) : t.people(people.join(', '), count - people.length);
-  return tried.length > 0 ? t.triedNames(and(tried)) : t.unauthenticated;
+  return tried.length > 0 ? t.attemptedUsernames(and(tried)) : t.unauthenticated;
 }

@@ -21,14 +21,14 @@ export function SessionsPage() {
         {found === undefined ? (
           loaded.error.value !== undefined && <LoadFailure error={loaded.error.value} reload={loaded.reload} />
         ) : (
-          <Table class="cards" columns={[t.who, t.from, t.since, t.lastUsed, null]}>
+          <Table class="cards" columns={[t.who, t.from, t.signedInColumn, t.lastUsed, null]}>
             {found.map(({ id, handle, client, address, country, created_at: createdAt, used_at: usedAt }) => (
               <tr key={id}>
                 <td>
                   {handle} <span class="soft">{t[client]}</span>
                 </td>
                 <td>
-                  <span class="mono small">{address ?? t.unknownPlace}</span>{' '}
+                  <span class="mono small">{address ?? t.unknownLocation}</span>{' '}
                   {country !== null && formatCountry(country, localeSettings.locale)}
                 </td>
                 <td>{formatDateTime(Date.parse(createdAt), localeSettings, now.value)}</td>

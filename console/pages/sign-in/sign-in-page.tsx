@@ -60,14 +60,14 @@ export function SignInPage() {
         </span>
         {currentUser.value === undefined ? (
           <p role="status">
-            {startupSignInFailure.value === 'unreachable' ? texts.value.problem.unreachable : t.opening}
+            {startupSignInFailure.value === 'unreachable' ? texts.value.problem.unreachable : t.signingIn}
           </p>
         ) : (
           <Forms />
         )}
       </main>
       <footer>
-        <Icon name="online" /> {t.always}
+        <Icon name="online" /> {t.notificationsNote}
       </footer>
     </div>
   );
@@ -135,13 +135,13 @@ function PasswordForm() {
   const problem = startupSignInFailure.value === 'link-used' ? t.linkUsed : describeSsoError();
   return (
     <AuthForm
-      title={isAcknowledgeLink() ? t.toAcknowledge : t.title}
+      title={isAcknowledgeLink() ? t.reasonAcknowledge : t.title}
       action={t.submit}
       submit={submit}
-      messages={{ unauthorized: t.wrong }}
+      messages={{ unauthorized: t.wrongCredentials }}
       problem={problem}
     >
-      {hasEmailCode() && <p>{t.toConfirm}</p>}
+      {hasEmailCode() && <p>{t.reasonConfirmEmail}</p>}
       <TextField label={t.login} name="email" autocomplete="username" autocapitalize="none" required />
       <TextField label={t.password} name="password" type="password" autocomplete="current-password" required />
     </AuthForm>
@@ -154,7 +154,7 @@ function TwoFactorForm({ challenge }: { readonly challenge: string }) {
   return (
     <AuthForm
       title={t.codeTitle}
-      action={people.send}
+      action={people.verifyCode}
       submit={submit}
       messages={{ unauthorized: t.codeExpired, 'code-wrong': t.codeWrong }}
     >

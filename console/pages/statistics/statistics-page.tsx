@@ -109,7 +109,7 @@ export function StatisticsPage() {
           <SegmentedControl
             label={t.timeRange}
             value={length}
-            choices={TIME_RANGES.map((value) => ({ value, text: t.lengths[value] }))}
+            choices={TIME_RANGES.map((value) => ({ value, text: t.timeRanges[value] }))}
             onChange={(value: TimeRange) => setQuery({ length: value })}
           />
           <button
@@ -132,7 +132,7 @@ export function StatisticsPage() {
             <Panel
               id="time"
               title={rangeOf(statistics, texts.value)}
-              aside={(statistics.step === 'day' ? t.daysOf : t.hoursOf)(cityOf(timeZone))}
+              aside={(statistics.step === 'day' ? t.dailyBuckets : t.hourlyBuckets)(cityOf(timeZone))}
             >
               <div class="lanes">
                 <StatisticsTimeline statistics={statistics} />

@@ -105,7 +105,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
   return [
     {
       name: t.devices,
-      value: t.ofDevices(number(now.online), number(now.devices)),
+      value: t.onlineOfTotal(number(now.online), number(now.devices)),
       more: t.now,
       draw: (place) => (
         <>
@@ -120,7 +120,7 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
               )}
               place={place}
             >
-              {t.offlineNote(notes.silent.devices, notes.silent.zone?.name)}
+              {t.offlineAnnotation(notes.silent.devices, notes.silent.zone?.name)}
             </Note>
           )}
         </>
@@ -170,14 +170,17 @@ function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly L
     {
       name: t.rejected,
       value: number(totals.refused),
-      more: t.newest(number(steps.at(-1)?.refused ?? 0), step === 'day'),
+      more: t.alertsInCurrentBucket(number(steps.at(-1)?.refused ?? 0), step === 'day'),
       draw: (place) => (
         <>
           <Baseline x={place.x} floor={place.floor} count={steps.length} />
           <Bars values={steps.map(({ refused }) => refused)} place={place} />
           {notes.refused !== null && (
             <BarNote step={stepAt(notes.refused.from)} count={steps.length} place={place}>
-              {t.rejectedNote(all.rejections[notes.refused.code]?.[0] ?? notes.refused.code, notes.refused.devices)}
+              {t.rejectionAnnotation(
+                all.rejections[notes.refused.code]?.[0] ?? notes.refused.code,
+                notes.refused.devices,
+              )}
             </BarNote>
           )}
         </>
