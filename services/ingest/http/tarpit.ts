@@ -3,9 +3,9 @@ import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { Rejected } from '../outcome.ts';
 
 /** Rejections that the whole process sends immediately. Below this rate they cost too little to be worth delaying. */
-const OVERALL_BUDGET: LimitPolicy = { name: 'overall', quota: 1000, windowS: 5 };
+const OVERALL_BUDGET: LimitPolicy = { name: 'overall', quota: 200, windowS: 1 };
 /** Rejections that each sender still gets immediately during a flood: one a second suffices if it obeys Retry-After. */
-const SENDER_BUDGET: LimitPolicy = { name: 'sender', quota: 3, windowS: 3 };
+const SENDER_BUDGET: LimitPolicy = { name: 'sender', quota: 2, windowS: 2 };
 /** Memory bound, about 100 bytes each. */
 const MAX_SENDERS = 50_000;
 const MIN_DELAY_MS = 1000;

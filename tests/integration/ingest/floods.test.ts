@@ -45,7 +45,7 @@ test('a flood is slowed down, while a device at the same address and proxy is ac
     await Promise.all(flood);
   }
   // A slow machine only loosens this bound: the burst, the refill of both budgets, and two a second per connection.
-  const allowed = 1003 + ((201 + 2 * CONNECTIONS) * (performance.now() - startedMs)) / 1000;
+  const allowed = 202 + ((201 + 2 * CONNECTIONS) * (performance.now() - startedMs)) / 1000;
   assert.ok(state.responses <= allowed, `the flood got ${state.responses} responses, more than ${allowed}`);
   assert.equal((await platform.admitted(device)).length, CONNECTIONS + 2);
 });

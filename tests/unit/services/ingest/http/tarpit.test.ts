@@ -14,11 +14,11 @@ function startFlood(t: TestContext, maxDelayMs = 5000) {
   const tarpit = new Tarpit({ maxDelayMs, observe: (result) => (counts[result] += 1) });
   const hold = (client = ATTACKER, outcome: Rejected = BLOCKED, nowMs = 0) =>
     tarpit.hold(outcome, client, () => (counts.sent += 1), nowMs);
-  for (let count = 0; count < 1003; count += 1) assert.equal(hold(), undefined);
+  for (let count = 0; count < 202; count += 1) assert.equal(hold(), undefined);
   return { tarpit, counts, hold };
 }
 
-test('after the first thousand rejections, a flood waits half a second to a second for each', (t) => {
+test('after the first two hundred rejections, a flood waits half a second to a second for each', (t) => {
   const { counts, hold } = startFlood(t);
   for (let count = 0; count < 100; count += 1) assert.ok(hold());
   t.mock.timers.tick(499);
@@ -39,7 +39,7 @@ test('a device that ignores its rate limit is delayed; replays and overload neve
   const { hold } = startFlood(t);
   const isHeld = (outcome: Rejected) => Array.from({ length: 4 }, () => hold(ATTACKER, outcome) !== undefined);
   const overQuota = { ...rejected('quota-exceeded'), rateLimit: RATE_LIMIT, deviceId: 'greedy' };
-  assert.deepEqual(isHeld(overQuota), [false, false, false, true]);
+  assert.deepEqual(isHeld(overQuota), [false, false, true, true]);
   assert.ok(!isHeld({ ...rejected('replay-detected'), rateLimit: RATE_LIMIT }).includes(true));
   assert.ok(!isHeld(reducedCapacity('registry-unreadable')).includes(true));
 });
