@@ -23,7 +23,7 @@ async function execute(program: Command, args: readonly string[]): Promise<numbe
     // Commander has already printed its own message.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
     const { explainFailure } = await import('./explain-failure.ts');
-    const { printableLines } = await import('../core/text/printable.ts');
+    const { escapeControlCharsPerLine: printableLines } = await import('../core/text/printable.ts');
     currentCommandIo().stderr.write(`telltale: ${printableLines(explainFailure(error))}\n`);
     return error instanceof UsageFailure ? EXIT_USAGE : EXIT_FAILURE;
   }

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
-import type { Environment } from '../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../platform/config/read-values.ts';
 
 interface Output {
   write(text: string): unknown;
@@ -26,10 +26,10 @@ export function currentCommandIo(): CommandIo {
   return terminals.getStore() ?? process;
 }
 
-const environments = new WeakMap<CommandIo, Environment>();
+const environments = new WeakMap<CommandIo, EnvironmentVariables>();
 
 /** The command's environment, completed from the settings file. The file is read on first use, so help never needs it. */
-export function commandEnvironment(): Environment {
+export function commandEnvironment(): EnvironmentVariables {
   const current = currentCommandIo();
   const env = environments.get(current) ?? withSettingsFile(current.env);
   environments.set(current, env);

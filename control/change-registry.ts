@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../core/mqtt-closed-loop-load.ts';
-import { bumpRegistryVersion, bumpTrustVersion } from '../platform/postgres/registry-version.ts';
+import { successResult } from '../core/mqtt-closed-loop-load.ts';
+import { bumpRegistryVersion, bumpPermissionsVersion } from '../platform/postgres/registry-version.ts';
 import type { Actor, Role } from './actor.ts';
 import { changeWithAudit, type AuditedChange } from './change-with-audit.ts';
 import type { Outcome } from './outcome.ts';
@@ -30,10 +30,10 @@ export async function changeRegistry<T>(
   change: (client: PoolClient, version: string) => Promise<Outcome<AuditedChange<T>>>,
 ): Promise<Outcome<RegistryWriteResult<T>>> {
   return await changeWithAudit(database, actor, needs, async (client) => {
-    const registryVersion = await (revokesAccess ? bumpTrustVersion(client) : bumpRegistryVersion(client));
+    const registryVersion = await (revokesAccess ? bumpPermissionsVersion(client) : bumpRegistryVersion(client));
     const changed = await change(client, registryVersion);
     if (!changed.ok) return changed;
     const { result, audit } = changed.value;
-    return accept({ result: { result, registryVersion }, audit });
+    return successResult({ result: { result, registryVersion }, audit });
   });
 }

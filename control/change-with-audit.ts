@@ -1,5 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
-import { accept } from '../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../core/mqtt-closed-loop-load.ts';
 import { inTransaction } from '../platform/postgres/transaction.ts';
 import { checkRole, type Actor, type Role } from './actor.ts';
 import { appendAudit } from './security/audit/append-audit.ts';
@@ -29,7 +29,7 @@ export async function changeWithAudit<T>(
       const changed = await change(client);
       if (!changed.ok) throw new RollbackError(changed.error);
       await appendAudit(client, actor, changed.value.audit);
-      return accept(changed.value.result);
+      return successResult(changed.value.result);
     });
   } catch (error) {
     if (error instanceof RollbackError) return { ok: false, error: error.reason };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { accept } from '../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../core/mqtt-closed-loop-load.ts';
 import { type Outcome, rejectField } from './outcome.ts';
 
 export function encodePageCursor(sortKey: readonly (string | number)[]): string {
@@ -11,9 +11,9 @@ export function decodePageCursor<T extends z.ZodType>(
   schema: T,
   text: string | undefined,
 ): Outcome<z.output<T> | undefined> {
-  if (text === undefined) return accept(undefined);
+  if (text === undefined) return successResult(undefined);
   try {
-    return accept(schema.parse(JSON.parse(Buffer.from(text, 'base64url').toString())));
+    return successResult(schema.parse(JSON.parse(Buffer.from(text, 'base64url').toString())));
   } catch {
     return rejectField('after', 'is not the "next" of a page of this list');
   }

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
-import { accept, reject, type Result } from '../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../core/mqtt-closed-loop-load.ts';
 
 export interface FieldError {
   /** JSON pointer (RFC 6901), such as `/tags/0`. */
@@ -29,7 +29,7 @@ export function rejectWith(
   detail: string,
   errors?: readonly FieldError[],
 ): { readonly ok: false; readonly error: OperationError } {
-  return reject({ code, detail, ...(errors !== undefined && { errors }) });
+  return failureResult({ code, detail, ...(errors !== undefined && { errors }) });
 }
 
 /** A validation error in one top-level input field. @param detail the message without the field name */
@@ -39,7 +39,7 @@ export const rejectField = (field: string, detail: string) =>
 /** Validates input against a schema from contracts/operations, so that the API and the CLI report the same errors. */
 export function parseInput<T extends z.ZodType>(schema: T, input: unknown): Outcome<z.output<T>> {
   const parsed = schema.safeParse(input);
-  if (parsed.success) return accept(parsed.data);
+  if (parsed.success) return successResult(parsed.data);
   const errors = parsed.error.issues.map(({ path, message }) => ({ pointer: pointerOf(path), detail: message }));
   return rejectWith('schema-invalid', errors.map(describe).join('; '), errors);
 }

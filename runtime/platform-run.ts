@@ -9,9 +9,9 @@ import { AlertListener } from './terminal/alert-listener.ts';
 import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
 import { prepareDemo, type DemoMode, type DemoPlan } from './demo/prepare-demo.ts';
 import type { StackConnections } from './settings/environment.ts';
-import { writeRunFile } from '../platform/config/run-file.ts';
+import { writeLocalRuntimeInfo } from '../platform/config/run-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
-import { digestSettingsFile } from '../platform/config/settings-file.ts';
+import { hashSettingsFile } from '../platform/config/settings-file.ts';
 import type { LocalStack } from './stack.ts';
 import { listenUrl } from './settings/urls.ts';
 
@@ -32,7 +32,7 @@ export class LocalStackRun {
 
   async start(): Promise<StartedRun> {
     const { settings } = this.#stack;
-    const fileDigest = digestSettingsFile(settings.TELLTALE_DEV_DIR);
+    const fileDigest = hashSettingsFile(settings.TELLTALE_DEV_DIR);
     const stores = await this.#stack.start();
     const ingestUrl = listenUrl('http', settings.services.ingest);
     const alertsUrl = `${listenUrl('ws', settings.services.broadcaster)}/ws/alerts`;
@@ -44,7 +44,7 @@ export class LocalStackRun {
     const publicUrl = readSettingValues(['TELLTALE_API_PUBLIC_URL'], process.env).values['TELLTALE_API_PUBLIC_URL'];
     const urls = { ingest_url: ingestUrl, alerts_url: alertsUrl, console_url: consoleUrl };
     this.#stack.onClose(
-      await writeRunFile(settings.TELLTALE_DEV_DIR, {
+      await writeLocalRuntimeInfo(settings.TELLTALE_DEV_DIR, {
         ...urls,
         pid: process.pid,
         public_url: publicUrl,

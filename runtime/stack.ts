@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICE_NAMES, type ServiceName } from '../contracts/services.ts';
 import { signalBrokerReload } from '../cli/fleet/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
-import { openSigningKeys } from '../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
 import { openProcessGuard, type ProcessGuard } from './process/guard.ts';
 import { runProcess, type RunningProcess } from './process/running-process.ts';
@@ -74,7 +74,7 @@ export class LocalStack {
       hasOwnDatabase: this.settings.DATABASE_URL !== undefined,
     };
     // Create the signing keys first: the broadcaster reads the public keys at startup.
-    await openSigningKeys(people.tokensFolder, false);
+    await loadOrCreateSigningKeys(people.tokensFolder, false);
     const broker = await this.#findBroker(redisUrl, databaseUrl, isMigrationDeferred);
     const stores = { redisUrl, databaseUrl, people, broker };
     await this.#startServices(stores, isMigrationDeferred);

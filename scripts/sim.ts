@@ -4,13 +4,13 @@ import { parseArgs } from 'node:util';
 import pg from 'pg';
 import { compiledProgramPath } from '../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../runtime/settings/environment.ts';
-import { loadRunFile } from '../platform/config/run-file.ts';
+import { loadLocalRuntimeInfo } from '../platform/config/run-file.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
 import { CommandFailure, runMain } from '../runtime/process/failure.ts';
 import { runAttached } from '../runtime/process/run-attached.ts';
 import { runProcess } from '../runtime/process/running-process.ts';
-import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 
 const OUR_OPTIONS = ['url', 'fleet'];
 const MANIFEST_OPTIONS = ['devices', 'replay', 'seed', 'scenario', 'attack'] as const;
@@ -55,12 +55,12 @@ async function hasEnabledRule(databaseUrl: string): Promise<boolean> {
 await runMain(async () => {
   const simulator = compiledProgramPath('firmware-sim/main.js');
   const env = withoutTelltaleSettings(process.env);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   if (process.argv.includes('--help')) return runAttached(process.execPath, [simulator, 'run', '--help'], env, stop);
 
   const args = parseSimArguments(process.argv.slice(2));
   const settings = parseStackSettings(withSettingsFile(process.env));
-  const running = await loadRunFile(settings.TELLTALE_DEV_DIR);
+  const running = await loadLocalRuntimeInfo(settings.TELLTALE_DEV_DIR);
   const url = args.url ?? running?.ingest_url;
   const databaseUrl = settings.DATABASE_URL ?? running?.database_url;
   const redisUrl = settings.REDIS_URL ?? running?.redis_url;

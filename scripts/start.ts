@@ -13,7 +13,7 @@ import { runMain } from '../runtime/process/failure.ts';
 import { withSettingsFile } from '../platform/config/settings-file.ts';
 import { explainIgnoredDotenv } from '../platform/config/dotenv-warning.ts';
 import { describeUwsFallback, loadUwsBinding } from '../platform/http/load-binding.ts';
-import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 
 /** The demo's first quake comes 15 s after ready; its waves need a few seconds more. */
 const ALERT_EXPECTED_AFTER_MS = 30_000;
@@ -65,7 +65,7 @@ await runMain(async () => {
   Object.assign(process.env, withLanDefaults(withSettingsFile(process.env)));
   const settings = parseStackSettings(process.env);
   assertDataNotMoved(settings);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   const stack = new LocalStack(settings, options.json ? console.error : console.log);
   for (const note of [explainIgnoredDotenv(), describeUwsFallback(loadUwsBinding())]) {
     if (note !== undefined) console.error(`Note: ${note}.`);

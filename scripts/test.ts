@@ -7,7 +7,7 @@ import { openTemporaryPostgres } from './postgres/private-cluster.ts';
 import { CommandFailure, runMain } from '../runtime/process/failure.ts';
 import { runAttached } from '../runtime/process/run-attached.ts';
 import { openProcessGuard } from '../runtime/process/guard.ts';
-import { createStopRequest } from '../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 import { openTestDataFolder } from './test/data-folder.ts';
 import { readFileTimings } from './test/file-timing.ts';
 import { describeSlowest } from './test/slowest-files.ts';
@@ -47,7 +47,7 @@ await runMain(async () => {
   const patterns = process.argv.slice(2).filter((argument) => !argument.startsWith('-'));
   const files = findTestFiles(patterns);
   if (files.length === 0) throw new CommandFailure(`No test file has ${patterns.join(' or ')} in its path.`);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   await using guard = openProcessGuard();
   await using data = await openTestDataFolder();
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard, POSTGRES_SETTINGS, data.path);

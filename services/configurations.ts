@@ -1,14 +1,14 @@
 import { extname } from 'node:path';
 import type { z } from 'zod';
 import { SERVICE_NAMES, type ServiceName } from '../contracts/services.ts';
-import type { Environment } from '../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../platform/config/read-values.ts';
 
 /** What `config.ts` of every service exports as `configuration`. */
 export interface Configuration {
   readonly name: ServiceName;
   readonly settings: z.core.$ZodLooseShape;
   /** Throws what the service would refuse to start with. */
-  readonly load: (environment: Environment) => unknown;
+  readonly load: (environment: EnvironmentVariables) => unknown;
 }
 
 /** For who judges or describes the settings of all services, in the order of the manifest. */

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { channelChangeSchema, newChannelSchema, type ChannelChange } from '../../contracts/operations/channels.ts';
+import { channelUpdateSchema, newChannelSchema, type ChannelUpdate } from '../../contracts/operations/channels.ts';
 import * as changes from '../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels as list } from '../../control/notifications/channels/list-channels.ts';
 import { sendTestNotification } from '../../control/notifications/channels/send-test.ts';
@@ -44,7 +44,7 @@ export async function addChannel(file: string, options: OutputOptions): Promise<
 
 export async function runUpdateChannel(id: string, file: string, options: OutputOptions): Promise<void> {
   const change = unwrapFileOutcome(
-    parseInput(channelChangeSchema, readJsonFile(file)),
+    parseInput(channelUpdateSchema, readJsonFile(file)),
     `${file} is not a valid channel update`,
   );
   await apply(id, change, options, `${id} is updated`);
@@ -98,7 +98,7 @@ export async function testChannel(
   });
 }
 
-async function apply(id: string, change: ChannelChange, options: OutputOptions, line: string): Promise<void> {
+async function apply(id: string, change: ChannelUpdate, options: OutputOptions, line: string): Promise<void> {
   await withSealed(async (stores) => {
     unwrapOutcome(await changes.changeChannel(stores, localOperator(), id, change));
     printConfirmation(options, { channel: id }, line);

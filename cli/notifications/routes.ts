@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
+import { newRouteSchema, notificationRouteSchema } from '../../contracts/operations/routes.ts';
 import { findRouteWarnings } from '../../control/system/health/save-warnings.ts';
 import { parseInput } from '../../control/outcome.ts';
 import * as changes from '../../control/notifications/routes/change-routes.ts';
@@ -46,7 +46,7 @@ export async function addRoute(file: string, options: OutputOptions): Promise<vo
 }
 
 export async function runUpdateRoute(id: string, file: string, options: OutputOptions): Promise<void> {
-  const route = read(routeSchema, file);
+  const route = read(notificationRouteSchema, file);
   await apply(id, { route }, options, `${id} is updated`);
 }
 

@@ -1,5 +1,5 @@
 import { eastAsianWidth } from 'get-east-asian-width';
-import { printable } from '../../core/text/printable.ts';
+import { escapeControlChars } from '../../core/text/printable.ts';
 
 const CHARACTERS = new Intl.Segmenter('en', { granularity: 'grapheme' });
 const ASCII = /^[ -~]*$/;
@@ -40,7 +40,7 @@ export function formatTable(
   rows: readonly (readonly string[])[],
   width: number | undefined = process.stdout.columns,
 ): readonly string[] {
-  const cells = [headers, ...rows].map((row) => headers.map((_, column) => printable(row[column] ?? '')));
+  const cells = [headers, ...rows].map((row) => headers.map((_, column) => escapeControlChars(row[column] ?? '')));
   const widths = headers.map((_, column) => Math.max(...cells.map((row) => displayWidth(row[column] ?? ''))));
   const lines = cells.map((row) =>
     row

@@ -1,6 +1,6 @@
 import { commandLineSettings } from '../../platform/config/fragments.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
-import type { RunFile } from '../../platform/config/run-file.ts';
+import type { LocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { commandEnvironment } from '../terminal.ts';
 import { loadLocalPlatform, resolveStoreUrls, type StoreUrls } from './find-stores.ts';
@@ -56,7 +56,7 @@ async function findUrl(
 
 /** Whether the local platform uses the configured database and Redis. */
 function usesStores(
-  { database_url: database, redis_url: redis }: RunFile,
+  { database_url: database, redis_url: redis }: LocalRuntimeInfo,
   { databaseUrl, redisUrl }: StoreUrls,
 ): boolean {
   return (databaseUrl ?? database) === database && (redisUrl ?? redis) === redis;

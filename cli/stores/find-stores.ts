@@ -1,15 +1,15 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { redisUrl } from '../../platform/config/fragments.ts';
+import { redisUrlSetting } from '../../platform/config/fragments.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
-import { loadRunFile, type RunFile } from '../../platform/config/run-file.ts';
+import { loadLocalRuntimeInfo, type LocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { isProcessAlive } from '../../platform/lifecycle/is-alive.ts';
 import { commandEnvironment } from '../terminal.ts';
 
 const settings = {
   DATABASE_URL: z.url().optional(),
-  REDIS_URL: redisUrl.optional(),
+  REDIS_URL: redisUrlSetting.optional(),
   MQTT_URL: z.url().optional(),
   TELLTALE_DEV_DIR: z.string().min(1).default('.telltale'),
 };
@@ -20,7 +20,7 @@ export interface StoreUrls {
   readonly redisUrl: string | undefined;
   readonly mqttUrl: string | undefined;
   /** Run file of the platform running in this folder, if the URLs belong to it. */
-  readonly running: RunFile | undefined;
+  readonly running: LocalRuntimeInfo | undefined;
 }
 
 /**
@@ -51,8 +51,8 @@ export function readDatabaseUrl(): string | undefined {
   return readSettings().DATABASE_URL;
 }
 
-export async function loadLocalPlatform(): Promise<RunFile | undefined> {
-  return await loadRunFile(resolve(readSettings().TELLTALE_DEV_DIR));
+export async function loadLocalPlatform(): Promise<LocalRuntimeInfo | undefined> {
+  return await loadLocalRuntimeInfo(resolve(readSettings().TELLTALE_DEV_DIR));
 }
 
 /** Other TELLTALE_ settings are ignored here; the services validate them. */

@@ -5,7 +5,7 @@ import { waitForProjection as projected } from '../../control/projection.ts';
 import type { DatabaseStore } from '../../control/stores.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
 import { requireStoreUrls } from './find-stores.ts';
@@ -40,11 +40,11 @@ export async function applyRegistryChange<T>(
 export async function withStores<T>(use: (stores: CommandStores) => Promise<T>): Promise<T> {
   const { databaseUrl, redisUrl } = await requireStoreUrls();
   const log = createLogger('telltale', 'silent');
-  const database = openPostgres({ url: databaseUrl, name: 'telltale', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: databaseUrl, name: 'telltale', maxConnections: 1 }, log);
   try {
     return await use({ database, redisUrl });
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }
 

@@ -1,18 +1,18 @@
 import { signal } from '@preact/signals';
 import { z } from 'zod';
 import {
-  meSchema,
+  currentUserSchema,
   sessionSchema,
-  type Join,
-  type Me,
+  type SignUpRequest,
+  type CurrentUser,
   type Session,
-  type SignIn,
+  type SignInRequest,
 } from '../../contracts/api/sessions.ts';
 import { ApiError } from './api-error.ts';
 import { request } from './request.ts';
 
 /** The signed-in account; null if signed out, undefined while the session is being restored. */
-export const currentUser = signal<Me | null | undefined>(undefined);
+export const currentUser = signal<CurrentUser | null | undefined>(undefined);
 
 /** A credential that an admin must set up before the API accepts other requests. */
 export type MissingCredential = 'password-missing' | 'second-factor-missing';
@@ -83,19 +83,19 @@ async function renew(): Promise<void> {
 
 export async function loadCurrentUser(): Promise<void> {
   const token = await getAccessToken();
-  const { data } = await request(meSchema, '/v1/me', { headers: { authorization: `Bearer ${token}` } });
+  const { data } = await request(currentUserSchema, '/v1/me', { headers: { authorization: `Bearer ${token}` } });
   // The user may have signed out while the request was in flight.
   if (hasSession()) currentUser.value = data;
 }
 
-export async function signIn(credentials: SignIn): Promise<void> {
-  const body = { ...credentials, client: 'browser' } satisfies SignIn;
+export async function signIn(credentials: SignInRequest): Promise<void> {
+  const body = { ...credentials, client: 'browser' } satisfies SignInRequest;
   saveSession((await request(sessionSchema, '/v1/sessions', { method: 'POST', body })).data);
   await loadCurrentUser();
 }
 
-export async function signUp(person: Join): Promise<void> {
-  const body = { ...person, client: 'browser' } satisfies Join;
+export async function signUp(person: SignUpRequest): Promise<void> {
+  const body = { ...person, client: 'browser' } satisfies SignUpRequest;
   saveSession((await request(sessionSchema, '/v1/accounts/join', { method: 'POST', body })).data);
   await loadCurrentUser();
 }

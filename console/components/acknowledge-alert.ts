@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { alertSchema, type acknowledgeSchema, type Alert } from '../../contracts/api/alerts.ts';
+import { alertSchema, type acknowledgeAlertSchema, type Alert } from '../../contracts/api/alerts.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
@@ -20,7 +20,7 @@ export async function acknowledgeAlert(
   const at = new Date(serverNowMs()).toISOString();
   onAlertChange({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
   const path = `/v1/alerts/${alert.id}/acknowledgement`;
-  const body: z.input<typeof acknowledgeSchema> = until === null ? {} : { until };
+  const body: z.input<typeof acknowledgeAlertSchema> = until === null ? {} : { until };
   try {
     onAlertChange(await callApi(alertSchema, path, { method: 'PUT', body }));
   } catch (error) {

@@ -1,10 +1,10 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
-import type { Point } from '../../contracts/api/common.ts';
+import type { GeoJsonPoint } from '../../contracts/api/common.ts';
 import { distanceM, type Position } from '../../core/geo/position.ts';
 
 export type SeismicWave = NonNullable<Alert['wave']>;
 
-export function pointToPosition({ coordinates: [lon, lat] }: Point): Position {
+export function pointToPosition({ coordinates: [lon, lat] }: GeoJsonPoint): Position {
   return { lat, lon };
 }
 

@@ -1,7 +1,7 @@
 /** Earthquake descriptions shared by the console and the public page. This module must not use the DOM. */
 import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
 import { severitySchema } from '../../core/alerts/alert.ts';
-import { intensityClass, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import { intensityClass, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import type { ShakingEvidence } from '../../core/seismology/shaking.ts';
 import { formatNumber } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
@@ -66,7 +66,7 @@ export function describeMagnitude(
 /** Describes the shaking at one place: `Light shaking expected in Puebla in 40 s.` */
 export function describeExpectedShaking(alert: EarthquakeAlert, place: WarnedPlace, nowMs: number, t: Texts): string {
   const words = t.earthquake;
-  if (place.intensity < WARNING_INTENSITY) return words.littleExpected(place.name);
+  if (place.intensity < MIN_WARNING_INTENSITY) return words.littleExpected(place.name);
   const level = intensityClass(place.intensity);
   const period = shakingPeriod(alert, place);
   if (period === undefined) return words[alert.state === 'active' ? 'expected' : 'wasExpected'](level, place.name);
@@ -80,7 +80,7 @@ export function selectSummaryPlace(alert: EarthquakeAlert, nowMs: number): Warne
   if (alert.state === 'cancelled') return undefined;
   const places = alert.places ?? [];
   const isCurrent = (place: WarnedPlace): boolean =>
-    place.intensity >= WARNING_INTENSITY && nowMs <= (shakingPeriod(alert, place)?.untilMs ?? Infinity);
+    place.intensity >= MIN_WARNING_INTENSITY && nowMs <= (shakingPeriod(alert, place)?.untilMs ?? Infinity);
   return places.find(isCurrent) ?? places[0];
 }
 

@@ -1,4 +1,4 @@
-import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import { MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { texts } from '../i18n/texts.ts';
 import { Select } from './form.tsx';
 
@@ -12,13 +12,13 @@ interface Props {
 
 export function MinIntensitySelect({ value, isOptional = false, disabled = false, change }: Props) {
   const { any, levels, other } = texts.value.routes.minIntensity;
-  const options = new Map(levels.map((label, index) => [WARNING_INTENSITY + index, label]));
+  const options = new Map(levels.map((label, index) => [MIN_WARNING_INTENSITY + index, label]));
   // The API accepts higher and fractional values.
   if (value !== undefined && !options.has(value)) options.set(value, other(value));
   return (
     <Select
       name="min_intensity"
-      value={value ?? (isOptional ? '' : WARNING_INTENSITY)}
+      value={value ?? (isOptional ? '' : MIN_WARNING_INTENSITY)}
       disabled={disabled}
       options={[...options]}
       onValueChange={(chosen) => change(chosen === '' ? undefined : Number(chosen))}

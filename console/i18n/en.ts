@@ -1,5 +1,5 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import type { NoVoteReason } from '../../contracts/api/alerts.ts';
+import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
@@ -174,7 +174,7 @@ export const en = {
     origin: 'origin',
     alert: 'alert',
     triggerOrder: (order: number) => `Trigger ${order}`,
-    notCountedReason: (reason: NoVoteReason, detail: string) =>
+    notCountedReason: (reason: NoTriggerReason, detail: string) =>
       ({
         silent: detail === '' ? 'Offline' : `Offline for ${detail}`,
         disabled: 'Disabled',

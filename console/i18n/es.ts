@@ -1,5 +1,5 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import type { NoVoteReason } from '../../contracts/api/alerts.ts';
+import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
@@ -178,7 +178,7 @@ export const es: Texts = {
     origin: 'origen',
     alert: 'alerta',
     triggerOrder: (order) => `Activación ${order}`,
-    notCountedReason: (reason: NoVoteReason, detail) =>
+    notCountedReason: (reason: NoTriggerReason, detail) =>
       ({
         silent: detail === '' ? 'Sin conexión' : `Sin conexión hace ${detail}`,
         disabled: 'Desactivado',

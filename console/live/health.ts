@@ -1,14 +1,14 @@
 import { signal } from '@preact/signals';
-import { healthSchema, type Health } from '../../contracts/api/health.ts';
+import { healthResponseSchema, type HealthResponse } from '../../contracts/api/health.ts';
 import { callApi } from '../api/api.ts';
 import { language } from '../i18n/texts.ts';
 
 /** Pipeline health, polled by the status indicator; undefined while unknown. */
-export const health = signal<Health | undefined>(undefined);
+export const health = signal<HealthResponse | undefined>(undefined);
 
 export async function loadHealth(abort: AbortSignal): Promise<void> {
   try {
-    health.value = await callApi(healthSchema, `/v1/health?language=${language.value}`, { signal: abort });
+    health.value = await callApi(healthResponseSchema, `/v1/health?language=${language.value}`, { signal: abort });
   } catch (error) {
     if (!abort.aborted) health.value = undefined;
     throw error;

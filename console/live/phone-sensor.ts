@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
-import { addedDeviceSchema } from '../../contracts/api/devices.ts';
-import { packResultSchema } from '../../contracts/api/packs.ts';
+import { addDeviceResponseSchema } from '../../contracts/api/devices.ts';
+import { packIngestResultSchema } from '../../contracts/api/packs.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
 import { PHONE_KEY_ID, generatePhoneKey, signSamples, type MotionSample, type PhoneSigningKey } from './phone-packs.ts';
@@ -86,7 +86,7 @@ async function register(device: string, { lat, lon }: { lat: number; lon: number
   const { signer, publicKey } = await generatePhoneKey();
   const position = { type: 'Point', coordinates: [lon, lat] };
   const body = { id: device, position, public_key: publicKey, key_id: PHONE_KEY_ID };
-  const { api_key: apiKey } = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+  const { api_key: apiKey } = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
   const phone = { device, signer, apiKey: apiKey ?? '' };
   await savePhoneCredentials(phone);
   return phone;
@@ -147,7 +147,7 @@ function startSending({ device, signer, apiKey }: PhoneCredentials): () => void 
     try {
       for (let [envelope] = queue; envelope !== undefined; [envelope] = queue) {
         const body = { api_key: apiKey, envelope };
-        const { refused } = await callApi(packResultSchema, '/v1/packs', { method: 'POST', body });
+        const { refused } = await callApi(packIngestResultSchema, '/v1/packs', { method: 'POST', body });
         if (phoneSensorStatus.value !== undefined)
           phoneSensorStatus.value = { device, refused: refused?.detail ?? null };
         // Overload and rate limiting are temporary: keep the envelope for a retry.

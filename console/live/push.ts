@@ -1,4 +1,4 @@
-import { addedPushSchema, ownPushSchema } from '../../contracts/api/notifications.ts';
+import { addedPushSchema, userPushSettingsSchema } from '../../contracts/api/notifications.ts';
 import { callApi } from '../api/api.ts';
 
 /** Must not change between builds: browsers identify a service worker by its URL. */
@@ -27,7 +27,7 @@ export async function renewPush(username: string): Promise<void> {
 }
 
 async function subscribe(username: string): Promise<boolean> {
-  const [channel] = (await callApi(ownPushSchema, '/v1/me/push')).channels;
+  const [channel] = (await callApi(userPushSettingsSchema, '/v1/me/push')).channels;
   if (channel === undefined) return false;
   const { pushManager } = await navigator.serviceWorker.register(WORKER);
   await navigator.serviceWorker.ready;

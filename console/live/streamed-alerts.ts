@@ -1,7 +1,7 @@
 import type { AlertMessage } from '../../clients/js/src/index.ts';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Place } from '../../contracts/api/zones-and-rules.ts';
-import { choosePlaces } from '../../core/places/choose-places.ts';
+import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema } from '../../core/seismology/shaking.ts';
 import { pointToPosition } from '../components/arrivals.ts';
@@ -61,9 +61,11 @@ function describeEarthquake({ evidence }: AlertMessage, places: readonly Place[]
       .map(({ id, name, position }) => ({ id, name, position: pointToPosition(position) }));
   return {
     shaking,
-    places: choosePlaces({ origin, shaking }, { named: select(true), towns: select(false) }, MAX_WARNED_PLACES).map(
-      toWarnedPlace,
-    ),
+    places: selectPlacesToMention(
+      { origin, shaking },
+      { named: select(true), towns: select(false) },
+      MAX_WARNED_PLACES,
+    ).map(toWarnedPlace),
     wave:
       origin === undefined
         ? null

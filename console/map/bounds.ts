@@ -1,4 +1,4 @@
-import type { Point } from '../../contracts/api/common.ts';
+import type { GeoJsonPoint } from '../../contracts/api/common.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { pointToPosition } from '../components/arrivals.ts';
 import type { EarthquakeAlert } from '../components/earthquake.ts';
@@ -13,7 +13,9 @@ const MIN_RADIUS_M = 50_000;
 const RADIUS_STEP = 1.3;
 
 /** The area of intensity III around an earthquake; undefined for an alert without a position. */
-export function earthquakeBounds(alert: EarthquakeAlert & { readonly position?: Point | null }): Bounds | undefined {
+export function earthquakeBounds(
+  alert: EarthquakeAlert & { readonly position?: GeoJsonPoint | null },
+): Bounds | undefined {
   const discs = intensityAreas(alert.shaking)[0]?.discs ?? [];
   const point = alert.wave?.origin ?? alert.position;
   const centre = alert.shaking?.anchor ?? (point ? pointToPosition(point) : discs[0]?.centre);
@@ -25,7 +27,7 @@ export function earthquakeBounds(alert: EarthquakeAlert & { readonly position?: 
 }
 
 /** The smallest bounding box around the points, with a margin. It may cross the antimeridian. */
-export function boundingBox(points: readonly Point[]): Bounds | undefined {
+export function boundingBox(points: readonly GeoJsonPoint[]): Bounds | undefined {
   if (points.length === 0) return undefined;
   const lats = points.map(({ coordinates: [, lat] }) => lat);
   const lons = points.map(({ coordinates: [lon] }) => lon).sort((a, b) => a - b);

@@ -1,6 +1,6 @@
 import type { Position } from '../../core/geo/position.ts';
-import { MAX_INTENSITY, WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
-import { expectedFootprints, radiusOfClassM, type Shaking } from '../../core/seismology/shaking.ts';
+import { MAX_INTENSITY, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import { expectedFootprints, intensityClassRadiusM, type ShakingEstimate } from '../../core/seismology/shaking.ts';
 
 export interface GeoCircle {
   readonly centre: Position;
@@ -20,13 +20,13 @@ const MAX_LABELLED_SITES = 8;
 export const INTENSITY_CLASS_OPACITY = 0.085;
 
 /** One area per intensity class from III upwards. Without a magnitude, the areas surround the triggered sites. */
-export function intensityAreas(shaking: Shaking | undefined): readonly IntensityArea[] {
+export function intensityAreas(shaking: ShakingEstimate | undefined): readonly IntensityArea[] {
   if (shaking === undefined) return [];
   const footprints = shaking.source === undefined ? shaking.warned : expectedFootprints(shaking);
   const areas: IntensityArea[] = [];
-  for (let intensityClass = WARNING_INTENSITY; intensityClass <= MAX_INTENSITY; intensityClass += 1) {
+  for (let intensityClass = MIN_WARNING_INTENSITY; intensityClass <= MAX_INTENSITY; intensityClass += 1) {
     const discs = footprints
-      .map((centre) => ({ centre, radiusM: radiusOfClassM(centre, intensityClass) ?? 0 }))
+      .map((centre) => ({ centre, radiusM: intensityClassRadiusM(centre, intensityClass) ?? 0 }))
       .filter(({ radiusM }) => radiusM > 0);
     if (discs.length > 0) areas.push({ intensityClass, discs, hasEpicentre: shaking.source !== undefined });
   }

@@ -3,7 +3,7 @@ import workerUrl from 'maplibre-gl/dist/maplibre-gl-worker.mjs?url';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MapDevice } from '../../contracts/api/devices.ts';
 import type { PixelBox } from '../../core/geo/place-labels.ts';
-import { WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import { MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { theme } from '../app/theme.ts';
 import { intensityNumeral } from '../components/earthquake.ts';
 import { texts } from '../i18n/texts.ts';
@@ -252,7 +252,9 @@ function IntensityLegend({ areas }: { readonly areas: readonly IntensityArea[] }
       <ul>
         {areas.map(({ intensityClass }) => (
           <li key={intensityClass}>
-            <i style={{ '--opacity': 1 - (1 - INTENSITY_CLASS_OPACITY) ** (intensityClass - WARNING_INTENSITY + 1) }} />
+            <i
+              style={{ '--opacity': 1 - (1 - INTENSITY_CLASS_OPACITY) ** (intensityClass - MIN_WARNING_INTENSITY + 1) }}
+            />
             <b>{intensityNumeral(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
           </li>
         ))}

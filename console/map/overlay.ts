@@ -1,5 +1,5 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
-import { placeLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
+import { layOutMapLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { now, serverNowMs } from '../api/clock.ts';
 import { pointToPosition } from '../components/arrivals.ts';
@@ -170,7 +170,7 @@ export class MapOverlay {
       if (!isDuplicateLabel(item, labels)) label(['', ''], item);
     }
 
-    const placed = placeLabels(labels, taken, size, widthOf, reserved);
+    const placed = layOutMapLabels(labels, taken, size, widthOf, reserved);
     drawIntensityNumerals(svg, intensity, this.#project, size, [
       ...taken,
       ...reserved,

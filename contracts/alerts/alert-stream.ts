@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { alertFiltersSchema, DEFAULT_FILTERS } from '../../core/alerts/alert-filter.ts';
+import { alertFiltersSchema, DEFAULT_ALERT_FILTERS } from '../../core/alerts/alert-filter.ts';
 import { transitionSchema } from './alert-transition.ts';
 import { parseCursor } from './cursor.ts';
 
@@ -7,7 +7,7 @@ import { parseCursor } from './cursor.ts';
  * WebSocket subprotocol of `/ws/alerts`, whose JSON messages are documented in docs/asyncapi.json. Clients must ignore
  * unknown fields: new ones are added without a version change.
  */
-export const SUBPROTOCOL = 'telltale.v1';
+export const ALERT_STREAM_SUBPROTOCOL = 'telltale.v1';
 /** Prefix of a token passed as a WebSocket subprotocol, the only handshake header that a browser can set. */
 export const BEARER_SUBPROTOCOL_PREFIX = 'bearer.';
 
@@ -22,18 +22,18 @@ export type StreamPosition = z.infer<typeof streamPosition>;
 
 const MAX_TOKEN_LENGTH = 8192;
 
-export const clientMessageSchema = z.discriminatedUnion('type', [
+export const streamClientMessageSchema = z.discriminatedUnion('type', [
   /** Also used on an authenticated socket, to replace the token before it expires. */
   z.strictObject({ type: z.literal('authenticate'), token: z.string().min(1).max(MAX_TOKEN_LENGTH) }),
   /** Replaces all filters. With `resume`, missed transitions are replayed first. */
   z.strictObject({
     type: z.literal('subscribe'),
-    filters: alertFiltersSchema.default([...DEFAULT_FILTERS]),
+    filters: alertFiltersSchema.default([...DEFAULT_ALERT_FILTERS]),
     resume: streamPosition.optional(),
   }),
   z.strictObject({ type: z.literal('resume'), ...streamPosition.shape }),
 ]);
-export type ClientMessage = z.infer<typeof clientMessageSchema>;
+export type StreamClientMessage = z.infer<typeof streamClientMessageSchema>;
 
 export const CLIENT_MESSAGE_TYPES: readonly string[] = ['authenticate', 'subscribe', 'resume'];
 
@@ -56,7 +56,7 @@ export const gapReasonSchema = z.enum([
   /** The stream lost some or all of its entries while the client was connected. */
   'log-lost',
 ]);
-export type GapReason = z.infer<typeof gapReasonSchema>;
+export type StreamGapReason = z.infer<typeof gapReasonSchema>;
 
 export const errorCodeSchema = z.enum([
   'invalid-message',
@@ -70,7 +70,7 @@ export const errorCodeSchema = z.enum([
   'too-many-connections',
   'internal-error',
 ]);
-export type ErrorCode = z.infer<typeof errorCodeSchema>;
+export type StreamErrorCode = z.infer<typeof errorCodeSchema>;
 
 export const serverMessageSchema = z.discriminatedUnion('type', [
   z.object({
@@ -107,7 +107,7 @@ export const serverMessageSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('reconnect'), after_ms: z.number().nonnegative() }),
   z.object({ type: z.literal('error'), code: errorCodeSchema, detail: z.string() }),
 ]);
-export type ServerMessage = z.infer<typeof serverMessageSchema>;
+export type StreamServerMessage = z.infer<typeof serverMessageSchema>;
 
 /** Response of `GET /v1/alerts/active`. */
 export const activeAlertsSchema = z.object({ ...streamPosition.shape, alerts: z.array(transitionSchema) });

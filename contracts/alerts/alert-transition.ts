@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /** Field of a Redis stream entry that holds the transition as JSON. The entry id is the cursor. */
 export const TRANSITION_FIELD = 'transition';
@@ -50,7 +50,7 @@ export function parseTransitionAuditContext(json: string): TransitionAuditContex
 }
 
 export function parseTransition(json: string): Transition | undefined {
-  return parseJsonWith(transitionSchema, json);
+  return parseJsonWithSchema(transitionSchema, json);
 }
 
 /**

@@ -1,5 +1,5 @@
 /** A transition's position in the alert stream: its Redis entry id, `<milliseconds>-<sequence>`. */
-export interface Cursor {
+export interface StreamCursor {
   readonly ms: number;
   readonly seq: number;
 }
@@ -9,7 +9,7 @@ const CURSOR = /^(0|[1-9][0-9]{0,15})-(0|[1-9][0-9]{0,15})$/;
 /** Sorts before every stream entry. */
 export const FIRST_CURSOR = '0-0';
 
-export function parseCursor(text: string): Cursor | undefined {
+export function parseCursor(text: string): StreamCursor | undefined {
   const match = CURSOR.exec(text);
   if (match === null) return undefined;
   const cursor = { ms: Number(match[1]), seq: Number(match[2]) };
@@ -17,6 +17,6 @@ export function parseCursor(text: string): Cursor | undefined {
 }
 
 /** Negative if `a` is before `b`, 0 if they are equal, otherwise positive. */
-export function compareCursors(a: Cursor, b: Cursor): number {
+export function compareCursors(a: StreamCursor, b: StreamCursor): number {
   return a.ms - b.ms || a.seq - b.seq;
 }

@@ -5,9 +5,9 @@ import {
   singleLineSchema,
   timestampSchema,
   namedRefSchema,
-  pageOf,
+  pageSchemaOf,
   pageQuerySchema,
-  pointSchema,
+  geoJsonPointSchema,
   repeatedParam,
   tokenNameField,
 } from './common.ts';
@@ -33,15 +33,15 @@ export const alertsQuerySchema = pageQuerySchema.extend({
 });
 
 /** Query of `GET /v1/alerts/days`, which counts the matching alerts per day. */
-export const alertDaysQuerySchema = alertsQuerySchema.omit({ limit: true, after: true }).extend({
+export const dailyAlertCountsQuerySchema = alertsQuerySchema.omit({ limit: true, after: true }).extend({
   /** IANA time zone that defines the day boundaries. */
   time_zone: z.string().max(64).default('UTC'),
 });
-export const alertDaysSchema = z.object({
+export const dailyAlertCountsSchema = z.object({
   /** Days that have alerts, newest first. */
   items: z.array(z.object({ day: z.iso.date(), alerts: z.partialRecord(severitySchema, z.int()) })),
 });
-export type AlertDays = z.infer<typeof alertDaysSchema>;
+export type DailyAlertCounts = z.infer<typeof dailyAlertCountsSchema>;
 
 /** How many stations triggered for a quorum alert, and how many were required. */
 export const quorumSummarySchema = z.object({
@@ -61,7 +61,7 @@ export const quorumSummarySchema = z.object({
 const warnedPlaceSchema = z.object({
   id: z.string(),
   name: z.string(),
-  position: pointSchema,
+  position: geoJsonPointSchema,
   /** True for a place that an operator defined; false for a town from the gazetteer. */
   named: z.boolean(),
   /** Expected intensity (MMI) by the current estimate, which may have fallen below III since the warning. */
@@ -81,7 +81,7 @@ export const alertSchema = z.object({
   rule: z.object({ id: z.string(), kind: z.string(), version: z.int() }),
   /** The device that the alert is about; null for a quorum alert. */
   device: namedRefSchema.nullable(),
-  position: pointSchema.nullable(),
+  position: geoJsonPointSchema.nullable(),
   /** Nearest town or named place, fixed across all versions of an earthquake; null far out at sea. */
   near: z.object({ name: z.string(), distance_m: z.number() }).nullable(),
   zones: z.array(namedRefSchema),
@@ -111,7 +111,7 @@ export const alertSchema = z.object({
   /** Estimated epicentre and origin time, if the quorum rule models a wave. `slow_m_s` is the S-wave speed. */
   wave: z
     .object({
-      origin: pointSchema,
+      origin: geoJsonPointSchema,
       at: timestampSchema,
       depth_m: z.number(),
       error_m: z.number(),
@@ -131,10 +131,10 @@ export const alertSchema = z.object({
   past: z.literal(true).optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
-export const alertsSchema = pageOf(alertSchema);
+export const alertsSchema = pageSchemaOf(alertSchema);
 
 /** Why a nearby station did not count towards the quorum. */
-export const noVoteReasonSchema = z.enum([
+export const noTriggerReasonSchema = z.enum([
   /** The station was offline; `since` is its last-seen time. */
   'silent',
   'disabled',
@@ -153,7 +153,7 @@ export const noVoteReasonSchema = z.enum([
   'same-owner',
   'no-position',
 ]);
-export type NoVoteReason = z.infer<typeof noVoteReasonSchema>;
+export type NoTriggerReason = z.infer<typeof noTriggerReasonSchema>;
 
 /**
  * Evidence of one station near an alert. Stations outside the caller's zones have only `vote.order` or
@@ -162,14 +162,14 @@ export type NoVoteReason = z.infer<typeof noVoteReasonSchema>;
 export const stationEvidenceSchema = z.object({
   id: z.string().nullable(),
   name: z.string().nullable(),
-  position: pointSchema.nullable(),
+  position: geoJsonPointSchema.nullable(),
   /** Distance from the epicentre, or else from the alert's position. */
   distance_m: z.number().nullable(),
   /** The station's trigger; null if the station was not counted. */
   vote: z.object({ order: z.int(), at: timestampSchema, peak: z.number(), unit: z.string().nullable() }).nullable(),
   /** Why the station was not counted; null if it was. */
   no_vote: z
-    .object({ reason: noVoteReasonSchema, since: timestampSchema.nullable(), behind_ms: z.number().nullable() })
+    .object({ reason: noTriggerReasonSchema, since: timestampSchema.nullable(), behind_ms: z.number().nullable() })
     .nullable(),
 });
 export type StationEvidence = z.infer<typeof stationEvidenceSchema>;
@@ -201,7 +201,7 @@ export const commentSchema = z.object({
   at: timestampSchema,
   text: z.string(),
 });
-export type Comment = z.infer<typeof commentSchema>;
+export type AlertComment = z.infer<typeof commentSchema>;
 
 /** Response of `GET /v1/alerts/{id}`, sent with an `ETag`. */
 export const alertDetailsSchema = alertSchema.extend({
@@ -255,7 +255,7 @@ export type Waveforms = z.infer<typeof waveformsSchema>;
 export type Waveform = Waveforms['items'][number];
 
 /** Body of `PUT /v1/alerts/{id}/acknowledgement`. */
-export const acknowledgeSchema = z.strictObject({
+export const acknowledgeAlertSchema = z.strictObject({
   /** When the acknowledgement expires; defaults to the end of the alert. */
   until: timestampSchema.optional(),
   note: singleLineSchema(200).optional(),

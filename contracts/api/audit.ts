@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timestampSchema, pageOf, tokenNameField } from './common.ts';
+import { timestampSchema, pageSchemaOf, tokenNameField } from './common.ts';
 
 /** Query of `GET /v1/audit`, which lists the newest entries first. */
 export const auditQuerySchema = z.object({
@@ -32,4 +32,4 @@ export const auditEntrySchema = z.object({
   after: fieldsSchema,
 });
 export type AuditEntry = z.infer<typeof auditEntrySchema>;
-export const auditSchema = pageOf(auditEntrySchema);
+export const auditSchema = pageSchemaOf(auditEntrySchema);

@@ -6,11 +6,11 @@ import { z } from 'zod';
 export const timestampSchema = z.iso.datetime({ offset: true });
 
 /** GeoJSON point: longitude, then latitude. */
-export const pointSchema = z.object({
+export const geoJsonPointSchema = z.object({
   type: z.literal('Point'),
   coordinates: z.tuple([z.number().min(-180).max(180), z.number().min(-90).max(90)]),
 });
-export type Point = z.infer<typeof pointSchema>;
+export type GeoJsonPoint = z.infer<typeof geoJsonPointSchema>;
 
 export const namedRefSchema = z.object({ id: z.string(), name: z.string() });
 export type NamedRef = z.infer<typeof namedRefSchema>;
@@ -22,7 +22,8 @@ export const pageQuerySchema = z.object({
 });
 
 /** One page of a list; `next` is null on the last page. */
-export const pageOf = <T extends z.ZodType>(item: T) => z.object({ items: z.array(item), next: z.string().nullable() });
+export const pageSchemaOf = <T extends z.ZodType>(item: T) =>
+  z.object({ items: z.array(item), next: z.string().nullable() });
 export interface PageOf<T> {
   readonly items: readonly T[];
   readonly next: string | null;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { deviceStateSchema } from './devices.ts';
-import { pointSchema } from './common.ts';
+import { geoJsonPointSchema } from './common.ts';
 
 /** `GET /v1/blind-spots`: detection coverage of the quorum rule. */
 
@@ -30,7 +30,7 @@ export type CoverageGrid = z.infer<typeof coverageSchema>;
 const placeWarningSchema = z.object({
   id: z.string(),
   name: z.string(),
-  position: pointSchema,
+  position: geoJsonPointSchema,
   /** Minimum and maximum warning time for epicentres in `coverage`, by their distance from the place. */
   warning: z.array(z.object({ from_km: z.number(), to_km: z.number(), min_s: z.number(), max_s: z.number() })),
 });
@@ -66,11 +66,11 @@ export const coverageReportSchema = z.object({
       id: z.string(),
       name: z.string(),
       state: deviceStateSchema,
-      position: pointSchema,
+      position: geoJsonPointSchema,
       gain_km2: gainSchema,
     }),
   ),
   /** The location where one more station would add the most coverage. */
-  new_device: z.object({ position: pointSchema, gain_km2: gainSchema }).nullable(),
+  new_device: z.object({ position: geoJsonPointSchema, gain_km2: gainSchema }).nullable(),
 });
 export type CoverageReport = z.infer<typeof coverageReportSchema>;

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { meantUnit } from '../../core/telemetry/unit-conversion.ts';
+import { suggestUnit } from '../../core/telemetry/unit-conversion.ts';
 import { primaryUnitOf } from '../../core/telemetry/units.ts';
-import { newKeySchema } from '../operations/keys.ts';
-import { timestampSchema, pointSchema } from './common.ts';
+import { newDeviceKeySchema } from '../operations/keys.ts';
+import { timestampSchema, geoJsonPointSchema } from './common.ts';
 
 /** Device credentials. A secret appears only in the response that creates it. */
 
@@ -12,11 +12,11 @@ const overlap = z
   .max(366 * 86_400);
 
 /** Body of `POST /v1/devices/{id}/keys`. With `overlap_s`, the device's other keys expire after that time. */
-export const addKeySchema = newKeySchema.extend({ overlap_s: overlap.optional() });
+export const addDeviceKeySchema = newDeviceKeySchema.extend({ overlap_s: overlap.optional() });
 export const keySchema = z.object({ device: z.string(), key_id: z.string() });
 
 /** Body of `POST /v1/devices/{id}/api-keys`. The device's other API keys expire after the overlap. */
-export const renewApiKeySchema = z.strictObject({ overlap_s: overlap.default(3600) });
+export const rotateApiKeySchema = z.strictObject({ overlap_s: overlap.default(3600) });
 export const issuedApiKeySchema = z.object({
   device: z.string(),
   api_key_id: z.string(),
@@ -31,7 +31,7 @@ export const addEnrolmentTokenSchema = z.strictObject({
   class: z.enum(['fixed', 'mobile']).default('fixed'),
   site: z.string().max(100).nullable().default(null),
   owner: z.string().max(100).nullable().default(null),
-  position: pointSchema.nullable().default(null),
+  position: geoJsonPointSchema.nullable().default(null),
   /** Token lifetime in seconds, at most 30 days. */
   ttl_s: z
     .number()
@@ -53,7 +53,7 @@ export const correctUnitSchema = z.strictObject({
     .transform((text, context): string => {
       const unit = primaryUnitOf(text)?.unit;
       if (unit !== undefined) return unit;
-      context.addIssue(`is not a SenML unit: use ${meantUnit(text) ?? 'one such as Cel, hPa or %RH'}`);
+      context.addIssue(`is not a SenML unit: use ${suggestUnit(text) ?? 'one such as Cel, hPa or %RH'}`);
       return z.NEVER;
     })
     .nullable(),

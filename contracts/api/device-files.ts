@@ -4,7 +4,7 @@ import { timestampSchema } from './common.ts';
 /** Device import and export: `POST /v1/devices/imports`, `GET /v1/devices/export`. */
 
 /** Columns of a device CSV, in export order. An import requires only `id`. */
-export const DEVICE_COLUMNS = [
+export const DEVICE_CSV_COLUMNS = [
   'id',
   'name',
   'class',
@@ -16,7 +16,7 @@ export const DEVICE_COLUMNS = [
   'lon',
   'altitude_m',
 ] as const;
-export type DeviceColumn = (typeof DEVICE_COLUMNS)[number];
+export type DeviceCsvColumn = (typeof DEVICE_CSV_COLUMNS)[number];
 
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
 /** Request body limit: the file size plus base64 and JSON overhead. */
@@ -29,21 +29,21 @@ export const startImportSchema = z.strictObject({
   content: z.base64('must be the file content in base64'),
 });
 
-export const importErrorSchema = z.object({
+export const importRowErrorSchema = z.object({
   /** Line number, starting at 1. For a multi-line cell, its first line. */
   line: z.int(),
   /** Column name as written in the file; null if the error concerns the entire line. */
   column: z.string().nullable(),
   detail: z.string(),
 });
-export type ImportRowError = z.infer<typeof importErrorSchema>;
+export type ImportRowError = z.infer<typeof importRowErrorSchema>;
 
 export const importResultSchema = z.object({
   kind: z.literal('device-import'),
   devices: z.int(),
   /** Total number of errors; `mistakes` may be truncated. If there is any error, nothing is imported. */
   mistake_count: z.int(),
-  mistakes: z.array(importErrorSchema),
+  mistakes: z.array(importRowErrorSchema),
   /** Columns of the file that are not device fields. */
   ignored_columns: z.array(z.string()),
   added: z.int(),
@@ -54,9 +54,9 @@ export const importResultSchema = z.object({
   /** Present if a quorum rule cannot fire with the devices as they are now. */
   warnings: z.array(z.string()).optional(),
 });
-export type ImportResult = z.infer<typeof importResultSchema>;
+export type DeviceImportResult = z.infer<typeof importResultSchema>;
 
 export const exportQuerySchema = z.object({
   format: z.enum(['csv', 'ndjson'], 'must be csv or ndjson').default('csv'),
 });
-export type ExportFormat = z.infer<typeof exportQuerySchema>['format'];
+export type DeviceExportFormat = z.infer<typeof exportQuerySchema>['format'];

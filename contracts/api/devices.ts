@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
-import { TAG } from '../../core/detection/rules/rule-parts.ts';
+import { TAG_PATTERN } from '../../core/detection/rules/rule-parts.ts';
 import { reportIntervalSchema } from '../operations/device.ts';
 import {
   singleLineSchema,
   timestampSchema,
   namedRefSchema,
-  pageOf,
+  pageSchemaOf,
   pageQuerySchema,
-  pointSchema,
+  geoJsonPointSchema,
   repeatedParam,
 } from './common.ts';
 import { sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';
@@ -24,7 +24,7 @@ export type DeviceState = z.infer<typeof deviceStateSchema>;
 
 /** Accepts the same ids as `parseDeviceId`. */
 export const deviceIdSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9:._-]{0,127}$/, 'letters, digits and : . _ -');
-const tagSchema = z.string().regex(TAG, 'letters, digits and _ . -, at most 64');
+const tagSchema = z.string().regex(TAG_PATTERN, 'letters, digits and _ . -, at most 64');
 
 const deviceSummary = {
   id: z.string(),
@@ -33,14 +33,14 @@ const deviceSummary = {
   state: deviceStateSchema,
   /** Last-seen time; null if the device has never sent a message. */
   heard_at: timestampSchema.nullable(),
-  position: pointSchema.nullable(),
+  position: geoJsonPointSchema.nullable(),
 };
 
 /** Query of `GET /v1/devices/map`, which lists devices by id with only the fields that a map needs. */
 export const mapDevicesQuerySchema = pageQuerySchema;
 export const mapDeviceSchema = z.object(deviceSummary);
 export type MapDevice = z.infer<typeof mapDeviceSchema>;
-export const mapDevicesSchema = pageOf(mapDeviceSchema);
+export const mapDevicesSchema = pageSchemaOf(mapDeviceSchema);
 
 /**
  * Query of `GET /v1/devices`. Sorted by state (offline, late, online, disabled), then name. Excludes retired devices by
@@ -57,7 +57,7 @@ export const devicesQuerySchema = pageQuerySchema.extend({
   retired: z.stringbool().optional(),
 });
 
-export const listedDeviceSchema = z.object({
+export const deviceListItemSchema = z.object({
   ...deviceSummary,
   class: z.enum(['fixed', 'mobile']),
   /** Highest CAP status of alerts about this device. */
@@ -73,9 +73,9 @@ export const listedDeviceSchema = z.object({
   /** Sensor faults, and rules that keep skipping the device's readings. Omitted if there are none. */
   problems: z.array(sensorProblemSchema).optional(),
 });
-export type ListedDevice = z.infer<typeof listedDeviceSchema>;
+export type DeviceListItem = z.infer<typeof deviceListItemSchema>;
 
-const deviceOverviewSchema = listedDeviceSchema.extend({
+const deviceOverviewSchema = deviceListItemSchema.extend({
   /** The newest stored reading of the device's first numeric metric, if any. */
   latest: z
     .object({ metric: z.string(), value: z.number(), unit: z.string().nullable(), at: timestampSchema })
@@ -88,13 +88,13 @@ const deviceOverviewSchema = listedDeviceSchema.extend({
 export type DeviceOverview = z.infer<typeof deviceOverviewSchema>;
 
 /** `counts` has the number of devices per state, applying every filter except `state`. */
-export const devicesSchema = pageOf(deviceOverviewSchema).extend({
+export const deviceListResponseSchema = pageSchemaOf(deviceOverviewSchema).extend({
   counts: z.object({ online: z.int(), late: z.int(), silent: z.int(), disabled: z.int() }),
 });
-export type Devices = z.infer<typeof devicesSchema>;
+export type DeviceListResponse = z.infer<typeof deviceListResponseSchema>;
 
 /** Query of `GET /v1/devices/activity?device=a&device=b`, which returns recent peak values for sparklines. */
-export const activityQuerySchema = z.object({ device: repeatedParam(deviceIdSchema, 100) });
+export const deviceActivityQuerySchema = z.object({ device: repeatedParam(deviceIdSchema, 100) });
 export const activitySchema = z.object({
   items: z.array(
     z.object({
@@ -120,7 +120,7 @@ const validity = {
 };
 
 /** Response of `GET /v1/devices/{id}`, sent with an `ETag`. */
-export const deviceSchema = listedDeviceSchema.extend({
+export const deviceSchema = deviceListItemSchema.extend({
   altitude_m: z.number().nullable(),
   site: z.string().nullable(),
   owner: z.string().nullable(),
@@ -161,7 +161,7 @@ export const readingsQuerySchema = z.object({
   metric: repeatedParam(z.string().max(64), 16).optional(),
   after: z.string().max(500).optional(),
 });
-export const readingsSchema = z.object({
+export const readingsResponseSchema = z.object({
   from: timestampSchema,
   to: timestampSchema,
   /** `step` aggregates raw readings into buckets of `step_s` seconds. */
@@ -180,7 +180,7 @@ export const readingsSchema = z.object({
   ),
   next: z.string().nullable(),
 });
-export type Readings = z.infer<typeof readingsSchema>;
+export type ReadingsResponse = z.infer<typeof readingsResponseSchema>;
 
 /** `GET /v1/devices/{id}/clock` */
 export const deviceClockSchema = z.object({
@@ -192,7 +192,7 @@ export const deviceClockSchema = z.object({
   /** Tightest clock tolerance of the quorum rules that use the device; null if there are none. */
   tolerance_ms: z.number().nullable(),
 });
-export type Clock = z.infer<typeof deviceClockSchema>;
+export type DeviceClockStatus = z.infer<typeof deviceClockSchema>;
 
 /** Response of `GET /v1/devices/{id}/refusals`: rejected messages grouped by error code, newest first. */
 export const deviceRejectionsSchema = z.object({
@@ -222,7 +222,7 @@ export const addDeviceSchema = z.strictObject({
   id: deviceIdSchema,
   ...described,
   class: z.enum(['fixed', 'mobile']).default('fixed'),
-  position: pointSchema.nullable().optional(),
+  position: geoJsonPointSchema.nullable().optional(),
   site: singleLineSchema(100).nullable().optional(),
   owner: singleLineSchema(100).nullable().optional(),
   /** PEM or a base64url point. If omitted, the response contains an enrolment token. */
@@ -233,7 +233,7 @@ export const addDeviceSchema = z.strictObject({
     .default('1'),
 });
 /** Response of `POST /v1/devices`, the only one that contains these secrets. */
-export const addedDeviceSchema = z.object({
+export const addDeviceResponseSchema = z.object({
   device: deviceSchema,
   api_key: z.string().nullable(),
   /** `te_<secret>`, for a device that was added without a key. */
@@ -242,11 +242,11 @@ export const addedDeviceSchema = z.object({
 });
 
 /** Body of `PATCH /v1/devices/{id}`, with `If-Match`. Omitted fields stay unchanged. */
-export const changeDeviceSchema = z.strictObject({
+export const updateDeviceSchema = z.strictObject({
   ...described,
   report_interval_s: reportIntervalSchema.optional(),
   disabled: z.boolean().optional(),
   /** Together with `disabled: false`, re-enables a retired device. */
   retired: z.literal(false).optional(),
 });
-export type ChangeDevice = z.input<typeof changeDeviceSchema>;
+export type UpdateDeviceRequest = z.input<typeof updateDeviceSchema>;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { channelKindSchema } from './notifications.ts';
-import { timestampSchema, namedRefSchema, pageOf } from './common.ts';
+import { timestampSchema, namedRefSchema, pageSchemaOf } from './common.ts';
 
 /** `/v1/drills` */
 
@@ -22,7 +22,7 @@ export const drillSchema = z.object({
   half_within_s: z.number().nullable(),
 });
 export type Drill = z.infer<typeof drillSchema>;
-export const drillsSchema = pageOf(drillSchema);
+export const drillsSchema = pageSchemaOf(drillSchema);
 
 export const drillParticipantSchema = z.object({
   person: z.object({ handle: z.string(), name: z.string() }),
@@ -48,5 +48,5 @@ export const drillReportSchema = drillSchema.extend({
 export type DrillReport = z.infer<typeof drillReportSchema>;
 
 /** Body of `POST /v1/drills/answers`: the receipt from a notification's button. Needs no sign-in. */
-export const answerDrillSchema = z.strictObject({ receipt: z.string().max(200) });
+export const acknowledgeDrillSchema = z.strictObject({ receipt: z.string().max(200) });
 export const answeredDrillSchema = z.object({ name: z.string(), person: z.string(), after_s: z.number() });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { timestampSchema } from './common.ts';
-import { platformProblemSchema } from './platform.ts';
+import { systemProblemSchema } from './platform.ts';
 
 /**
  * `problem`: an alert would be missed, late or lost. `unknown`: the check could not run. `setup`: a pending setup step.
@@ -22,12 +22,12 @@ export const healthFindingSchema = z.object({
   fix: z.string(),
   since: timestampSchema.nullable(),
   /** The finding in the format of `GET /v1/troubles`, for the kinds that carry data. */
-  details: platformProblemSchema.optional(),
+  details: systemProblemSchema.optional(),
 });
 export type HealthFinding = z.infer<typeof healthFindingSchema>;
 
 /** `GET /v1/health` */
-export const healthSchema = z.object({
+export const healthResponseSchema = z.object({
   /** The worst level among the findings. */
   status: z.enum(['ok', ...levelSchema.options]),
   checked_at: timestampSchema,
@@ -46,4 +46,4 @@ export const healthSchema = z.object({
     }),
   ),
 });
-export type Health = z.infer<typeof healthSchema>;
+export type HealthResponse = z.infer<typeof healthResponseSchema>;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { importResultSchema } from './device-files.ts';
-import { timestampSchema, pageOf, tokenNameField } from './common.ts';
+import { timestampSchema, pageSchemaOf, tokenNameField } from './common.ts';
 
 /** `/v1/jobs`: long-running background jobs, which can be stopped. */
 
@@ -29,7 +29,7 @@ export const jobSchema = z.object({
 });
 export type Job = z.infer<typeof jobSchema>;
 /** Response of `GET /v1/jobs`, newest first. Admins see every user's jobs. */
-export const jobsSchema = pageOf(jobSchema);
+export const jobsSchema = pageSchemaOf(jobSchema);
 
 /** Time range of a backtest, which replays stored readings through a rule without saving it or notifying anyone. */
 export const backtestPeriodSchema = z.enum(['day', 'week', 'month']);

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { emailSchema } from '../operations/account.ts';
 import { WEBHOOK_PRESETS } from '../operations/channel-types/webhook.ts';
 import { CHANNEL_TYPES, newChannelSchema } from '../operations/channels.ts';
-import { routeSchema } from '../operations/routes.ts';
+import { notificationRouteSchema } from '../operations/routes.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
-import { timestampSchema, namedRefSchema, pageOf, pageQuerySchema } from './common.ts';
+import { timestampSchema, namedRefSchema, pageSchemaOf, pageQuerySchema } from './common.ts';
 
 /** `/v1/channels`, `/v1/routes`, `/v1/deliveries` */
 
@@ -68,26 +68,26 @@ export const channelSchema = z.object({
   }),
 });
 export type Channel = z.infer<typeof channelSchema>;
-export const channelsSchema = pageOf(channelSchema);
+export const channelsSchema = pageSchemaOf(channelSchema);
 
 /**
  * Response of `POST /v1/channels` and `POST /v1/channels/{id}/secret`. The webhook signing secret is shown only once.
  */
-export const newChannelReplySchema = z.object({ channel: channelSchema, secret: z.string().nullable() });
+export const channelWithSecretSchema = z.object({ channel: channelSchema, secret: z.string().nullable() });
 export const addChannelSchema = newChannelSchema;
 
 /** Response of `POST /v1/channels/{id}/test`. Poll `GET /v1/deliveries/{id}` for the result. */
-export const channelTestSchema = z.object({ delivery: z.string() });
+export const channelTestResponseSchema = z.object({ delivery: z.string() });
 
 /** `POST /v1/recoveries` */
-export const recoverySchema = z.strictObject({ email: emailSchema });
+export const accountRecoveryRequestSchema = z.strictObject({ email: emailSchema });
 
 /** Response of `GET /v1/me/push`: the push channels' public keys and the user's subscribed devices. */
-export const ownPushSchema = z.object({
+export const userPushSettingsSchema = z.object({
   channels: z.array(namedRefSchema.extend({ public_key: z.string() })),
   devices: z.array(z.object({ id: z.string(), label: z.string(), created_at: timestampSchema })),
 });
-export type OwnPush = z.infer<typeof ownPushSchema>;
+export type UserPushSettings = z.infer<typeof userPushSettingsSchema>;
 
 export const addedPushSchema = z.object({ id: z.string() });
 
@@ -96,7 +96,7 @@ export const rotateSecretSchema = z.strictObject({
   overlap_s: z.int().min(0).max(2_592_000).default(86_400),
 });
 
-export const listedRouteSchema = routeSchema.extend({
+export const routeListItemSchema = notificationRouteSchema.extend({
   id: z.string(),
   version: z.int(),
   disabled: z.boolean(),
@@ -109,12 +109,15 @@ export const listedRouteSchema = routeSchema.extend({
 });
 /** Present if the route would reach nobody, or names a rule that does not exist. */
 const routeWarnings = { warnings: z.array(z.string()).optional() };
-export const savedRouteSchema = listedRouteSchema.extend(routeWarnings);
-export type ListedRoute = z.infer<typeof listedRouteSchema>;
-export const routesSchema = pageOf(listedRouteSchema);
+export const savedRouteSchema = routeListItemSchema.extend(routeWarnings);
+export type ListedRoute = z.infer<typeof routeListItemSchema>;
+export const routesSchema = pageSchemaOf(routeListItemSchema);
 
 /** `PATCH /v1/routes/{id}` */
-export const changeRouteSchema = z.strictObject({ route: routeSchema.optional(), disabled: z.boolean().optional() });
+export const updateRouteSchema = z.strictObject({
+  route: notificationRouteSchema.optional(),
+  disabled: z.boolean().optional(),
+});
 
 /** Response of `POST /v1/routes/preview`: how many alerts the route would have matched in the last 30 days. */
 export const routePreviewSchema = z.object({ alerts: z.int(), days: z.int(), ...routeWarnings });
@@ -163,7 +166,7 @@ export const deliverySchema = z.object({
   done_at: timestampSchema.nullable(),
 });
 export type Delivery = z.infer<typeof deliverySchema>;
-export const deliveriesSchema = pageOf(deliverySchema);
+export const deliveriesSchema = pageSchemaOf(deliverySchema);
 
 export const deliveriesQuerySchema = pageQuerySchema.extend({
   alert: z.uuid().optional(),

@@ -13,8 +13,8 @@ export const sendPackSchema = z.strictObject({
 });
 
 /** Ingest's response: the number of accepted readings, or the rejection. */
-export const packResultSchema = z.object({
+export const packIngestResultSchema = z.object({
   accepted: z.int(),
   refused: z.object({ status: z.int(), code: z.string(), detail: z.string() }).nullable(),
 });
-export type PackResult = z.infer<typeof packResultSchema>;
+export type PackIngestResult = z.infer<typeof packIngestResultSchema>;

@@ -4,7 +4,7 @@ import { pipelineStageSchema } from './probe.ts';
 import { timestampSchema, namedRefSchema } from './common.ts';
 
 /** Response of `GET /v1/platform`: the status shown in the console's header and overview. */
-export const platformSchema = z.object({
+export const systemStatusSchema = z.object({
   now: timestampSchema,
   devices: z.object({
     /** Number of devices, excluding retired ones. */
@@ -26,14 +26,14 @@ export const platformSchema = z.object({
   /** For global admins, who can remove the demo; absent if it was never installed. */
   demo_state: demoStateSchema.optional(),
 });
-export type Platform = z.infer<typeof platformSchema>;
+export type SystemStatus = z.infer<typeof systemStatusSchema>;
 
 /** Response of `POST /v1/demo/quakes`, which starts a simulated earthquake. */
 export const demoQuakeSchema = z.object({ begins_at: timestampSchema });
 
 const problemFields = { since: timestampSchema.nullable() };
 /** A health problem that needs an operator's attention. */
-export const platformProblemSchema = z.discriminatedUnion('kind', [
+export const systemProblemSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('silent-devices'),
     ...problemFields,
@@ -86,7 +86,7 @@ export const platformProblemSchema = z.discriminatedUnion('kind', [
     fix: z.string(),
   }),
 ]);
-export type PlatformProblem = z.infer<typeof platformProblemSchema>;
+export type SystemProblem = z.infer<typeof systemProblemSchema>;
 
 /** Response of `GET /v1/troubles`, worst first. Clients must ignore unknown kinds. */
-export const platformProblemsSchema = z.object({ items: z.array(platformProblemSchema) });
+export const systemProblemsSchema = z.object({ items: z.array(systemProblemSchema) });

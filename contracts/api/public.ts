@@ -45,7 +45,7 @@ export const publicPageSchema = z.object({
   /** Time of the last successful end-to-end probe; null if there was none. */
   proved_at: timestampSchema.nullable(),
 });
-export type PublicPage = z.infer<typeof publicPageSchema>;
+export type PublicStatusPage = z.infer<typeof publicPageSchema>;
 
 export const subscriptionTokenSchema = z.strictObject({ token: z.string().max(200) });
 export const confirmedSubscriptionSchema = z.object({

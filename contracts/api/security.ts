@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timestampSchema, pageOf, pageQuerySchema, tokenNameField } from './common.ts';
+import { timestampSchema, pageSchemaOf, pageQuerySchema, tokenNameField } from './common.ts';
 
 /** `/v1/security`, `/v1/requests`, `/v1/security-events` and `/v1/blocks`: API traffic, anomalies and blocks. */
 
@@ -8,7 +8,7 @@ const countrySchema = z.string().regex(/^[A-Z]{2}$/, 'must be a two-letter count
 const principalSchema = z.string().max(100);
 
 /** `GET /v1/requests` */
-export const requestQuerySchema = pageQuerySchema.extend({
+export const requestLogQuerySchema = pageQuerySchema.extend({
   /** An IP address, or a network such as 192.0.2.0/24. */
   address: z.string().max(50).optional(),
   who: principalSchema.optional(),
@@ -20,8 +20,8 @@ export const requestQuerySchema = pageQuerySchema.extend({
   from: timestampSchema.optional(),
   to: timestampSchema.optional(),
 });
-export const requestExportQuerySchema = requestQuerySchema.omit({ limit: true, after: true });
-export type RequestLogFilter = z.output<typeof requestExportQuerySchema>;
+export const requestLogExportQuerySchema = requestLogQuerySchema.omit({ limit: true, after: true });
+export type RequestLogFilter = z.output<typeof requestLogExportQuerySchema>;
 
 export const loggedRequestSchema = z.object({
   at: timestampSchema,
@@ -42,7 +42,7 @@ export const loggedRequestSchema = z.object({
   tried: z.string().nullable(),
 });
 export type LoggedRequest = z.infer<typeof loggedRequestSchema>;
-export const loggedRequestsSchema = pageOf(loggedRequestSchema);
+export const loggedRequestsSchema = pageSchemaOf(loggedRequestSchema);
 
 /** `POST /v1/blocks` */
 export const newClientBlockSchema = z.strictObject({
@@ -83,7 +83,7 @@ export const securityEventQuerySchema = pageQuerySchema.extend({
   address: z.string().max(50).optional(),
   device: z.string().max(128).optional(),
 });
-export const listedEventSchema = z.object({
+export const securityEventListItemSchema = z.object({
   id: z.uuid(),
   kind: z.string(),
   at: timestampSchema,
@@ -94,10 +94,10 @@ export const listedEventSchema = z.object({
   actor: z.string(),
   detail: z.record(z.string(), z.number()),
 });
-export const listedEventsSchema = pageOf(listedEventSchema);
+export const securityEventPageSchema = pageSchemaOf(securityEventListItemSchema);
 
 /** `GET /v1/security/sessions` */
-export const openSessionSchema = z.object({
+export const activeSessionSchema = z.object({
   id: z.string(),
   handle: z.string(),
   client: z.enum(['browser', 'script']),
@@ -107,13 +107,13 @@ export const openSessionSchema = z.object({
   created_at: timestampSchema,
   used_at: timestampSchema,
 });
-export type OpenSession = z.infer<typeof openSessionSchema>;
-export const openSessionsSchema = z.object({ items: z.array(openSessionSchema) });
+export type ActiveSession = z.infer<typeof activeSessionSchema>;
+export const openSessionsSchema = z.object({ items: z.array(activeSessionSchema) });
 /** `DELETE /v1/accounts/{handle}/sessions` */
-export const endedSessionsSchema = z.object({ ended: z.int() });
+export const revokedSessionsSchema = z.object({ ended: z.int() });
 
 /** Suspicious API activity of the last 24 hours. */
-export const anomalySchema = z.object({
+export const securityAnomalySchema = z.object({
   kind: z.enum([
     'new-country',
     'refused-often',
@@ -138,7 +138,7 @@ export const anomalySchema = z.object({
   /** Whether the client was blocked. */
   stopped: z.boolean(),
 });
-export type Anomaly = z.infer<typeof anomalySchema>;
+export type SecurityAnomaly = z.infer<typeof securityAnomalySchema>;
 
 export const clientTrafficSchema = z.object({
   address: z.string(),
@@ -167,7 +167,7 @@ export type AuditIntegrity = z.infer<typeof auditIntegritySchema>;
 export const securitySummarySchema = z.object({
   now: timestampSchema,
   /** Newest first. */
-  anomalies: z.array(anomalySchema),
+  anomalies: z.array(securityAnomalySchema),
   hours: z.array(z.object({ from: timestampSchema, answered: z.int(), refused: z.int() })),
   /** Client addresses, sorted by rejected requests and then by total requests. */
   visitors: z.array(clientTrafficSchema),

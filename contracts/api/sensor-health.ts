@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import { MEASURED_PROBLEMS } from '../../core/sensor-health/sensor-problems.ts';
-import { SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
+import { SENSOR_FAULT_KINDS } from '../../core/sensor-health/sensor-problems.ts';
+import { READING_SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
 import { timestampSchema } from './common.ts';
 
 const explained = { cause: z.string(), fix: z.string() };
-const skip = { rule: z.string(), reason: z.enum(SKIP_REASONS), metric: z.string() };
+const skip = { rule: z.string(), reason: z.enum(READING_SKIP_REASONS), metric: z.string() };
 
 export const sensorProblemSchema = z.union([
   z.object({
-    kind: z.enum(MEASURED_PROBLEMS),
+    kind: z.enum(SENSOR_FAULT_KINDS),
     /** Seconds for `overdue`, `stuck` and `clock`, Hz for `low_rate`, percent for `gaps`, degrees for `tilt`, otherwise m/s². */
     value: z.number(),
     limit: z.number().optional(),

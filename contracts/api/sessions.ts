@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { emailSchema, usernameSchema } from '../operations/account.ts';
-import { singleLineSchema, timestampSchema, namedRefSchema, pageOf } from './common.ts';
+import { singleLineSchema, timestampSchema, namedRefSchema, pageSchemaOf } from './common.ts';
 
 /** `/v1/sessions`, `/v1/me` and `/v1/accounts`. */
 
@@ -28,14 +28,14 @@ export const signInSchema = z.discriminatedUnion('method', [
     code: z.string().min(1).max(50),
   }),
 ]);
-export type SignIn = z.input<typeof signInSchema>;
+export type SignInRequest = z.input<typeof signInSchema>;
 
 /** Body of `POST /v1/sessions/refresh`. A browser sends its `secret` along with the cookie. */
-export const refreshSchema = z.union([
+export const refreshSessionSchema = z.union([
   z.strictObject({ secret: z.string().min(1).max(200) }),
   z.strictObject({ refresh_token: z.string().min(1).max(200) }),
 ]);
-export type Refresh = z.input<typeof refreshSchema>;
+export type RefreshSessionRequest = z.input<typeof refreshSessionSchema>;
 
 export const sessionSchema = z.object({
   /** `Authorization: Bearer <token>` */
@@ -52,7 +52,7 @@ export type Session = z.infer<typeof sessionSchema>;
 /**
  * Response of `POST /v1/sessions/alerts-token`. Valid for a minute as the subprotocol `bearer.<token>` of `/ws/alerts`.
  */
-export const alertsTokenSchema = z.object({ token: z.string(), expires_in_s: z.number() });
+export const alertStreamTokenSchema = z.object({ token: z.string(), expires_in_s: z.number() });
 
 /** Response of `GET /v1/accounts/{id}`, and an item of the account list. */
 export const accountSchema = z.object({
@@ -74,13 +74,13 @@ export const accountSchema = z.object({
   last_seen_at: timestampSchema.nullable(),
 });
 export type Account = z.infer<typeof accountSchema>;
-export const accountsSchema = pageOf(accountSchema);
+export const accountsSchema = pageSchemaOf(accountSchema);
 
 /** A one-time sign-in code, for the console's `/#welcome=<code>` or `POST /v1/sessions`. */
 export const signInLinkSchema = z.object({ handle: z.string(), code: z.string(), expires_at: timestampSchema });
 
 /** `GET /v1/me` */
-export const meSchema = accountSchema.extend({
+export const currentUserSchema = accountSchema.extend({
   has_password: z.boolean(),
   /** What this session needs to change the password, the address or single sign-on: nothing, `current`, or a new sign-in. */
   reauthentication: z.enum(['none', 'password', 'sign-in']),
@@ -89,12 +89,12 @@ export const meSchema = accountSchema.extend({
   /** Console language; null follows the browser. */
   language: z.enum(['en', 'es']).nullable(),
 });
-export type Me = z.infer<typeof meSchema>;
+export type CurrentUser = z.infer<typeof currentUserSchema>;
 
 /** Body of `PATCH /v1/me`. Omitted fields stay unchanged. */
-export const changeMeSchema = z.strictObject({
+export const updateProfileSchema = z.strictObject({
   name: singleLineSchema(100).optional(),
-  language: meSchema.shape.language.optional(),
+  language: currentUserSchema.shape.language.optional(),
 });
 
 /** Response of `POST /v1/me/second-factor`: the TOTP secret. It becomes active after `PUT` with a valid code. */
@@ -105,7 +105,7 @@ export const twoFactorCodeSchema = z.strictObject({ code: z.string().min(1).max(
 export const recoveryCodesSchema = z.object({ recovery_codes: z.array(z.string()) });
 
 /** Response of `GET /v1/sessions`: the caller's sessions, most recently used first. */
-export const sessionsSchema = z.object({
+export const sessionListSchema = z.object({
   items: z.array(
     z.object({
       id: z.string(),
@@ -134,12 +134,12 @@ export const invitationSchema = z.object({
   expires_at: timestampSchema,
 });
 export type Invitation = z.infer<typeof invitationSchema>;
-export const invitationsSchema = pageOf(invitationSchema);
+export const invitationsSchema = pageSchemaOf(invitationSchema);
 /** The code belongs after `#join=` in the console URL. Shown only once. */
-export const addedInvitationSchema = z.object({ invitation: invitationSchema, code: z.string() });
+export const addInvitationResponseSchema = z.object({ invitation: invitationSchema, code: z.string() });
 
 /** Body of `POST /v1/accounts/join`, which creates an account by invitation or open sign-up and signs in. */
-export const joinSchema = z.strictObject({
+export const signUpSchema = z.strictObject({
   client: clientKind,
   /** Invitation code; omitted for open sign-up. */
   code: z.string().min(1).max(200).optional(),
@@ -151,16 +151,16 @@ export const joinSchema = z.strictObject({
 });
 
 /** `POST /v1/accounts/join/preview`: the code is in the body, so that it stays out of logs. */
-export const previewInvitationSchema = z.strictObject({ code: joinSchema.shape.code.unwrap() });
+export const previewInvitationSchema = z.strictObject({ code: signUpSchema.shape.code.unwrap() });
 export const invitationPreviewSchema = invitationSchema.pick({ role: true, zones: true });
 export type InvitationPreview = z.infer<typeof invitationPreviewSchema>;
 
 /** `POST /v1/accounts/join/sso` */
-export const joinWithSsoSchema = joinSchema.pick({ code: true, handle: true, name: true });
+export const signUpWithSsoSchema = signUpSchema.pick({ code: true, handle: true, name: true });
 /** The provider's login page, to be opened in the browser that made the request. */
 export const ssoRedirectSchema = z.object({ url: z.string() });
 
-export type Join = z.input<typeof joinSchema>;
+export type SignUpRequest = z.input<typeof signUpSchema>;
 
 /** Response of `GET /v1/sessions/ways`: the available sign-in methods. Unauthenticated. */
 export const signInOptionsSchema = z.object({

@@ -16,7 +16,7 @@ export const statisticsQuerySchema = z
 
 const countsBySeverity = z.partialRecord(severitySchema, z.int());
 
-export const statisticsSchema = z.object({
+export const statisticsResponseSchema = z.object({
   from: timestampSchema,
   to: timestampSchema,
   time_zone: z.string(),
@@ -81,4 +81,4 @@ export const statisticsSchema = z.object({
     refused: z.object({ from: timestampSchema, code: z.string(), devices: z.int() }).nullable(),
   }),
 });
-export type Statistics = z.infer<typeof statisticsSchema>;
+export type StatisticsResponse = z.infer<typeof statisticsResponseSchema>;

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { timestampSchema, namedRefSchema, pageOf } from './common.ts';
+import { timestampSchema, namedRefSchema, pageSchemaOf } from './common.ts';
 
 /** `/v1/tokens`: API tokens, sent as `Authorization: Bearer ta_…`. */
 
-export const tokenSchema = z.object({
+export const apiTokenSchema = z.object({
   /** The public part of the token after `ta_`, which identifies it. */
   id: z.string(),
   name: z.string(),
@@ -18,8 +18,8 @@ export const tokenSchema = z.object({
   /** Last use, with one-minute precision. */
   used_at: timestampSchema.nullable(),
 });
-export type Token = z.infer<typeof tokenSchema>;
-export const tokensSchema = pageOf(tokenSchema);
+export type ApiToken = z.infer<typeof apiTokenSchema>;
+export const tokensSchema = pageSchemaOf(apiTokenSchema);
 
 /** Response of `POST /v1/tokens`. The secret is shown only once. */
-export const addedTokenSchema = z.object({ token: tokenSchema, secret: z.string() });
+export const createdApiTokenSchema = z.object({ token: apiTokenSchema, secret: z.string() });

@@ -1,9 +1,9 @@
-import type { ChosenPlace } from '../../core/places/choose-places.ts';
+import type { PlaceWithShaking } from '../../core/places/choose-places.ts';
 import type { WarnedPlace } from './alerts.ts';
 
 export const MAX_WARNED_PLACES = 8;
 
-export function toWarnedPlace({ id, name, position, kind, intensity, arrivalUs }: ChosenPlace): WarnedPlace {
+export function toWarnedPlace({ id, name, position, kind, intensity, arrivalUs }: PlaceWithShaking): WarnedPlace {
   return {
     id,
     name,

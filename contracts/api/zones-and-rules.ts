@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
-import { timestampSchema, pageOf, pointSchema } from './common.ts';
+import { timestampSchema, pageSchemaOf, geoJsonPointSchema } from './common.ts';
 
 /** `/v1/zones`, `/v1/places` and `/v1/rules`. */
 
@@ -12,7 +12,7 @@ export const zoneSchema = z.object({
 });
 export type Zone = z.infer<typeof zoneSchema>;
 /** `GET /v1/zones` */
-export const zonesSchema = pageOf(zoneSchema);
+export const zonesSchema = pageSchemaOf(zoneSchema);
 const ringsSchema = z.array(z.array(z.array(z.number())));
 export const zoneWithAreaSchema = zoneSchema.extend({
   version: z.int(),
@@ -47,12 +47,12 @@ export const importedZonesSchema = z.object({ imported: z.array(z.string()), cha
 export const placeSchema = z.object({
   id: z.string(),
   name: z.string(),
-  position: pointSchema,
+  position: geoJsonPointSchema,
   /** True for a place that an operator defined; otherwise a town from the gazetteer. */
   named: z.boolean().optional(),
 });
 export type Place = z.infer<typeof placeSchema>;
-export const placesSchema = pageOf(placeSchema);
+export const placesSchema = pageSchemaOf(placeSchema);
 
 /** The current version of a rule, as returned by `GET /v1/rules` and `GET /v1/rules/{id}`. */
 export const ruleResourceSchema = z.object({
@@ -70,7 +70,7 @@ export const ruleResourceSchema = z.object({
   definition: z.record(z.string(), z.unknown()),
 });
 export type RuleResource = z.infer<typeof ruleResourceSchema>;
-export const rulesSchema = pageOf(ruleResourceSchema);
+export const rulesSchema = pageSchemaOf(ruleResourceSchema);
 
 /** Body of `POST /v1/rules` and `PUT /v1/rules/{id}`; see docs/rules.md. Its `version` is ignored. */
 export const ruleDefinitionSchema = z.record(z.string(), z.unknown());
@@ -87,11 +87,11 @@ export const deletedRuleSchema = z.object({
 });
 
 /** Response of `POST /v1/rules/checks`, which validates a rule without saving it. */
-export const ruleCheckSchema = z.object({
+export const ruleValidationResultSchema = z.object({
   errors: z.array(z.object({ pointer: z.string(), detail: z.string() })),
   warnings: z.array(z.string()),
 });
-export type RuleCheck = z.infer<typeof ruleCheckSchema>;
+export type RuleValidationResult = z.infer<typeof ruleValidationResultSchema>;
 
 /** `POST /v1/rules/{id}/mutes`, `DELETE /v1/rules/{id}/mutes` */
 export const mutedRuleSchema = z.object({

@@ -38,7 +38,7 @@ export const newAccountSchema = z.strictObject({
 export type NewAccount = z.output<typeof newAccountSchema>;
 
 /** Omitted fields stay unchanged. */
-export const accountChangeSchema = z.strictObject({
+export const accountUpdateSchema = z.strictObject({
   name: fields.name.optional(),
   email: fields.email.optional(),
   role: fields.role.optional(),
@@ -50,4 +50,4 @@ export const accountChangeSchema = z.strictObject({
   /** Unlinks the single sign-on identity and ends its sessions. */
   sso: z.literal(false).optional(),
 });
-export type AccountChange = z.output<typeof accountChangeSchema>;
+export type AccountUpdate = z.output<typeof accountUpdateSchema>;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 const durationError = 'must be a duration of more than 0 seconds';
 
-export const newBlockSchema = z.strictObject({
+export const newIpBlockSchema = z.strictObject({
   /** An IP address or network; validated by `parseNetwork`. */
   network: z.string(),
   reason: z

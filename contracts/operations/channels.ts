@@ -1,12 +1,18 @@
 import { z } from 'zod';
-import { emailChannelSchema, emailPolicy } from './channel-types/email.ts';
-import { apiUrlSchema, caSchema, limitFields, textLineSchema, type FieldPolicy } from './channel-types/fields.ts';
-import { pagerdutyChannelSchema, pagerdutyPolicy } from './channel-types/pagerduty.ts';
-import { pushChannelSchema, pushPolicy } from './channel-types/push.ts';
-import { pushoverChannelSchema, pushoverPolicy } from './channel-types/pushover.ts';
-import { telegramChannelSchema, telegramPolicy } from './channel-types/telegram.ts';
-import { twilioChannelSchema, twilioPolicy } from './channel-types/twilio.ts';
-import { webhookChannelSchema, webhookPolicy } from './channel-types/webhook.ts';
+import { emailChannelSchema, emailSecretFields } from './channel-types/email.ts';
+import {
+  apiUrlSchema,
+  caCertificateSchema,
+  deliveryLimitFields,
+  textLineSchema,
+  type ChannelSecretFields,
+} from './channel-types/fields.ts';
+import { pagerdutyChannelSchema, pagerdutySecretFields } from './channel-types/pagerduty.ts';
+import { pushChannelSchema, pushSecretFields } from './channel-types/push.ts';
+import { pushoverChannelSchema, pushoverSecretFields } from './channel-types/pushover.ts';
+import { telegramChannelSchema, telegramSecretFields } from './channel-types/telegram.ts';
+import { twilioChannelSchema, twilioSecretFields } from './channel-types/twilio.ts';
+import { webhookChannelSchema, webhookSecretFields } from './channel-types/webhook.ts';
 
 export { slugSchema } from './channel-types/fields.ts';
 
@@ -14,27 +20,27 @@ export const CHANNEL_TYPES = ['email', 'webhook', 'push', 'telegram', 'pushover'
 export type ChannelType = (typeof CHANNEL_TYPES)[number];
 
 /** Types that call one provider's HTTP API. */
-export const PROVIDER_SCHEMAS = [
+export const PROVIDER_CHANNEL_SCHEMAS = [
   telegramChannelSchema,
   pushoverChannelSchema,
   pagerdutyChannelSchema,
   twilioChannelSchema,
 ] as const;
 
-export const FIELD_POLICIES: Readonly<Record<ChannelType, FieldPolicy>> = {
-  email: emailPolicy,
-  webhook: webhookPolicy,
-  push: pushPolicy,
-  telegram: telegramPolicy,
-  pushover: pushoverPolicy,
-  pagerduty: pagerdutyPolicy,
-  twilio: twilioPolicy,
+export const SECRET_FIELDS_BY_CHANNEL_TYPE: Readonly<Record<ChannelType, ChannelSecretFields>> = {
+  email: emailSecretFields,
+  webhook: webhookSecretFields,
+  push: pushSecretFields,
+  telegram: telegramSecretFields,
+  pushover: pushoverSecretFields,
+  pagerduty: pagerdutySecretFields,
+  twilio: twilioSecretFields,
 };
 
 export const newChannelSchema = z
   .discriminatedUnion(
     'kind',
-    [emailChannelSchema, webhookChannelSchema, pushChannelSchema, ...PROVIDER_SCHEMAS],
+    [emailChannelSchema, webhookChannelSchema, pushChannelSchema, ...PROVIDER_CHANNEL_SCHEMAS],
     `must be one of ${CHANNEL_TYPES.join(', ')}`,
   )
   .refine((channel) => channel.kind !== 'email' || !channel.oauth || channel.user !== null, {
@@ -44,23 +50,23 @@ export const newChannelSchema = z
 export type NewChannel = z.output<typeof newChannelSchema>;
 
 /** A browser's push subscription, as returned by `PushSubscription.toJSON()`. */
-export const pushTargetSchema = z.object({
+export const webPushSubscriptionSchema = z.object({
   endpoint: z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }).max(2000),
   keys: z.object({
     p256dh: z.string().regex(/^[A-Za-z0-9_-]{87}=?$/, 'must be a key of 65 bytes, base64url'),
     auth: z.string().regex(/^[A-Za-z0-9_-]{22}(?:==)?$/, 'must be a secret of 16 bytes, base64url'),
   }),
 });
-export type PushTarget = z.output<typeof pushTargetSchema>;
+export type WebPushSubscription = z.output<typeof webPushSubscriptionSchema>;
 
-export const newPushTargetSchema = pushTargetSchema.extend({ label: textLineSchema(100) });
-export type NewPushTarget = z.output<typeof newPushTargetSchema>;
+export const newPushTargetSchema = webPushSubscriptionSchema.extend({ label: textLineSchema(100) });
+export type NewWebPushSubscription = z.output<typeof newPushTargetSchema>;
 
 /** Omitted fields keep their values. The result is validated against the schema of the channel's type. */
-export const channelChangeSchema = z
+export const channelUpdateSchema = z
   .strictObject({
     name: textLineSchema(100),
-    ...limitFields,
+    ...deliveryLimitFields,
     disabled: z.boolean(),
     /** Zones whose admins manage it; null for a shared channel. Setting it also clears `needs_review`. */
     zones: z.array(z.string().max(64)).min(1, 'must name at least one zone, or be null').max(100).nullable(),
@@ -70,7 +76,7 @@ export const channelChangeSchema = z
     user: emailChannelSchema.shape.user.unwrap(),
     password: emailChannelSchema.shape.password.unwrap(),
     oauth: emailChannelSchema.shape.oauth,
-    ca: caSchema,
+    ca: caCertificateSchema,
     from: z.string().max(360),
     to: z.array(z.string().max(254)).max(100, 'must have at most 100 addresses'),
     url: webhookChannelSchema.shape.url,
@@ -85,4 +91,4 @@ export const channelChangeSchema = z
     account_sid: twilioChannelSchema.shape.account_sid,
   })
   .partial();
-export type ChannelChange = z.output<typeof channelChangeSchema>;
+export type ChannelUpdate = z.output<typeof channelUpdateSchema>;

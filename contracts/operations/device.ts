@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { newKeySchema } from './keys.ts';
+import { newDeviceKeySchema } from './keys.ts';
 import {
   deviceClassSchema,
   deviceNameSchema,
-  deviceSchema,
+  deviceIdInputSchema,
   INCOMPLETE_POSITION_ERROR,
   hasCompletePosition,
   positionFields,
@@ -26,9 +26,9 @@ const description = {
 
 export const newDeviceSchema = z
   .strictObject({
-    device: deviceSchema,
+    device: deviceIdInputSchema,
     ...description,
-    keys: z.array(newKeySchema).default([]),
+    keys: z.array(newDeviceKeySchema).default([]),
   })
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
 export type NewDevice = z.output<typeof newDeviceSchema>;
@@ -40,4 +40,4 @@ export const reportIntervalSchema = z.int(INTERVAL).min(1, INTERVAL).max(2_592_0
 export const deviceChangeSchema = z
   .strictObject({ ...description, report_interval_s: reportIntervalSchema.optional() })
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
-export type DeviceChange = z.output<typeof deviceChangeSchema>;
+export type DeviceUpdate = z.output<typeof deviceChangeSchema>;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
-import { routeChannelsSchema, audienceSchema } from './routes.ts';
+import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts';
+import { routeChannelsSchema, routeRecipientsSchema } from './routes.ts';
 
 /** Detects dates such as 30 February, which `Date.parse` rolls over into the next month. */
 function isInCalendar(local: string): boolean {
@@ -15,10 +15,10 @@ export const newDrillSchema = z.strictObject({
     .min(1, 'is missing')
     .max(100)
     .regex(/^\P{Cc}*$/u, 'must be one line, without control characters'),
-  to: audienceSchema,
+  to: routeRecipientsSchema,
   /** Channels in fallback order. */
   channels: routeChannelsSchema,
-  time_zone: scheduleSchema.shape.time_zone,
+  time_zone: weeklyScheduleSchema.shape.time_zone,
   /** Local start time in `time_zone`; defaults to now. */
   at: z
     .string()

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import {
   deviceClassSchema,
-  deviceSchema,
+  deviceIdInputSchema,
   INCOMPLETE_POSITION_ERROR,
   hasCompletePosition,
   positionFields,
@@ -14,7 +14,7 @@ const ttlError = 'must be more than 0s and at most 30d';
 export const newEnrolmentTokenSchema = z
   .strictObject({
     /** Restricts the token to this device id. */
-    device: deviceSchema.optional(),
+    device: deviceIdInputSchema.optional(),
     class: deviceClassSchema.default('fixed'),
     site: z.string().nullable().default(null),
     owner: z.string().nullable().default(null),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
-import { TAG } from '../../core/detection/rules/rule-parts.ts';
+import { TAG_PATTERN } from '../../core/detection/rules/rule-parts.ts';
 import { parseDeviceName } from '../../core/identity/device-name.ts';
 import { parseDeviceId, type DeviceId } from '../../core/identity/ids.ts';
 import { PROBE_DEVICE_ID } from '../redis/probe-device.ts';
@@ -12,7 +12,7 @@ import { PROBE_DEVICE_ID } from '../redis/probe-device.ts';
 
 const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
-export const deviceSchema = z.string().transform((text, context): DeviceId => {
+export const deviceIdInputSchema = z.string().transform((text, context): DeviceId => {
   const id = parseDeviceId(text);
   if (id !== undefined && id !== PROBE_DEVICE_ID) return id;
   context.addIssue(
@@ -37,7 +37,7 @@ export const statusSchema = z.enum(capStatusSchema.options, {
   error: ({ input }) => `${formatValue(input)} is not one of ${capStatusSchema.options.join(', ')}`,
 });
 
-export const tagSchema = z.string().regex(TAG, {
+export const tagSchema = z.string().regex(TAG_PATTERN, {
   error: ({ input }) => `${formatValue(input)} is not a valid tag: letters, digits and _ . -, at most 64`,
 });
 

@@ -6,14 +6,14 @@ const overlapError = 'must be a duration of at least 0s';
 const overlap = z.number(overlapError).min(0, overlapError).default(3600);
 
 /** A device's signing key; validated by `parseKeyText`. */
-export const newKeySchema = z.strictObject({
+export const newDeviceKeySchema = z.strictObject({
   key_id: z.string(),
   /** PEM, OpenSSH, JWK, or the point in base64url. */
   public_key: z.string(),
 });
-export type NewKey = z.output<typeof newKeySchema>;
+export type NewDeviceKey = z.output<typeof newDeviceKeySchema>;
 
-export const keyRotationSchema = newKeySchema.extend({ overlap_s: overlap });
+export const keyRotationSchema = newDeviceKeySchema.extend({ overlap_s: overlap });
 export type KeyRotation = z.output<typeof keyRotationSchema>;
 
 export const apiKeyRotationSchema = z.strictObject({ overlap_s: overlap });

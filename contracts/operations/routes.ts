@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
-import { scheduleSchema } from '../../core/detection/rules/active-hours.ts';
+import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { usernameSchema } from './account.ts';
 import { slugSchema } from './channels.ts';
 
-const timeZone = scheduleSchema.shape.time_zone;
+const timeZone = weeklyScheduleSchema.shape.time_zone;
 
 /** The users to notify. May be empty for channels with fixed recipients. */
-export const audienceSchema = z.strictObject({
+export const routeRecipientsSchema = z.strictObject({
   people: z.array(usernameSchema).max(1000).default([]),
   /** Notifies every user with one of these roles. */
   roles: z
@@ -16,11 +16,11 @@ export const audienceSchema = z.strictObject({
     .max(3)
     .default([]),
 });
-export type Audience = z.output<typeof audienceSchema>;
+export type RouteRecipients = z.output<typeof routeRecipientsSchema>;
 
 export const routeChannelsSchema = z.array(slugSchema).min(1, 'must name at least one channel').max(10);
 
-export const routeSchema = z.strictObject({
+export const notificationRouteSchema = z.strictObject({
   name: z
     .string()
     .trim()
@@ -47,10 +47,10 @@ export const routeSchema = z.strictObject({
     .min(1)
     .default(() => ['Actual' as const]),
   /** Hours during which the route notifies; omit for always. */
-  schedule: scheduleSchema.optional(),
+  schedule: weeklyScheduleSchema.optional(),
   /** Time zone for times in notifications and for `summary_at`. */
   time_zone: timeZone.default('UTC'),
-  to: audienceSchema.default(() => ({ people: [], roles: [] })),
+  to: routeRecipientsSchema.default(() => ({ people: [], roles: [] })),
   channels: routeChannelsSchema,
   /** True sends through all channels; false uses the first that works. */
   every_channel: z.boolean().default(false),
@@ -79,14 +79,14 @@ export const routeSchema = z.strictObject({
       z.strictObject({
         after_s: z.int().min(1).max(604_800),
         /** Defaults to nobody, for channels with a fixed destination. Always stored: release 38b2dba requires it. */
-        to: audienceSchema.default(() => ({ people: [], roles: [] })),
+        to: routeRecipientsSchema.default(() => ({ people: [], roles: [] })),
         channels: routeChannelsSchema.optional(),
       }),
     )
     .max(10)
     .default(() => []),
 });
-export type Route = z.output<typeof routeSchema>;
+export type NotificationRoute = z.output<typeof notificationRouteSchema>;
 
-export const newRouteSchema = routeSchema.extend({ id: slugSchema.optional() });
-export type NewRoute = z.output<typeof newRouteSchema>;
+export const newRouteSchema = notificationRouteSchema.extend({ id: slugSchema.optional() });
+export type NewNotificationRoute = z.output<typeof newRouteSchema>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { explainDeviceName } from '../../core/detection/rules/rule-validation.ts';
+import { explainInvalidDeviceName } from '../../core/detection/rules/rule-validation.ts';
 
 const durationError = 'must be a duration of more than 0 seconds';
 
@@ -14,7 +14,7 @@ export const muteRequestSchema = z.strictObject({
   devices: z
     .array(
       z.string().superRefine((device, context) => {
-        const problem = explainDeviceName(device);
+        const problem = explainInvalidDeviceName(device);
         if (problem !== undefined) context.addIssue(problem);
       }),
     )

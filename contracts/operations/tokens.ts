@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { timestampSchema } from '../api/common.ts';
 
 /** API token scopes, each including the previous one. A token never has more permissions than its account. */
-export const TOKEN_SCOPES = ['read', 'operate', 'administer'] as const;
+export const API_TOKEN_SCOPES = ['read', 'operate', 'administer'] as const;
 
 export const newTokenSchema = z.strictObject({
   name: z
@@ -12,7 +12,7 @@ export const newTokenSchema = z.strictObject({
     .max(100, 'must have at most 100 characters')
     .regex(/^\P{Cc}*$/u, 'must be one line, without control characters'),
   scopes: z
-    .array(z.enum(TOKEN_SCOPES, 'must be one of read, operate and administer'))
+    .array(z.enum(API_TOKEN_SCOPES, 'must be one of read, operate and administer'))
     .min(1, 'must be one of read, operate and administer')
     .max(3)
     .default(['read']),
@@ -23,4 +23,4 @@ export const newTokenSchema = z.strictObject({
   /** Username of the owner; defaults to the caller. Only admins can create tokens for others. */
   account: z.string().max(64).optional(),
 });
-export type NewToken = z.output<typeof newTokenSchema>;
+export type NewApiToken = z.output<typeof newTokenSchema>;

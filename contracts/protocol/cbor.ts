@@ -1,6 +1,6 @@
 import { decode, Tokenizer, Type, type DecodeOptions } from 'cborg';
 
-export interface CborStrictness {
+export interface CborParseOptions {
   /** Whether floats are allowed. Where they are, 1.0 is indistinguishable from 1. */
   readonly floats: boolean;
   /** Whether indefinite lengths and non-minimal integer and length encodings are allowed. */
@@ -13,7 +13,10 @@ export interface CborStrictness {
  * interpret differently: duplicate keys, keys other than integers or text, invalid UTF-8, integers beyond 2^53, unknown
  * tags and trailing bytes.
  */
-export function parseCbor(bytes: Uint8Array, { floats, loose, tags }: CborStrictness): { value: unknown } | undefined {
+export function parseCbor(
+  bytes: Uint8Array,
+  { floats, loose, tags }: CborParseOptions,
+): { value: unknown } | undefined {
   const options: DecodeOptions = {
     allowIndefinite: loose,
     strict: !loose,

@@ -1,18 +1,18 @@
 import { encode, Tagged } from 'cborg';
 import { z } from 'zod';
 import { parseNonce } from '../../core/identity/nonce.ts';
-import { accept, reject, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
 import { parseCbor } from './cbor.ts';
 import {
   SENML_CBOR,
   SENML_JSON,
   SIGNATURE_BYTES,
-  statedOriginOf,
-  type EnvelopeClaim,
+  parseClaimedKeyAndTime,
+  type UnverifiedEnvelope,
   type EnvelopeHeader,
   type EnvelopeRejection,
-  type StatedOrigin,
-} from './envelope-claim.ts';
+  type ClaimedKeyAndTime,
+} from './unverified-envelope.ts';
 
 const COSE_SIGN1_TAG = 18;
 const ES256 = -7;
@@ -32,7 +32,7 @@ const sign1Schema = z.tuple([
 ]);
 
 /** Parses a COSE_Sign1 envelope (RFC 9052 section 4.2): tagged, ES256, attached payload, empty unprotected header. */
-export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, EnvelopeRejection> {
+export function parseCoseEnvelope(message: Uint8Array): Result<UnverifiedEnvelope, EnvelopeRejection> {
   const tags = Tagged.preserve(COSE_SIGN1_TAG);
   const outer = parseCbor(message, { floats: false, loose: false, tags })?.value;
   if (!(outer instanceof Tagged) || outer.tag !== COSE_SIGN1_TAG) return malformed('not a tagged COSE_Sign1');
@@ -41,7 +41,7 @@ export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, En
   if (!sign1.success) return invalid('COSE_Sign1 must have protected bytes, an empty map, a payload and a signature');
   const [protectedBytes, , content, signature] = sign1.data;
   const fields = parseHeaderFields(protectedBytes);
-  const origin = statedOriginOf(fields?.kid, fields?.created);
+  const origin = parseClaimedKeyAndTime(fields?.kid, fields?.created);
   const header = fields === undefined ? undefined : parseHeader(fields);
   const { keyName, createdS } = origin;
   if (header === undefined || keyName === undefined || createdS === undefined) {
@@ -53,7 +53,7 @@ export function parseCoseEnvelope(message: Uint8Array): Result<EnvelopeClaim, En
   if (signature.length !== SIGNATURE_BYTES) return invalid('the signature must be 64 bytes, r and s', origin);
   const nonce = parseNonce(String(header.nonce));
   if (nonce === undefined) return invalid('nonce must be an unsigned integer below 2^53', origin);
-  return accept({
+  return successResult({
     keyName,
     createdS,
     nonce,
@@ -106,7 +106,7 @@ function mediaTypeOf(contentFormat: unknown): EnvelopeHeader['mediaType'] | unde
 }
 
 /** Device side: encodes the protected header. */
-export function formatCoseProtected(header: EnvelopeHeader): Uint8Array {
+export function encodeCoseProtectedHeader(header: EnvelopeHeader): Uint8Array {
   return encode(
     new Map<number | string, unknown>([
       [LABEL.alg, ES256],
@@ -129,9 +129,9 @@ export function formatCoseEnvelope(protectedBytes: Uint8Array, content: Uint8Arr
 }
 
 function malformed(detail: string): Result<never, EnvelopeRejection> {
-  return reject({ code: 'malformed-body', detail });
+  return failureResult({ code: 'malformed-body', detail });
 }
 
-function invalid(detail: string, origin?: StatedOrigin): Result<never, EnvelopeRejection> {
-  return reject({ code: 'signature-invalid', detail, ...(origin !== undefined && { origin }) });
+function invalid(detail: string, origin?: ClaimedKeyAndTime): Result<never, EnvelopeRejection> {
+  return failureResult({ code: 'signature-invalid', detail, ...(origin !== undefined && { origin }) });
 }

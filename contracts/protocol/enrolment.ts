@@ -39,9 +39,9 @@ export type EnrolmentRequest = z.output<typeof enrolmentRequestSchema>;
 export const MAX_REGISTRY_REQUEST_BYTES = 4096;
 export const REQUEST_MEDIA_TYPE = 'application/json';
 
-export const keyRequestSchema = z.strictObject({
+export const keyRotationRequestSchema = z.strictObject({
   ...newKeyFields,
   not_before: secondsSchema.nullable().default(null),
   not_after: secondsSchema.nullable().default(null),
 });
-export type KeyRequest = z.output<typeof keyRequestSchema>;
+export type KeyRotationRequest = z.output<typeof keyRotationRequestSchema>;

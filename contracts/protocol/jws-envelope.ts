@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { parseNonce } from '../../core/identity/nonce.ts';
-import { accept, reject, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
 import { hasDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 import {
   SENML_CBOR,
   SENML_JSON,
   SIGNATURE_BYTES,
-  statedOriginOf,
-  type EnvelopeClaim,
+  parseClaimedKeyAndTime,
+  type UnverifiedEnvelope,
   type EnvelopeHeader,
   type EnvelopeRejection,
-} from './envelope-claim.ts';
+} from './unverified-envelope.ts';
 
 export const JWS_MEDIA_TYPE = 'application/jose';
 
@@ -35,7 +35,7 @@ const statedSchema = z.object({ kid: z.unknown(), created: z.unknown() });
 const CREATED_AS_INTEGER = /"created"[ \t\r\n]*:[ \t\r\n]*(?:0|[1-9][0-9]*)[ \t\r\n]*[,}]/;
 
 /** Reads an envelope in JWS compact serialisation (RFC 7515) with ES256 (RFC 7518 section 3.4); RFC 7797 is not used. */
-export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, EnvelopeRejection> {
+export function parseJwsEnvelope(message: Uint8Array): Result<UnverifiedEnvelope, EnvelopeRejection> {
   const text = latin1(message);
   const match = COMPACT.exec(text);
   const [, header = '', payload = '', signatureText = ''] = match ?? [];
@@ -52,8 +52,8 @@ export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, Env
 
   const parsed = headerSchema.safeParse(input.json);
   const { kid, created } = parsed.data ?? statedSchema.safeParse(input.json).data ?? {};
-  const origin = statedOriginOf(kid, CREATED_AS_INTEGER.test(headerText) ? created : undefined);
-  const invalid = (detail: string) => reject({ code: 'signature-invalid' as const, detail, origin });
+  const origin = parseClaimedKeyAndTime(kid, CREATED_AS_INTEGER.test(headerText) ? created : undefined);
+  const invalid = (detail: string) => failureResult({ code: 'signature-invalid' as const, detail, origin });
   if (!parsed.success || origin.createdS === undefined) {
     return invalid('the protected header must be exactly alg, kid, created (an integer), nonce, cty and typ');
   }
@@ -62,7 +62,7 @@ export function parseJwsEnvelope(message: Uint8Array): Result<EnvelopeClaim, Env
   if (keyName === undefined) return invalid('kid must be "<device id>/<key id>"');
   const nonce = parseNonce(parsed.data.nonce);
   if (nonce === undefined) return invalid('nonce must be a decimal string below 2^53, without leading zeros');
-  return accept({
+  return successResult({
     keyName,
     createdS: parsed.data.created,
     nonce,
@@ -110,5 +110,5 @@ function parseJson(text: string): { readonly json: unknown } | undefined {
 }
 
 function malformed(detail: string): Result<never, EnvelopeRejection> {
-  return reject({ code: 'malformed-body', detail });
+  return failureResult({ code: 'malformed-body', detail });
 }

@@ -24,8 +24,8 @@ export function parseTelemetryTopic(topic: string): DeviceId | undefined {
 /**
  * MQTT receipt: the number of accepted readings, or a problem document. `nonce` is null if the envelope was unparsable.
  */
-export const receiptSchema = z.union([
+export const mqttReceiptSchema = z.union([
   z.object({ nonce: z.string(), status: z.literal(202), accepted: z.int().nonnegative() }),
   z.looseObject({ nonce: z.string().nullable(), status: z.int().min(400), code: z.string() }),
 ]);
-export type Receipt = z.infer<typeof receiptSchema>;
+export type MqttReceipt = z.infer<typeof mqttReceiptSchema>;

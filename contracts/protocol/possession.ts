@@ -18,13 +18,13 @@ export interface EnrolmentChallenge {
   readonly createdS: number;
 }
 
-export function enrolmentChallenge(challenge: EnrolmentChallenge): string {
+export function formatEnrolmentChallenge(challenge: EnrolmentChallenge): string {
   const { tokenHash, deviceId, keyId, publicKey, createdS } = challenge;
   const lines = ['telltale-enrolment-v1', 'POST', ENROLMENT_PATH, tokenHash, deviceId, keyId, publicKey];
   return [...lines, String(createdS)].join('\n');
 }
 
-export interface KeyChallenge {
+export interface KeyPossessionChallenge {
   readonly deviceId: DeviceId;
   readonly keyId: DeviceKeyId;
   /** Uncompressed SEC 1 point, base64url. */
@@ -38,7 +38,7 @@ export interface KeyChallenge {
 }
 
 /** Builds the challenge for a new key. An unset validity bound is written as a hyphen. */
-export function keyChallenge(challenge: KeyChallenge): string {
+export function formatKeyPossessionChallenge(challenge: KeyPossessionChallenge): string {
   const { deviceId, keyId, publicKey, notBeforeS, notAfterS, createdS, nonce } = challenge;
   const limits = [notBeforeS, notAfterS].map((limit) => (limit === null ? '-' : String(limit)));
   const lines = ['telltale-key-v1', 'POST', KEYS_PATH, deviceId, keyId, publicKey, ...limits];

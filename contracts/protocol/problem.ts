@@ -55,7 +55,7 @@ const IANA_TYPES: Partial<Record<ProblemCode, string>> = {
 };
 
 /** Problem details (RFC 9457). */
-export interface Problem {
+export interface ProblemDetails {
   readonly type: string;
   readonly title: string;
   readonly status: number;
@@ -64,14 +64,14 @@ export interface Problem {
   readonly [extension: string]: unknown;
 }
 
-export interface ProblemExtras {
+export interface ProblemExtensions {
   readonly detail?: string;
   readonly [extension: string]: unknown;
 }
 
 export const PROBLEM_CODES: readonly ProblemCode[] = Object.keys(PROBLEMS) as ProblemCode[];
 
-export function problemOf(code: ProblemCode, extras: ProblemExtras = {}): Problem {
+export function problemOf(code: ProblemCode, extras: ProblemExtensions = {}): ProblemDetails {
   const { status, title } = PROBLEMS[code];
   return { type: IANA_TYPES[code] ?? `urn:telltale:problem:${code}`, title, status, code, ...extras };
 }

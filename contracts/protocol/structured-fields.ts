@@ -3,31 +3,31 @@
  * lets the last one win, but a verifier must reject them) and each member's original text. Dates and display strings
  * are not part of RFC 9421 and are rejected.
  */
-export type BareItem =
+export type StructuredFieldBareItem =
   | { readonly type: 'integer' | 'decimal'; readonly value: number }
   | { readonly type: 'string' | 'token'; readonly value: string }
   | { readonly type: 'bytes'; readonly base64: string }
   | { readonly type: 'boolean'; readonly value: boolean };
 
-export type ItemParameters = readonly (readonly [name: string, value: BareItem])[];
+export type StructuredFieldParameters = readonly (readonly [name: string, value: StructuredFieldBareItem])[];
 
 export interface StructuredItem {
-  readonly bare: BareItem;
-  readonly parameters: ItemParameters;
+  readonly bare: StructuredFieldBareItem;
+  readonly parameters: StructuredFieldParameters;
 }
 
-export interface DictionaryMember {
+export interface StructuredDictionaryMember {
   readonly key: string;
   /** The member's value and parameters, exactly as received; empty for a member that is only a key. */
   readonly text: string;
   readonly value:
-    | { readonly kind: 'item'; readonly bare: BareItem }
+    | { readonly kind: 'item'; readonly bare: StructuredFieldBareItem }
     | { readonly kind: 'inner-list'; readonly items: readonly StructuredItem[] };
-  readonly parameters: ItemParameters;
+  readonly parameters: StructuredFieldParameters;
 }
 
 /** Undefined when the text is not a dictionary. */
-export function parseDictionary(text: string): readonly DictionaryMember[] | undefined {
+export function parseStructuredDictionary(text: string): readonly StructuredDictionaryMember[] | undefined {
   const parser = new DictionaryParser(text);
   try {
     return parser.parse();
@@ -57,8 +57,8 @@ class DictionaryParser {
     this.#text = text;
   }
 
-  parse(): readonly DictionaryMember[] {
-    const members: DictionaryMember[] = [];
+  parse(): readonly StructuredDictionaryMember[] {
+    const members: StructuredDictionaryMember[] = [];
     this.#match(SP);
     while (this.#offset < this.#text.length) {
       members.push(this.#member());
@@ -71,7 +71,7 @@ class DictionaryParser {
     return members;
   }
 
-  #member(): DictionaryMember {
+  #member(): StructuredDictionaryMember {
     const key = this.#match(KEY)[0];
     if (this.#text[this.#offset] !== '=') {
       const start = this.#offset;
@@ -103,8 +103,8 @@ class DictionaryParser {
     return items;
   }
 
-  #parameters(): ItemParameters {
-    const parameters: [string, BareItem][] = [];
+  #parameters(): StructuredFieldParameters {
+    const parameters: [string, StructuredFieldBareItem][] = [];
     while (this.#text[this.#offset] === ';') {
       this.#offset += 1;
       this.#match(SP);
@@ -119,7 +119,7 @@ class DictionaryParser {
     return parameters;
   }
 
-  #bareItem(): BareItem {
+  #bareItem(): StructuredFieldBareItem {
     const first = this.#text[this.#offset] ?? '';
     if (first === '"') {
       return { type: 'string', value: (this.#match(STRING)[1] ?? '').replaceAll(/\\(["\\])/g, '$1') };
@@ -131,7 +131,7 @@ class DictionaryParser {
   }
 
   /** Integers have at most 15 digits, decimals at most 12 and 3 (RFC 9651 section 3.3). */
-  #number(): BareItem {
+  #number(): StructuredFieldBareItem {
     const text = this.#match(NUMBER)[0];
     const [integerPart = '', fraction] = text.replace('-', '').split('.');
     if (fraction === undefined) {

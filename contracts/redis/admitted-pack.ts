@@ -2,11 +2,11 @@ import { isValidChunk } from '../../core/telemetry/chunk/chunk.ts';
 import { countReadings, type PackChunk, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK, parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
 
-import { addOwnTimes, OWN_TIMES_FIELD } from './own-times.ts';
+import { applyTimeOffset, TIME_OFFSET_FIELD } from './time-offset.ts';
 import { streamFieldValue } from './stream-fields.ts';
 
 /**
- * Field of a log entry that holds the pack as JSON; see own-times.ts for the optional second field. The bytes of chunks
+ * Field of a log entry that holds the pack as JSON; see time-offset.ts for the optional second field. The bytes of chunks
  * are base64. Release 38b2dba cannot read a pack with `chunks`, so ingest writes them only while they are enabled.
  */
 export const ADMITTED_PACK_FIELD = 'pack';
@@ -56,7 +56,7 @@ export interface PackOrigin {
 }
 
 /** Formats single readings as a pack without chunks. */
-export function encodeAdmittedPack(origin: PackOrigin, readings: readonly Reading[]): string {
+export function formatReadingsAsPack(origin: PackOrigin, readings: readonly Reading[]): string {
   const metrics: MetricName[] = [];
   const units: (string | null)[] = [];
   const indexes = new Map<string, number>();
@@ -90,11 +90,11 @@ export function encodeAdmittedPack(origin: PackOrigin, readings: readonly Readin
  * the timestamps. Returns undefined if this version cannot read the entry.
  * @param fields alternating field names and values
  */
-export function parseLogEntry(fields: readonly string[]): AdmittedPack | undefined {
+export function parsePackLogEntry(fields: readonly string[]): AdmittedPack | undefined {
   const pack = parseAdmittedPack(streamFieldValue(fields, ADMITTED_PACK_FIELD) ?? '');
-  const ownTimes = streamFieldValue(fields, OWN_TIMES_FIELD);
+  const ownTimes = streamFieldValue(fields, TIME_OFFSET_FIELD);
   if (pack === undefined || ownTimes === undefined) return pack;
-  return addOwnTimes(pack, ownTimes);
+  return applyTimeOffset(pack, ownTimes);
 }
 
 /** Parses a pack without its log entry, as in a dead letter. Returns undefined if this version cannot read it. */

@@ -1,5 +1,5 @@
 import { ADMITTED_PACK_FIELD } from './admitted-pack.ts';
-import { OWN_TIMES_FIELD } from './own-times.ts';
+import { TIME_OFFSET_FIELD } from './time-offset.ts';
 import { streamFieldValue } from './stream-fields.ts';
 
 /** Reasons why a log entry, or part of it, could not be stored. */
@@ -35,7 +35,7 @@ export interface DeadLetter {
 
 export function deadLetterFields({ reason, entry, error, pack, ownTimes }: DeadLetter): string[] {
   const fields = ['reason', reason, 'entry', entry, 'error', error, ADMITTED_PACK_FIELD, pack];
-  return ownTimes === undefined ? fields : [...fields, OWN_TIMES_FIELD, ownTimes];
+  return ownTimes === undefined ? fields : [...fields, TIME_OFFSET_FIELD, ownTimes];
 }
 
 /**

@@ -15,7 +15,7 @@ export type DemoStatus = z.infer<typeof demoStatusSchema>;
 export const DEMO_STATUS_TTL_S = 15;
 
 export const STOP_DEMO = 'stop';
-export const SHAKE_NOW = 'shake-now';
+export const START_DEMO_QUAKE_COMMAND = 'shake-now';
 /** Maximum delay between a `SHAKE_NOW` command and the simulated earthquake's origin time. */
 export const MAX_QUAKE_START_DELAY_MS = 1000;
 
@@ -24,6 +24,9 @@ export function parseDemoStatus(json: string | null): DemoStatus | undefined {
   return json === null ? undefined : demoStatusSchema.safeParse(JSON.parse(json)).data;
 }
 
-export function nextQuakeMs({ first_quake_ms: firstMs, quake_every_ms: everyMs }: DemoStatus, nowMs: number): number {
+export function nextSimulatedQuakeMs(
+  { first_quake_ms: firstMs, quake_every_ms: everyMs }: DemoStatus,
+  nowMs: number,
+): number {
   return nowMs <= firstMs ? firstMs : firstMs + Math.ceil((nowMs - firstMs) / everyMs) * everyMs;
 }

@@ -3,9 +3,9 @@ import { severitySchema, capStatusSchema, evidenceSchema, transitionKindSchema }
 import type { RuleState } from '../../core/detection/engine/state.ts';
 import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
-import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
-import { monitorSchema } from './motion.ts';
+import type { MotionMonitorState } from '../../core/seismology/motion-monitor.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
+import { motionMonitorStateSchema } from './motion.ts';
 
 /** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, and the status of its alert. */
 
@@ -60,7 +60,7 @@ function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {
  *
  * Workers of different versions share these fields, so new JSON fields must be optional and omitted when unused.
  */
-export const POSITION_FIELD = 'position';
+export const CHECKPOINT_CURSOR_FIELD = 'position';
 const STATE_PREFIX = 'state:';
 const CLOCK_PREFIX = 'clock:';
 const MOTION_PREFIX = 'motion:';
@@ -161,7 +161,7 @@ export interface DetectCheckpoint {
   /** Keyed by device id. */
   readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
   /** Keyed by `<rule>|<device>`. */
-  readonly monitors?: ReadonlyMap<string, MonitorState> | undefined;
+  readonly monitors?: ReadonlyMap<string, MotionMonitorState> | undefined;
   /** Keys of corrupt states, which are skipped. */
   readonly unreadable?: readonly string[];
 }
@@ -172,7 +172,7 @@ const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
   const states = new Map<string, SavedRuleState>();
   const clocks = new Map<string, SenderClock>();
-  const monitors = new Map<string, MonitorState>();
+  const monitors = new Map<string, MotionMonitorState>();
   const unreadable: string[] = [];
   for (const [field, json] of Object.entries(hash)) {
     if (field.startsWith(CLOCK_PREFIX)) {
@@ -180,7 +180,7 @@ export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): D
       if (clock !== undefined) clocks.set(field.slice(CLOCK_PREFIX.length), clock);
     }
     if (field.startsWith(MOTION_PREFIX)) {
-      const monitor = parseJsonWith(monitorSchema, json);
+      const monitor = parseJsonWithSchema(motionMonitorStateSchema, json);
       if (monitor !== undefined) monitors.set(field.slice(MOTION_PREFIX.length), monitor);
     }
     if (!field.startsWith(STATE_PREFIX)) continue;
@@ -192,7 +192,13 @@ export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): D
       unreadable.push(key);
     }
   }
-  return { position: hash[POSITION_FIELD] ?? '0', states, clocks, unreadable, ...(monitors.size > 0 && { monitors }) };
+  return {
+    position: hash[CHECKPOINT_CURSOR_FIELD] ?? '0',
+    states,
+    clocks,
+    unreadable,
+    ...(monitors.size > 0 && { monitors }),
+  };
 }
 
 /** Returns undefined for a corrupt value. The device's next envelope restores it. */
@@ -223,7 +229,7 @@ export function formatDetectCheckpoint({
   clocks = new Map(),
   monitors = new Map(),
 }: DetectCheckpoint): Record<string, string> {
-  const fields: Record<string, string> = { [POSITION_FIELD]: position };
+  const fields: Record<string, string> = { [CHECKPOINT_CURSOR_FIELD]: position };
   for (const [key, state] of states) fields[`${STATE_PREFIX}${key}`] = JSON.stringify(state);
   for (const [device, { key, nonce, createdUs }] of clocks) {
     fields[`${CLOCK_PREFIX}${device}`] = JSON.stringify([key, nonce, createdUs]);

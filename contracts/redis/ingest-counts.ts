@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { LastSeen } from '../../core/telemetry/last-seen.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /**
  * Ingestion statistics. Detection and ingest count them in Redis, and one worker copies them to the database. All
@@ -15,16 +15,16 @@ export const quarterHourStartS = (ms: number): number => Math.floor(ms / 1000 / 
 /** JSON value in a shard's `contacts` hash, keyed by device id. */
 const contactSchema = z.tuple([z.number(), z.number(), z.number().nullable(), z.int(), z.int()]);
 
-export function formatContact({ atUs, newestUs, periodUs, packs, readings }: LastSeen): string {
+export function formatLastSeen({ atUs, newestUs, periodUs, packs, readings }: LastSeen): string {
   const columns: z.infer<typeof contactSchema> = [atUs, newestUs, periodUs ?? null, packs, readings];
   return JSON.stringify(columns);
 }
 
 /** Skips corrupt values, so those devices' counts restart from zero. */
-export function parseContacts(hash: Readonly<Record<string, string>>): Map<string, LastSeen> {
+export function parseLastSeenByDevice(hash: Readonly<Record<string, string>>): Map<string, LastSeen> {
   const contacts = new Map<string, LastSeen>();
   for (const [device, json] of Object.entries(hash)) {
-    const columns = parseJsonWith(contactSchema, json);
+    const columns = parseJsonWithSchema(contactSchema, json);
     if (columns === undefined) continue;
     const [atUs, newestUs, periodUs, packs, readings] = columns;
     contacts.set(device, { atUs, newestUs, periodUs: periodUs ?? undefined, packs, readings });
@@ -56,7 +56,7 @@ export function formatIngestCounts({ packs, readings }: Pick<IngestCounts, 'pack
 export function parseIngestCounts(hash: Readonly<Record<string, string>>): Map<string, IngestCounts> {
   const intake = new Map<string, IngestCounts>();
   for (const [field, json] of Object.entries(hash)) {
-    const columns = parseJsonWith(intakeSchema, json);
+    const columns = parseJsonWithSchema(intakeSchema, json);
     if (columns === undefined) continue;
     const [packs, readings] = columns;
     const [from = '', zones = ''] = field.split('|');

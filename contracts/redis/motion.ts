@@ -1,18 +1,23 @@
 /** Ground motion as it is stored in Redis: reports in the trigger stream, and the monitors in a shard's checkpoint. */
 import { z } from 'zod';
 import type { StationMotion } from '../../core/detection/quorum/trigger.ts';
-import type { MonitorState } from '../../core/seismology/motion-monitor.ts';
+import type { MotionMonitorState } from '../../core/seismology/motion-monitor.ts';
 
 const peakFields = { acceleration: z.number(), velocity: z.number(), displacement: z.number() };
-export const peaksSchema = z.object(peakFields);
+export const peakGroundMotionSchema = z.object(peakFields);
 
-const arrivalSchema = z.object({ onsetUs: z.int(), isSharp: z.boolean(), peak: peaksSchema, background: peaksSchema });
+const arrivalSchema = z.object({
+  onsetUs: z.int(),
+  isSharp: z.boolean(),
+  peak: peakGroundMotionSchema,
+  background: peakGroundMotionSchema,
+});
 
 const arrivalFields = {
   ...arrivalSchema.shape,
   whole: arrivalSchema,
   isPick: z.boolean(),
-  recent: peaksSchema,
+  recent: peakGroundMotionSchema,
   intensity: z.number(),
   strong: z
     .object({ sinceUs: z.int(), intensity: z.number(), peakIntensity: z.number(), hasGrown: z.boolean() })
@@ -28,7 +33,7 @@ export const stationMotionSchema = z.object({
 
 const n = z.number();
 
-export const monitorSchema = z.object({
+export const motionMonitorStateSchema = z.object({
   axes: z.array(
     z.object({
       metric: z.string(),
@@ -54,4 +59,4 @@ export const monitorSchema = z.object({
       burst: z.object({ ...arrivalFields, firstVelocity: n, reportedUs: n, isOver: z.boolean() }).optional(),
     })
     .optional(),
-}) satisfies z.ZodType<MonitorState>;
+}) satisfies z.ZodType<MotionMonitorState>;

@@ -1,5 +1,5 @@
 import type { Position } from '../../core/geo/position.ts';
-import { isValidCoordinate, positionPartOf, type PositionPart } from '../../core/telemetry/position-record.ts';
+import { isValidCoordinate, coordinateKindOf, type CoordinateKind } from '../../core/telemetry/position-record.ts';
 import type { AdmittedPack } from './admitted-pack.ts';
 
 export interface ReportedPosition extends Position {
@@ -12,12 +12,12 @@ export interface ReportedPosition extends Position {
  * units `lat` and `lon` at one time. Incomplete or out-of-range pairs are skipped, because early releases did not
  * validate them.
  */
-export function positionsOf(
+export function reportedPositionsOf(
   pack: Pick<AdmittedPack, 'metrics' | 'units' | 'metric' | 'time_us' | 'value'>,
 ): readonly ReportedPosition[] {
   if (!pack.units.includes('lat')) return [];
-  const parts = pack.metrics.map((metric, index) => positionPartOf(metric, pack.units[index]));
-  const atTime = new Map<number, Partial<Record<PositionPart, number>>>();
+  const parts = pack.metrics.map((metric, index) => coordinateKindOf(metric, pack.units[index]));
+  const atTime = new Map<number, Partial<Record<CoordinateKind, number>>>();
   for (const [index, metric] of pack.metric.entries()) {
     const part = parts[metric];
     const timeUs = pack.time_us[index];

@@ -1,9 +1,9 @@
 import { ReadingColumns } from '../../core/detection/engine/reading-columns.ts';
 import { POSITION_METRIC, type NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
-import { unpackTimes, unpackValues } from '../../core/telemetry/chunk/chunk.ts';
+import { decodeChunkTimestamps, decodeChunkValues } from '../../core/telemetry/chunk/chunk.ts';
 import { countReadings, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK } from '../../core/telemetry/reading.ts';
-import { positionsOf } from './pack-positions.ts';
+import { reportedPositionsOf } from './pack-positions.ts';
 
 type DevicePack = PackColumns & { readonly device: string };
 
@@ -16,16 +16,16 @@ const chunkValues = new Float64Array(MAX_READINGS_PER_PACK);
  */
 export function loadPackReadings(pack: DevicePack, into: ReadingColumns): ReadingColumns {
   const { device, units, chunks = [] } = pack;
-  const reported = positionsOf(pack).toSorted((a, b) => a.timeUs - b.timeUs);
+  const reported = reportedPositionsOf(pack).toSorted((a, b) => a.timeUs - b.timeUs);
   const metrics = reported.length === 0 ? pack.metrics : [...pack.metrics, POSITION_METRIC];
   into.reset({ device, metrics, units, positions: reported.map(({ lat, lon }) => ({ lat, lon })) });
   for (const chunk of chunks) {
     const stride = chunk.metrics.length;
     const start = into.extend(chunk.samples * stride);
     const { metricIds, timesUs, values } = into;
-    unpackTimes(chunk, chunkTimesUs);
+    decodeChunkTimestamps(chunk, chunkTimesUs);
     for (const [position, id] of chunk.metrics.entries()) {
-      unpackValues(chunk, position, chunkValues);
+      decodeChunkValues(chunk, position, chunkValues);
       for (let sample = 0, at = start + position; sample < chunk.samples; sample += 1, at += stride) {
         metricIds[at] = id;
         timesUs[at] = chunkTimesUs[sample] ?? 0;
@@ -66,7 +66,7 @@ export function nonNumericMetricsOf({ metrics, metric, value }: PackColumns): re
 }
 
 /** The metrics whose last value is a boolean; undefined if no value is. */
-export function switchesOf({ metrics, metric, value }: PackColumns): readonly string[] | undefined {
+export function booleanMetricsOf({ metrics, metric, value }: PackColumns): readonly string[] | undefined {
   if (!value.some((each) => typeof each === 'boolean')) return undefined;
   return metrics.filter((_, index) => typeof value[metric.lastIndexOf(index)] === 'boolean');
 }

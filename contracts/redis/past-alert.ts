@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { transitionSchema } from '../alerts/alert-transition.ts';
 import { streamFieldValue } from './stream-fields.ts';
 
@@ -15,5 +15,5 @@ export type PastAlertEntry = z.infer<typeof pastAlertSchema>;
 
 /** Returns undefined if this version cannot read the entry. */
 export function parsePastAlert(fields: readonly string[]): PastAlertEntry | undefined {
-  return parseJsonWith(pastAlertSchema, streamFieldValue(fields, PAST_ALERT_FIELD) ?? '');
+  return parseJsonWithSchema(pastAlertSchema, streamFieldValue(fields, PAST_ALERT_FIELD) ?? '');
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Presence } from '../../core/detection/quorum/presence.ts';
+import type { DevicePresence } from '../../core/detection/quorum/presence.ts';
 
 /** JSON value in a shard's presence hash, keyed by `<rule>|<device>`. */
 const presenceSchema = z.tuple([
@@ -12,11 +12,11 @@ const presenceSchema = z.tuple([
   z.int().nullable(),
 ]);
 
-export function presenceField(rule: string, device: string): string {
+export function presenceHashField(rule: string, device: string): string {
   return `${rule}|${device}`;
 }
 
-export function formatPresence({ site, owner, position, untilUs, atUs, periodUs }: Presence): string {
+export function formatPresence({ site, owner, position, untilUs, atUs, periodUs }: DevicePresence): string {
   const columns: z.infer<typeof presenceSchema> = [
     site,
     owner,
@@ -31,23 +31,23 @@ export function formatPresence({ site, owner, position, untilUs, atUs, periodUs 
 
 interface PresenceHash {
   /** Keyed by hash field. */
-  readonly heard: Map<string, Presence>;
+  readonly heard: Map<string, DevicePresence>;
   /** Hash fields with corrupt values. */
   readonly unreadable: readonly string[];
 }
 
 interface CachedRecord {
   readonly json: string;
-  readonly heard: Presence;
+  readonly heard: DevicePresence;
 }
 
 /** Parses one shard's presence hash repeatedly. An unchanged record keeps its object identity between reads. */
-export class PresenceReader {
+export class PresenceHashParser {
   #cache: ReadonlyMap<string, CachedRecord> = new Map();
 
   read(hash: Readonly<Record<string, string>>): PresenceHash {
     const known = new Map<string, CachedRecord>();
-    const heard = new Map<string, Presence>();
+    const heard = new Map<string, DevicePresence>();
     const unreadable: string[] = [];
     for (const field of Object.keys(hash)) {
       const json = hash[field] ?? '';
@@ -69,7 +69,7 @@ export function ruleOfPresenceField(field: string): string {
   return field.slice(0, field.indexOf('|'));
 }
 
-function parsePresence(field: string, json: string): Presence {
+function parsePresence(field: string, json: string): DevicePresence {
   const [site, owner, lat, lon, untilUs, atUs, periodUs] = presenceSchema.parse(JSON.parse(json));
   const device = field.slice(field.indexOf('|') + 1);
   return { device, site, owner, position: { lat, lon }, untilUs, atUs, ...(periodUs !== null && { periodUs }) };

@@ -2,13 +2,13 @@ import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import type { QuorumState } from '../../core/detection/quorum/quorum-state.ts';
 import { shakingSchema } from '../../core/seismology/shaking.ts';
-import { peaksSchema } from './motion.ts';
+import { peakGroundMotionSchema } from './motion.ts';
 
 /**
  * Fields of the association checkpoint hash: `position` is the last processed trigger, and `state:<rule>` a quorum
  * rule's state.
  */
-export const ASSOCIATE_POSITION_FIELD = 'position';
+export const QUORUM_CURSOR_FIELD = 'position';
 const STATE_PREFIX = 'state:';
 
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });
@@ -39,8 +39,8 @@ const measurementSchema = triggerSchema
     onset: z.object({ timeUs: z.int(), isSharp: z.boolean() }).optional(),
     laterOnsetUs: z.int().optional(),
     untilUs: z.int(),
-    peak: peaksSchema,
-    background: peaksSchema,
+    peak: peakGroundMotionSchema,
+    background: peakGroundMotionSchema,
     intensity: z.number(),
     isStrong: z.boolean(),
   });
@@ -102,7 +102,7 @@ export function parseQuorumCheckpoint(hash: Readonly<Record<string, string>>): Q
       unreadable.push(rule);
     }
   }
-  return { position: hash[ASSOCIATE_POSITION_FIELD] ?? '0', states, unreadable };
+  return { position: hash[QUORUM_CURSOR_FIELD] ?? '0', states, unreadable };
 }
 
 export function formatQuorumStates(states: ReadonlyMap<string, QuorumState>): Record<string, string> {

@@ -1,8 +1,8 @@
 /** Identifies what a worker can lease: a shard by its number, or one of the global streams. */
-export type LeaseTag = number | 'alerts' | 'registry' | 'security' | 'triggers';
+export type LeaseName = number | 'alerts' | 'registry' | 'security' | 'triggers';
 
 /** Scope of a fencing token for writes to the alert log. Operators write without a lease. */
-export type FenceTag = LeaseTag | 'operator';
+export type FencingScope = LeaseName | 'operator';
 
 /**
  * Every Redis key. Braces are cluster hash tags: keys with the same tag are on one node, so one script can use them
@@ -50,7 +50,7 @@ export const redisKeys = {
   presenceVersion: (shard: number) => `tt:{${shard}}:heard-version`,
 
   /** Hash: the lease's owner, expiry and fencing token. */
-  lease: (tag: LeaseTag) => `tt:{${tag}}:lease`,
+  lease: (tag: LeaseName) => `tt:{${tag}}:lease`,
   /** Sorted set of workers, scored by their last heartbeat in Unix milliseconds. */
   workers: 'tt:{registry}:workers',
 
@@ -178,7 +178,7 @@ export const redisKeys = {
    * unstored event is better than rejecting readings.
    */
   securityEvents: 'tt:{security}:events',
-  /** Sorted set: what each running process serves anonymously, by expiry. See platform/redis/exposure.ts. */
+  /** Sorted set: what each running process serves anonymously, by expiry. See platform/redis/anonymous-access.ts. */
   exposure: 'tt:{security}:exposure',
   /** String with a TTL: the retention periods of a running worker. See platform/redis/retention-report.ts. */
   retention: 'tt:{security}:retention',

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { deviceIdSchema, deviceKeyIdSchema } from '../protocol/enrolment.ts';
 import type { ProblemCode } from '../protocol/problem.ts';
 
@@ -43,7 +43,7 @@ const enrolmentSchema = z.object({
       .optional(),
   }),
 });
-export type EnrolmentEntry = z.output<typeof enrolmentSchema>;
+export type QueuedEnrolment = z.output<typeof enrolmentSchema>;
 
 const keySchema = z.object({
   kind: z.literal('key'),
@@ -54,14 +54,14 @@ const keySchema = z.object({
   not_before_ms: z.int().nullable(),
   not_after_ms: z.int().nullable(),
 });
-export type KeyRotationEntry = z.output<typeof keySchema>;
+export type QueuedKeyRotation = z.output<typeof keySchema>;
 
 const registryRequestSchema = z.discriminatedUnion('kind', [enrolmentSchema, keySchema]);
 export type RegistryRequest = z.output<typeof registryRequestSchema>;
 export type RegistryRequestKind = RegistryRequest['kind'];
 
 /** Error codes that only the database transaction can decide. */
-export const REQUEST_REJECTION_CODES = [
+export const REGISTRY_REJECTION_CODES = [
   'enrolment-token-invalid',
   'device-disabled',
   'key-revoked',
@@ -69,14 +69,14 @@ export const REQUEST_REJECTION_CODES = [
   'key-exists',
   'too-many-keys',
 ] as const satisfies readonly ProblemCode[];
-export type RequestRejectionCode = (typeof REQUEST_REJECTION_CODES)[number];
+export type RegistryRejectionCode = (typeof REGISTRY_REJECTION_CODES)[number];
 
 const requestOutcomeSchema = z.discriminatedUnion('state', [
   /** Every service has the change once the projection has reached `version`. */
   z.object({ state: z.literal('done'), version: z.string().regex(/^[0-9]+$/) }),
-  z.object({ state: z.literal('refused'), code: z.enum(REQUEST_REJECTION_CODES) }),
+  z.object({ state: z.literal('refused'), code: z.enum(REGISTRY_REJECTION_CODES) }),
 ]);
-export type RequestOutcome = z.output<typeof requestOutcomeSchema>;
+export type RegistryRequestOutcome = z.output<typeof requestOutcomeSchema>;
 
 const requestStateSchema = z.object({
   kind: z.enum(['enrolment', 'key']),
@@ -85,27 +85,30 @@ const requestStateSchema = z.object({
   /** Null while the request is pending. */
   outcome: requestOutcomeSchema.nullable(),
 });
-export type RequestState = z.output<typeof requestStateSchema>;
+export type RegistryRequestStatus = z.output<typeof requestStateSchema>;
 
 export const encodeRegistryRequest = (request: RegistryRequest): string => JSON.stringify(request);
-export const encodeRequestState = (state: RequestState): string => JSON.stringify(state);
+export const encodeRegistryRequestStatus = (state: RegistryRequestStatus): string => JSON.stringify(state);
 
 /** Returns undefined for invalid JSON or an invalid request. */
 export function parseRegistryRequest(json: string): RegistryRequest | undefined {
-  return parseJsonWith(registryRequestSchema, json);
+  return parseJsonWithSchema(registryRequestSchema, json);
 }
 
 /** Returns undefined for invalid JSON or an invalid state. */
-export function parseRequestState(json: string): RequestState | undefined {
-  return parseJsonWith(requestStateSchema, json);
+export function parseRegistryRequestStatus(json: string): RegistryRequestStatus | undefined {
+  return parseJsonWithSchema(requestStateSchema, json);
 }
 
-export function parseRequestOutcome(value: unknown): RequestOutcome {
+export function parseRegistryRequestOutcome(value: unknown): RegistryRequestOutcome {
   return requestOutcomeSchema.parse(value);
 }
 
-export function requestStateOf(request: RegistryRequest, outcome: RequestOutcome | null): RequestState {
+export function registryRequestStatusOf(
+  request: RegistryRequest,
+  outcome: RegistryRequestOutcome | null,
+): RegistryRequestStatus {
   return { kind: request.kind, device: request.device, key: request.key.id, outcome };
 }
 
-export const REQUEST_STATE_TTL_S = 86_400;
+export const REGISTRY_REQUEST_STATUS_TTL_S = 86_400;

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { QuorumRule } from '../../core/detection/rules/rule.ts';
 
-export const EXTENSION_FIELDS: readonly string[] = [
+export const RULE_EXTENSION_FIELDS: readonly string[] = [
   'intensity_levels',
   'strong_motion',
   'adaptive',
@@ -14,16 +14,21 @@ export const EXTENSION_FIELDS: readonly string[] = [
 export const ruleFieldsSchema = z.record(z.string(), z.unknown());
 type RuleFields = Readonly<Record<string, unknown>>;
 
-export function splitRule(rule: RuleFields): { readonly definition: RuleFields; readonly extensions: RuleFields } {
+export function splitRuleExtensions(rule: RuleFields): {
+  readonly definition: RuleFields;
+  readonly extensions: RuleFields;
+} {
   return { definition: fieldsOf(rule, false), extensions: fieldsOf(rule, true) };
 }
 
-export function joinRule(definition: RuleFields, extensions: RuleFields = {}): RuleFields {
+export function mergeRuleExtensions(definition: RuleFields, extensions: RuleFields = {}): RuleFields {
   return { ...definition, ...fieldsOf(extensions, true) };
 }
 
 function fieldsOf(rule: RuleFields, areExtensions: boolean): RuleFields {
-  return Object.fromEntries(Object.entries(rule).filter(([name]) => EXTENSION_FIELDS.includes(name) === areExtensions));
+  return Object.fromEntries(
+    Object.entries(rule).filter(([name]) => RULE_EXTENSION_FIELDS.includes(name) === areExtensions),
+  );
 }
 
 const extensionsRecordSchema = z.object({ kind: z.string(), extensions: ruleFieldsSchema });
@@ -34,12 +39,12 @@ export type RuleExtensionsRecord = z.infer<typeof extensionsRecordSchema>;
  * Joins a rule's two projected records into its complete JSON. A 38b2dba worker updates only the definition, so the
  * extensions can briefly belong to an earlier version. They still apply, unless the rule's kind has changed.
  */
-export function joinRuleRecords(ruleJson: string, extensionsJson: string | null | undefined): string {
+export function mergeRuleExtensionsJson(ruleJson: string, extensionsJson: string | null | undefined): string {
   if (extensionsJson === null || extensionsJson === undefined) return ruleJson;
   try {
     const definition = ruleFieldsSchema.parse(JSON.parse(ruleJson));
     const { kind, extensions } = extensionsRecordSchema.parse(JSON.parse(extensionsJson));
-    return kind === definition['kind'] ? JSON.stringify(joinRule(definition, extensions)) : ruleJson;
+    return kind === definition['kind'] ? JSON.stringify(mergeRuleExtensions(definition, extensions)) : ruleJson;
   } catch {
     // Damaged extensions must not disable the rule. The caller reports a damaged rule when it parses it.
     return ruleJson;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { ANOMALIES } from '../../core/access/client-anomalies.ts';
+import { CLIENT_ANOMALY_KINDS } from '../../core/access/client-anomalies.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { PROBLEM_CODES } from '../protocol/problem.ts';
 
 /**
@@ -32,7 +32,7 @@ export const securityEventKindSchema = z.enum([
   /** A long-replaced refresh token was reused, so its session was revoked. */
   'session-stolen',
   /** Of visitors of the API, who are blocked for a time: core/access/client-anomalies.ts. */
-  ...ANOMALIES,
+  ...CLIENT_ANOMALY_KINDS,
 ]);
 export type SecurityEventKind = z.infer<typeof securityEventKindSchema>;
 
@@ -70,5 +70,5 @@ export const encodeSecurityEvent = (event: SecurityEvent): string => JSON.string
 
 /** Returns undefined for invalid JSON or an invalid event. */
 export function parseSecurityEvent(json: string): SecurityEvent | undefined {
-  return parseJsonWith(securityEventSchema, json);
+  return parseJsonWithSchema(securityEventSchema, json);
 }

@@ -1,19 +1,19 @@
 import { z } from 'zod';
-import type { SensorState } from '../../core/sensor-health/sensor-monitor.ts';
-import { MEASURED_PROBLEMS, type SensorProblem } from '../../core/sensor-health/sensor-problems.ts';
-import { SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import type { SensorHealthState } from '../../core/sensor-health/sensor-monitor.ts';
+import { SENSOR_FAULT_KINDS, type SensorProblem } from '../../core/sensor-health/sensor-problems.ts';
+import { READING_SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /**
  * Two hashes per shard, by device, written with the detection checkpoint: `sensors` has the state of every device, and
  * `sensorProblems` only the devices with problems, so that reading all problems is cheap in a large fleet.
  */
 
-const skip = { rule: z.string(), reason: z.enum(SKIP_REASONS), metric: z.string() };
+const skip = { rule: z.string(), reason: z.enum(READING_SKIP_REASONS), metric: z.string() };
 const problemsSchema = z.array(
   z.union([
     z.object({
-      kind: z.enum(MEASURED_PROBLEMS),
+      kind: z.enum(SENSOR_FAULT_KINDS),
       value: z.number(),
       limit: z.number().optional(),
       metric: z.string().optional(),
@@ -63,14 +63,14 @@ const stateSchema = z.object({
   problems: problemsSchema,
 });
 
-export const formatSensorState = (state: SensorState): string => JSON.stringify(state);
+export const formatSensorState = (state: SensorHealthState): string => JSON.stringify(state);
 
 /** Returns an empty string when there are no problems, which deletes the hash field. */
-export const formatSensorProblems = ({ problems }: SensorState): string =>
+export const formatSensorProblems = ({ problems }: SensorHealthState): string =>
   problems.length === 0 ? '' : JSON.stringify(problems);
 
 /** Unreadable states are left out: those devices are measured again. */
-export function parseSensorStates(hash: Readonly<Record<string, string>>): Map<string, SensorState> {
+export function parseSensorStates(hash: Readonly<Record<string, string>>): Map<string, SensorHealthState> {
   return parseFields(stateSchema, hash);
 }
 
@@ -81,7 +81,7 @@ export function parseSensorProblems(hash: Readonly<Record<string, string>>): Map
 function parseFields<T>(schema: z.ZodType<T>, hash: Readonly<Record<string, string>>): Map<string, T> {
   const parsed = new Map<string, T>();
   for (const [device, json] of Object.entries(hash)) {
-    const value = parseJsonWith(schema, json);
+    const value = parseJsonWithSchema(schema, json);
     if (value !== undefined) parsed.set(device, value);
   }
   return parsed;

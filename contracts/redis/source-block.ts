@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /**
  * Temporary blocks, shared between ingest processes: a hash of active and recently expired blocks, and a stream of
  * changes that keeps each process's in-memory copy current. Times are Unix milliseconds.
  */
-export const BLOCK_CHANGE_FIELD = 'block';
+export const SOURCE_BLOCK_CHANGE_FIELD = 'block';
 
 /** The target of a block: a whole address, or one claimed identity at that address. */
 export interface BlockedSource {
@@ -19,14 +19,14 @@ const ADDRESS = /^[0-9a-f.:/]{2,49}$/;
 const CLAIMANT = /^[@A-Za-z0-9][A-Za-z0-9:._-]{0,127}$/;
 
 const recordSchema = z.object({ offence: z.int().positive(), until_ms: z.int() });
-export type BlockRecord = z.infer<typeof recordSchema>;
+export type SourceBlockRecord = z.infer<typeof recordSchema>;
 
 /** A lifted block has `until_ms` in the past. */
 const changeSchema = recordSchema.extend({
   address: z.string().regex(ADDRESS),
   claimant: z.string().regex(CLAIMANT).nullable(),
 });
-export type BlockChange = z.infer<typeof changeSchema>;
+export type SourceBlockChange = z.infer<typeof changeSchema>;
 
 export function formatBlockedSource({ address, claimant }: BlockedSource): string {
   return claimant === null ? address : `${address}|${claimant}`;
@@ -40,9 +40,11 @@ export function parseBlockedSource(text: string): BlockedSource | undefined {
   return isValid ? source : undefined;
 }
 
-export const encodeBlockRecord = (record: BlockRecord): string => JSON.stringify(record);
-export const encodeBlockChange = (change: BlockChange): string => JSON.stringify(change);
+export const encodeSourceBlockRecord = (record: SourceBlockRecord): string => JSON.stringify(record);
+export const encodeBlockChange = (change: SourceBlockChange): string => JSON.stringify(change);
 /** Returns undefined for an invalid record. */
-export const parseBlockRecord = (json: string): BlockRecord | undefined => parseJsonWith(recordSchema, json);
+export const parseSourceBlockRecord = (json: string): SourceBlockRecord | undefined =>
+  parseJsonWithSchema(recordSchema, json);
 /** Returns undefined for an invalid change. */
-export const parseBlockChange = (json: string): BlockChange | undefined => parseJsonWith(changeSchema, json);
+export const parseBlockChange = (json: string): SourceBlockChange | undefined =>
+  parseJsonWithSchema(changeSchema, json);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import type { TriggerMessage } from '../../core/detection/quorum/trigger.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { stationMotionSchema } from './motion.ts';
 
 /** Field of a trigger stream entry: a single-device detection for quorum rules. The entry id is the trigger's id. */
@@ -30,12 +30,12 @@ const triggerSchema = z.object({
   received_us: z.int(),
 });
 
-export interface LoggedTrigger {
+export interface TriggerLogEntry {
   readonly news: TriggerMessage;
   readonly receivedUs: number;
 }
 
-export function formatTrigger({ news: { kind, trigger, motion }, receivedUs }: LoggedTrigger): string {
+export function formatTriggerLogEntry({ news: { kind, trigger, motion }, receivedUs }: TriggerLogEntry): string {
   const { id: _given, position, onsetUs, isChange, ...rest } = trigger;
   const { lat, lon } = position;
   const json: z.input<typeof triggerSchema> = {
@@ -52,8 +52,8 @@ export function formatTrigger({ news: { kind, trigger, motion }, receivedUs }: L
 }
 
 /** Returns undefined if this version cannot read the entry. */
-export function parseTrigger(id: string, text: string): LoggedTrigger | undefined {
-  const parsed = parseJsonWith(triggerSchema, text);
+export function parseTriggerLogEntry(id: string, text: string): TriggerLogEntry | undefined {
+  const parsed = parseJsonWithSchema(triggerSchema, text);
   if (parsed === undefined) return undefined;
   const { kind, motion, onset_us: onsetUs, received_us: receivedUs, is_change: isChange, ...trigger } = parsed;
   return {

@@ -1,9 +1,12 @@
-import type { Platform } from '../../contracts/api/platform.ts';
+import type { SystemStatus } from '../../contracts/api/platform.ts';
 import { deviceVisibleSql, type Actor } from '../actor.ts';
 import { DEVICE_STATES_BY_RANK, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
 
 /** Counts the devices visible to the actor, by state. */
-export async function countDevices({ database, contacts }: DeviceStores, actor: Actor): Promise<Platform['devices']> {
+export async function countDevices(
+  { database, contacts }: DeviceStores,
+  actor: Actor,
+): Promise<SystemStatus['devices']> {
   const fleet = await contacts.read();
   const { rows } = await database.query<{ rank: number; devices: number }>(
     `SELECT ${stateRankSql('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d

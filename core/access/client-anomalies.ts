@@ -15,7 +15,7 @@ export interface ClientRejections {
   readonly accounts: number;
 }
 
-export interface AnomalyLimits {
+export interface AnomalyThresholds {
   readonly refused: number;
   readonly missing: number;
   readonly probes: number;
@@ -23,11 +23,17 @@ export interface AnomalyLimits {
   readonly accounts: number;
 }
 
-export const ANOMALIES = ['many-accounts', 'wrong-passwords', 'weak-spots', 'unknown-pages', 'refused-often'] as const;
-export type Anomaly = (typeof ANOMALIES)[number];
+export const CLIENT_ANOMALY_KINDS = [
+  'many-accounts',
+  'wrong-passwords',
+  'weak-spots',
+  'unknown-pages',
+  'refused-often',
+] as const;
+export type Anomaly = (typeof CLIENT_ANOMALY_KINDS)[number];
 
 /** Returns the most serious anomaly, or undefined for a normal client. */
-export function findAnomaly(record: ClientRejections, limits: AnomalyLimits): Anomaly | undefined {
+export function detectClientAnomaly(record: ClientRejections, limits: AnomalyThresholds): Anomaly | undefined {
   if (record.accounts > limits.accounts) return 'many-accounts';
   if (record.wrongPasswords > limits.wrongPasswords) return 'wrong-passwords';
   if (record.probes > limits.probes) return 'weak-spots';

@@ -1,7 +1,13 @@
 import { z } from 'zod';
-import { boxContains, boxesAround, distanceToBoxM, splitAtAntimeridian, type BoundingBox } from '../geo/box.ts';
+import {
+  boxContains,
+  boundingBoxesOfCircle,
+  distanceToBoxM,
+  splitAtAntimeridian,
+  type BoundingBox,
+} from '../geo/box.ts';
 import { distanceM, type Position } from '../geo/position.ts';
-import { WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { capStatusSchema, severitySchema, type CapStatus, type Severity } from './alert.ts';
 import {
   matchZones,
@@ -60,15 +66,15 @@ export const alertFiltersSchema = z.array(alertFilterSchema).min(1).max(MAX_FILT
 export type AlertFilters = readonly AlertFilter[];
 
 /** Matches every alert with status `Actual`. */
-export const DEFAULT_FILTERS: AlertFilters = alertFiltersSchema.parse([{}]);
+export const DEFAULT_ALERT_FILTERS: AlertFilters = alertFiltersSchema.parse([{}]);
 
 /** Restricts filters to the zones that a client may access. `ownZones` is undefined for access to all zones. */
-export function limitToZones(filters: AlertFilters, ownZones: ReadonlySet<string> | undefined): AlertFilters {
+export function restrictFiltersToZones(filters: AlertFilters, ownZones: ReadonlySet<string> | undefined): AlertFilters {
   if (ownZones === undefined) return filters;
   return ownZones.size === 0 ? [] : filters.map((filter) => ({ ...filter, ownZones }));
 }
 
-export interface FilteredAlert extends ZonedAlert {
+export interface FilterableAlert extends ZonedAlert {
   readonly severity: Severity;
   readonly status: CapStatus;
   readonly rule_kind: string;
@@ -96,11 +102,11 @@ export function canonicalFilterKey(filters: AlertFilters): string {
 
 const SEVERITIES = severitySchema.options;
 
-export function matchesFilters(filters: AlertFilters, alert: FilteredAlert): boolean {
+export function matchesFilters(filters: AlertFilters, alert: FilterableAlert): boolean {
   return filters.some((filter) => matchesFilter(filter, alert));
 }
 
-function matchesFilter(filter: AlertFilter, alert: FilteredAlert): boolean {
+function matchesFilter(filter: AlertFilter, alert: FilterableAlert): boolean {
   const { severity, status, rule_kind: kind, shaking } = alert;
   if (!filter.status.includes(status)) return false;
   if (filter.min_severity !== undefined && SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(filter.min_severity)) {
@@ -133,7 +139,7 @@ export function canAccessAnyZone(ownZones: ReadonlySet<string> | undefined, zone
 }
 
 /** An alert without a position is outside every box and circle. */
-function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, alert: FilteredAlert): boolean {
+function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, alert: FilterableAlert): boolean {
   const { position, shaking } = alert;
   const boxes = bbox === undefined ? [] : splitAtAntimeridian(...bbox);
   const distanceToM = (from: Position): number =>
@@ -145,32 +151,32 @@ function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, a
     (near === undefined ? boxes.some((box) => boxContains(box, position)) : distanceToM(position) === 0);
   if (shaking === undefined) return isInside;
   if (isInside && minIntensity === undefined) return true;
-  return predictsIntensityInArea(shaking, minIntensity ?? WARNING_INTENSITY, distanceToM);
+  return predictsIntensityInArea(shaking, minIntensity ?? MIN_WARNING_INTENSITY, distanceToM);
 }
 
 /** Bounding boxes of the filter's area; undefined if it has neither `bbox` nor `near`. */
 export function filterBoundingBoxes({ bbox, near }: AlertFilter): readonly BoundingBox[] | undefined {
   if (bbox !== undefined) return splitAtAntimeridian(...bbox);
-  return near && boxesAround(near, near.radius_m);
+  return near && boundingBoxesOfCircle(near, near.radius_m);
 }
 
 /**
  * How a transition changes whether an alert matches: it still matches, starts to, stops, or moves to zones that the
  * client may not access (`vanish`).
  */
-export type MatchChange = 'within' | 'enter' | 'leave' | 'vanish';
+export type FilterMatchChange = 'within' | 'enter' | 'leave' | 'vanish';
 
 /**
  * Returns undefined if the client should not receive the transition.
  * @param before the alert's previous version; undefined for a new alert
  * @param isEnd true if the alert has ended, in which case it never enters a filter
  */
-export function decideMatchChange(
+export function decideFilterMatchChange(
   filters: AlertFilters,
-  before: FilteredAlert | undefined,
-  after: FilteredAlert,
+  before: FilterableAlert | undefined,
+  after: FilterableAlert,
   isEnd: boolean,
-): MatchChange | undefined {
+): FilterMatchChange | undefined {
   const matches = matchesFilters(filters, after);
   if (before === undefined) return matches ? 'within' : undefined;
   const matchedBefore = matchesFilters(filters, before);

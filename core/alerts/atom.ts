@@ -1,5 +1,5 @@
 /** Atom feed (RFC 4287) of alerts, in the form that CAP aggregators expect. */
-import { xmlElement, escapeAttribute } from './cap.ts';
+import { xmlElement, escapeXmlAttribute } from './cap.ts';
 
 export interface AtomFeed {
   /** Absolute URL of the feed, also used as its id. */
@@ -23,7 +23,7 @@ export interface AtomEntry {
   readonly capUrl: string;
 }
 
-export function writeAtom({ url, title, author, updatedUs, entries }: AtomFeed): string {
+export function renderAtomFeed({ url, title, author, updatedUs, entries }: AtomFeed): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<feed xmlns="http://www.w3.org/2005/Atom">',
@@ -31,7 +31,7 @@ export function writeAtom({ url, title, author, updatedUs, entries }: AtomFeed):
     xmlElement('title', title),
     xmlElement('updated', atomTime(updatedUs)),
     `<author>${xmlElement('name', author)}</author>`,
-    `<link rel="self" type="application/atom+xml" href="${escapeAttribute(url)}"/>`,
+    `<link rel="self" type="application/atom+xml" href="${escapeXmlAttribute(url)}"/>`,
     ...entries.map((entry) =>
       [
         '<entry>',
@@ -39,9 +39,9 @@ export function writeAtom({ url, title, author, updatedUs, entries }: AtomFeed):
         xmlElement('title', entry.title),
         xmlElement('published', atomTime(entry.publishedUs)),
         xmlElement('updated', atomTime(entry.updatedUs)),
-        ...entry.categories.map((term) => `<category term="${escapeAttribute(term)}"/>`),
+        ...entry.categories.map((term) => `<category term="${escapeXmlAttribute(term)}"/>`),
         xmlElement('summary', entry.summary),
-        `<link rel="alternate" type="application/cap+xml" href="${escapeAttribute(entry.capUrl)}"/>`,
+        `<link rel="alternate" type="application/cap+xml" href="${escapeXmlAttribute(entry.capUrl)}"/>`,
         '</entry>',
       ].join('\n'),
     ),

@@ -1,18 +1,18 @@
 /** The area, parameters and text of a CAP message for an earthquake with an estimate of shaking. */
 import { distanceM } from '../geo/position.ts';
-import { romanNumeral, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityInArea, type Shaking } from '../seismology/shaking.ts';
+import { romanNumeral, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { expectedFootprints, intensityInArea, type ShakingEstimate } from '../seismology/shaking.ts';
 import type { TransitionKind } from './alert.ts';
 import { warnedRadiusM } from './warned-area.ts';
 
-export interface Circle {
+export interface GeoCircle {
   readonly lat: number;
   readonly lon: number;
   readonly radiusM: number;
 }
 
 /** Circles whose union is the warned area, largest first. Circles inside a larger one are omitted. */
-export function warnedCircles({ warned }: Shaking): readonly Circle[] {
+export function warnedCircles({ warned }: ShakingEstimate): readonly GeoCircle[] {
   const circles = warned
     .map((footprint) => ({ lat: footprint.lat, lon: footprint.lon, radiusM: warnedRadiusM(footprint) ?? 0 }))
     .filter(({ radiusM }) => radiusM > 0)
@@ -23,12 +23,12 @@ export function warnedCircles({ warned }: Shaking): readonly Circle[] {
 }
 
 /** Peak intensity of the current estimate; undefined without an estimate. */
-function peakIntensity(shaking: Shaking): number | undefined {
+function peakIntensity(shaking: ShakingEstimate): number | undefined {
   const footprints = expectedFootprints(shaking);
   return footprints.length === 0 ? undefined : intensityInArea(footprints, () => 0);
 }
 
-export function shakingParameters(shaking: Shaking): readonly (readonly [string, string])[] {
+export function capShakingParameters(shaking: ShakingEstimate): readonly (readonly [string, string])[] {
   const [magnitude, peak] = [shaking.magnitude, peakIntensity(shaking)];
   return [
     ...(magnitude === undefined ? [] : [['magnitude', magnitude.toFixed(1)] as const]),
@@ -37,7 +37,7 @@ export function shakingParameters(shaking: Shaking): readonly (readonly [string,
   ];
 }
 
-export function summariseShaking(shaking: Shaking, kind: TransitionKind): string {
+export function summariseShaking(shaking: ShakingEstimate, kind: TransitionKind): string {
   if (kind === 'cancelled') return 'This earthquake warning was cancelled.';
   const { magnitude } = shaking;
   const what =
@@ -47,7 +47,7 @@ export function summariseShaking(shaking: Shaking, kind: TransitionKind): string
   if (kind === 'cleared') return `${what} The warning has ended.`;
   const peak = peakIntensity(shaking);
   if (peak === undefined) return what;
-  if (peak < WARNING_INTENSITY) return `${what} Little or no shaking is expected.`;
+  if (peak < MIN_WARNING_INTENSITY) return `${what} Little or no shaking is expected.`;
   const where = magnitude === undefined ? 'around the sensors that measured it' : 'near the epicentre';
   return `${what} Shaking of up to intensity ${romanNumeral(peak)} (MMI) is expected ${where}.`;
 }

@@ -5,11 +5,11 @@
  *
  * Each message references the alert's known earlier messages. Elements are in schema order.
  */
-import { boxesAround } from '../geo/box.ts';
-import { LocalPlane } from '../geo/local-plane.ts';
-import { destination, type Position } from '../geo/position.ts';
+import { boundingBoxesOfCircle } from '../geo/box.ts';
+import { LocalPlaneProjection } from '../geo/local-plane.ts';
+import { pointAtBearing, type Position } from '../geo/position.ts';
 import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
-import { shakingParameters, type Circle } from './cap-shaking.ts';
+import { capShakingParameters, type GeoCircle } from './cap-shaking.ts';
 import { appendMeasureUnit, appendReadingUnit } from './evidence-text.ts';
 
 export interface CapTransition {
@@ -28,7 +28,7 @@ export interface CapTransition {
   readonly evidence: Evidence;
 }
 
-export interface CapSource {
+export interface CapSenderInfo {
   /** Sender id, such as a domain name. Must not contain white space, commas, `<` or `&`. */
   readonly sender: string;
   readonly senderName?: string | undefined;
@@ -49,7 +49,7 @@ export type CapArea = { readonly description: string } & (
       /** At least three vertices. The writer closes the ring. */
       readonly polygon: readonly Position[];
     }
-  | { readonly circle: Circle }
+  | { readonly circle: GeoCircle }
 );
 
 const NAMESPACE = 'urn:oasis:names:tc:emergency:cap:1.2';
@@ -71,12 +71,12 @@ export interface CapHistory {
  *
  * @throws if the sender is invalid or a polygon has fewer than three vertices
  */
-export function writeCap(
+export function renderCapXml(
   { transition: last, earlier }: CapHistory,
-  source: CapSource,
+  source: CapSenderInfo,
   areas: readonly CapArea[],
 ): string {
-  if (!isCapSender(source.sender)) throw new Error('a CAP sender must not contain spaces, commas, < or &');
+  if (!isValidCapSender(source.sender)) throw new Error('a CAP sender must not contain spaces, commas, < or &');
   const hasEnded = last.kind === 'cleared' || last.kind === 'cancelled';
   const references = earlier
     .map((before) => ({ ...before, alert_id: last.alert_id }))
@@ -119,13 +119,13 @@ export function writeCap(
     .join('\n');
 }
 
-export function isCapSender(text: string): boolean {
+export function isValidCapSender(text: string): boolean {
   return SENDER.test(text);
 }
 
 /** Approximates a circle with a polygon, as the fallback area of an alert. */
-export function circleAround(centre: Position, radiusM: number): readonly Position[] {
-  const plane = new LocalPlane(centre);
+export function circleAsPolygon(centre: Position, radiusM: number): readonly Position[] {
+  const plane = new LocalPlaneProjection(centre);
   return Array.from({ length: POLYGON_VERTICES }, (_, corner) => {
     const angle = (2 * Math.PI * corner) / POLYGON_VERTICES;
     return plane.toPosition({ x: radiusM * Math.cos(angle), y: radiusM * Math.sin(angle) });
@@ -136,11 +136,11 @@ export function circleAround(centre: Position, radiusM: number): readonly Positi
  * A polygon that contains the circle, as more consumers support polygons. Falls back to the circle across the
  * antimeridian or a pole, where a polygon is ambiguous.
  */
-export function capAreaOfCircle(circle: Circle, description: string): CapArea {
+export function capAreaOfCircle(circle: GeoCircle, description: string): CapArea {
   const radiusM = circle.radiusM / Math.cos(Math.PI / POLYGON_VERTICES);
-  if (boxesAround(circle, radiusM).some(({ east }) => east === 180)) return { description, circle };
+  if (boundingBoxesOfCircle(circle, radiusM).some(({ east }) => east === 180)) return { description, circle };
   const polygon = Array.from({ length: POLYGON_VERTICES }, (_, corner) =>
-    destination(circle, (-360 * corner) / POLYGON_VERTICES, radiusM),
+    pointAtBearing(circle, (-360 * corner) / POLYGON_VERTICES, radiusM),
   );
   return { description, polygon };
 }
@@ -173,7 +173,7 @@ function parametersOf({ rule, rule_kind: kind, evidence }: CapTransition): reado
       : [['reading', `${reading.metric} ${appendReadingUnit(String(reading.value), evidence)}`] as const]),
     ...(origin === undefined ? [] : [['originTime', formatCapTime(origin.time_us)] as const]),
     ...(origin === undefined ? [] : [['epicentreErrorMetres', String(Math.round(origin.error_m))] as const]),
-    ...(evidence.shaking === undefined ? [] : shakingParameters(evidence.shaking)),
+    ...(evidence.shaking === undefined ? [] : capShakingParameters(evidence.shaking)),
   ];
 }
 
@@ -201,7 +201,7 @@ export function xmlElement(name: string, text: string): string {
 
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
-export function escapeAttribute(text: string): string {
+export function escapeXmlAttribute(text: string): string {
   return escapeText(text).replaceAll('"', '&quot;');
 }
 

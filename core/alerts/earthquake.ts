@@ -2,13 +2,13 @@ import type { Rule } from '../detection/rules/rule.ts';
 import type { Evidence, TransitionKind } from './alert.ts';
 
 /** P-wave speeds in rock, m/s. Excludes quorums that locate sound, floods or lightning. */
-export const SEISMIC_SPEED = { min: 2000, max: 15_000 } as const;
+export const P_WAVE_SPEED_RANGE = { min: 2000, max: 15_000 } as const;
 export const NON_SEISMIC_CATEGORIES: readonly string[] = ['Met', 'Fire', 'Env', 'Infra'];
 
 export function isEarthquakeRule(rule: Rule): boolean {
   if (rule.kind !== 'quorum' || rule.wave === undefined) return false;
   if (NON_SEISMIC_CATEGORIES.includes(rule.cap?.category ?? '')) return false;
-  return rule.wave.fast_m_s >= SEISMIC_SPEED.min && rule.wave.fast_m_s <= SEISMIC_SPEED.max;
+  return rule.wave.fast_m_s >= P_WAVE_SPEED_RANGE.min && rule.wave.fast_m_s <= P_WAVE_SPEED_RANGE.max;
 }
 
 /**

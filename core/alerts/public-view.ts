@@ -6,7 +6,7 @@ import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
  * What anonymous clients may know about an earthquake. It is a valid transition on the wire, but a full transition is not
  * assignable to it.
  */
-export interface PublicView {
+export interface PublicEarthquakeView {
   readonly alert_id: string;
   readonly rule: string;
   readonly rule_kind: string;
@@ -27,10 +27,13 @@ export interface PublicView {
   };
 }
 
-type Source = Omit<PublicView, 'actor' | 'evidence'> & { readonly actor: string; readonly evidence: Evidence };
+type Source = Omit<PublicEarthquakeView, 'actor' | 'evidence'> & {
+  readonly actor: string;
+  readonly evidence: Evidence;
+};
 
 /** Copies only allow-listed fields. Never spread the source: a new field must stay private until it is added here. */
-export function toPublicView(earthquake: Source): PublicView {
+export function toPublicView(earthquake: Source): PublicEarthquakeView {
   const { position, evidence } = earthquake;
   return {
     alert_id: earthquake.alert_id,
@@ -55,7 +58,7 @@ export function toPublicPosition(position: Position | null, { origin }: Evidence
   return origin === undefined ? position && coarsenDevicePosition(position) : coarsenEpicentre(origin);
 }
 
-export function toPublicEvidence(evidence: Evidence): PublicView['evidence'] {
+export function toPublicEvidence(evidence: Evidence): PublicEarthquakeView['evidence'] {
   const { origin } = evidence;
   return {
     rule_version: evidence.rule_version,

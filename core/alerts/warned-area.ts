@@ -1,29 +1,34 @@
 /** Matches earthquakes to zones and areas by expected shaking, for stream filters, tokens and routes. */
 import { z } from 'zod';
 import type { Position } from '../geo/position.ts';
-import { MAX_INTENSITY, MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityAtDistance, intensityInArea, type Footprint, type Shaking } from '../seismology/shaking.ts';
-import { extendWarned } from '../seismology/warned-area.ts';
+import { MAX_INTENSITY, MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import {
+  intensityAtDistance,
+  intensityInArea,
+  type ShakingFootprint,
+  type ShakingEstimate,
+} from '../seismology/shaking.ts';
+import { extendWarnedArea } from '../seismology/warned-area.ts';
 import type { Evidence } from './alert.ts';
 
-const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
+const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${MIN_WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;
 
 /** No warning is issued below intensity III, so a lower minimum is rejected. */
 export const minIntensitySchema = z
   .number(INTENSITY_RANGE)
-  .min(WARNING_INTENSITY, INTENSITY_RANGE)
+  .min(MIN_WARNING_INTENSITY, INTENSITY_RANGE)
   .max(MAX_INTENSITY, INTENSITY_RANGE);
 
 export interface ZonedAlert {
   readonly zones: readonly string[];
   /** The transition's `evidence.shaking`. */
-  readonly shaking?: Shaking | undefined;
+  readonly shaking?: ShakingEstimate | undefined;
 }
 
 /** `zone`: the alert lies in one of the zones. `warned`: only its shaking reaches them, which grants just the public view. */
 export type ZoneMatch = 'zone' | 'warned';
 
-export type WarnedZones = NonNullable<Shaking['warned_zones']>;
+export type WarnedZones = NonNullable<ShakingEstimate['warned_zones']>;
 
 /** Cached lookup tables: one alert is matched against many filters and may warn thousands of zones. */
 const indexes = new WeakMap<WarnedZones, ReadonlyMap<string, number>>();
@@ -37,10 +42,13 @@ function indexOf(warnedZones: WarnedZones): ReadonlyMap<string, number> {
 }
 
 /** The highest intensity that any version of the alert predicted anywhere. */
-export const peakWarnedIntensity = ({ warned }: Shaking): number => intensityInArea(warned, () => 0);
+export const peakWarnedIntensity = ({ warned }: ShakingEstimate): number => intensityInArea(warned, () => 0);
 
 /** The highest intensity that any version of the alert predicted in these zones; intensity I if none is warned. */
-export function warnedIntensityInZones({ warned_zones: warnedZones }: Shaking, zones: Iterable<string>): number {
+export function warnedIntensityInZones(
+  { warned_zones: warnedZones }: ShakingEstimate,
+  zones: Iterable<string>,
+): number {
   if (warnedZones === undefined) return MIN_INTENSITY;
   const index = indexOf(warnedZones);
   let highest = MIN_INTENSITY;
@@ -64,7 +72,7 @@ export function matchZones(
   // The worker had no zone shapes: assume the worst rather than withhold a warning.
   const isUnknown = isInside && shaking.warned_zones === undefined;
   const intensity = isUnknown ? peakWarnedIntensity(shaking) : warnedIntensityInZones(shaking, zones);
-  if (intensity < (minIntensity ?? WARNING_INTENSITY)) return undefined;
+  if (intensity < (minIntensity ?? MIN_WARNING_INTENSITY)) return undefined;
   return isInside ? 'zone' : 'warned';
 }
 
@@ -104,7 +112,7 @@ export function retainWarnedArea(evidence: Evidence, before: Evidence | undefine
     ...evidence,
     shaking: {
       ...shaking,
-      warned: extendWarned(shaking.warned, earlier.warned),
+      warned: extendWarnedArea(shaking.warned, earlier.warned),
       ...(earlier.anchor && { anchor: earlier.anchor }),
       ...(zones && { warned_zones: zones }),
     },
@@ -112,22 +120,22 @@ export function retainWarnedArea(evidence: Evidence, before: Evidence | undefine
 }
 
 /** Radius within which a footprint predicts intensity III or more; undefined if it never does. */
-export function warnedRadiusM({ rings }: Footprint): number | undefined {
-  const index = rings.findLastIndex(({ intensity }) => intensity >= WARNING_INTENSITY);
+export function warnedRadiusM({ rings }: ShakingFootprint): number | undefined {
+  const index = rings.findLastIndex(({ intensity }) => intensity >= MIN_WARNING_INTENSITY);
   const [inner, outer] = [rings[index], rings[index + 1]];
   // If no ring is exactly intensity III, use the next ring out as an upper bound.
-  return inner === undefined || inner.intensity === WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
+  return inner === undefined || inner.intensity === MIN_WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
 }
 
 /** Cache of footprints sorted largest first, so that most filters match on the first one. */
-const bySize = new WeakMap<readonly Footprint[], readonly Footprint[]>();
+const bySize = new WeakMap<readonly ShakingFootprint[], readonly ShakingFootprint[]>();
 
 /**
  * Whether any version of the alert predicted this intensity in an area.
  * @param distanceToM distance from a footprint's centre to the area
  */
 export function predictsIntensityInArea(
-  { warned }: Shaking,
+  { warned }: ShakingEstimate,
   intensity: number,
   distanceToM: (centre: Position) => number,
 ): boolean {

@@ -1,7 +1,7 @@
 /** Prepares readings for plotting, with the baseline (such as gravity) removed. Times are Unix milliseconds. */
 
 /** Aggregate of one device's metric over one time step. */
-export interface MetricStep {
+export interface MetricBucket {
   readonly metric: string;
   /** Zero-based index of the time step. */
   readonly step: number;
@@ -17,7 +17,7 @@ export interface WaveformSample {
   readonly value: number;
 }
 
-export interface WaveformEnvelope {
+export interface MinMaxEnvelope {
   readonly stepMs: number;
   readonly min: readonly (number | null)[];
   readonly max: readonly (number | null)[];
@@ -33,7 +33,7 @@ const SIGNIFICANT_DIGITS = 4;
 const MAX_POINTS = 1500;
 
 /** Each metric's mean before `beforeStep`, or over all steps if there is no earlier data. */
-export function computeBaselines(steps: readonly MetricStep[], beforeStep: number): ReadonlyMap<string, number> {
+export function computeBaselines(steps: readonly MetricBucket[], beforeStep: number): ReadonlyMap<string, number> {
   const baselines = new Map<string, number>();
   for (const [metric, all] of byMetric(steps)) {
     const before = all.filter(({ step }) => step < beforeStep);
@@ -45,11 +45,11 @@ export function computeBaselines(steps: readonly MetricStep[], beforeStep: numbe
 }
 
 /** The minimum and maximum over all metrics per step. Steps are widened to at least the device's sampling interval. */
-export function computeEnvelope(
-  steps: readonly MetricStep[],
+export function computeMinMaxEnvelope(
+  steps: readonly MetricBucket[],
   baselines: ReadonlyMap<string, number>,
   { length, stepMs }: { readonly length: number; readonly stepMs: number },
-): WaveformEnvelope | undefined {
+): MinMaxEnvelope | undefined {
   if (steps.length === 0) return undefined;
   const gaps = [...byMetric(steps).values()].map((all) => medianGap(all.map(({ step }) => step)));
   const gap = Math.min(...gaps, length);

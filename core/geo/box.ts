@@ -22,7 +22,7 @@ export function splitAtAntimeridian(west: number, south: number, east: number, n
   ];
 }
 
-export function boxesAround(centre: Position, radiusM: number): readonly BoundingBox[] {
+export function boundingBoxesOfCircle(centre: Position, radiusM: number): readonly BoundingBox[] {
   const degrees = (radiusM / METRES_PER_DEGREE) * ROUNDING;
   const [south, north] = [centre.lat - degrees, centre.lat + degrees];
   // A circle around a pole touches every meridian.
@@ -51,7 +51,7 @@ export function distanceToBoxM({ west, south, east, north }: BoundingBox, from: 
 }
 
 /** Reduces the number of boxes by merging overlapping ones. The result may cover a larger area. */
-export function mergeOverlapping(boxes: readonly BoundingBox[]): readonly BoundingBox[] {
+export function mergeOverlappingBoxes(boxes: readonly BoundingBox[]): readonly BoundingBox[] {
   const merged: BoundingBox[] = [];
   for (const box of boxes) {
     const index = merged.findIndex(

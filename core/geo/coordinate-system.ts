@@ -11,7 +11,7 @@ const WGS84_COMPATIBLE = /(CRS:?84h?|(?:^|EPSG:(?:[\d.]*:)?)(4326|4979|4258|4269
  * Returns an error message if the object's `crs` field (pre-RFC 7946, still written by QGIS) names an unsupported
  * system.
  */
-export function explainCoordinateSystem(input: unknown): string | undefined {
+export function explainUnsupportedCrs(input: unknown): string | undefined {
   const crs = geoJsonField(input, 'crs');
   const properties = geoJsonField(crs, 'properties');
   const name = geoJsonField(properties, 'name') ?? geoJsonField(properties, 'code');

@@ -4,7 +4,7 @@ const DMS_PATTERN =
 const DIGITS = 6;
 
 /** Suggests the decimal form of a coordinate written in another notation, for an error message. */
-export function explainCoordinate(text: string): string {
+export function suggestDecimalCoordinate(text: string): string {
   const match = DMS_PATTERN.exec(text.trim());
   if (match === null) return 'write it like 19.43, and -19.43 for south or west';
   const [, before, sign, degrees, minutes, seconds, after] = match;

@@ -6,7 +6,7 @@ const METRES_PER_DEGREE = 111_195;
  * Flat projection to metres east and north of an origin. Accurate to 1 % within a few hundred kilometres, except near
  * the poles.
  */
-export class LocalPlane {
+export class LocalPlaneProjection {
   readonly #origin: Position;
   readonly #metresPerLon: number;
 

@@ -18,7 +18,7 @@ export interface MapLabel {
   readonly isRequired?: boolean;
 }
 
-export interface PlacedLabel {
+export interface PositionedLabel {
   readonly label: MapLabel;
   readonly lines: readonly string[];
   readonly box: PixelBox;
@@ -38,15 +38,15 @@ const GAP = 5;
  * @param widthOf measures a text in pixels
  * @param reserved areas that even required labels must avoid
  */
-export function placeLabels(
+export function layOutMapLabels(
   labels: readonly MapLabel[],
   taken: readonly PixelBox[],
   size: { readonly width: number; readonly height: number },
   widthOf: (text: string) => number,
   reserved: readonly PixelBox[] = [],
-): readonly PlacedLabel[] {
+): readonly PositionedLabel[] {
   const boxes = [...taken, ...reserved];
-  const placed: PlacedLabel[] = [];
+  const placed: PositionedLabel[] = [];
   for (const label of labels) {
     // Fall back to the first line only.
     const attempts = [label.lines, label.lines.slice(0, 1)].map((lines) => ({ lines, avoid: boxes }));
@@ -65,7 +65,7 @@ export function placeLabels(
 
 interface Spot {
   readonly box: PixelBox;
-  readonly text: Pick<PlacedLabel, 'anchor' | 'x' | 'y'>;
+  readonly text: Pick<PositionedLabel, 'anchor' | 'x' | 'y'>;
 }
 
 function findSpot(

@@ -24,7 +24,7 @@ export function wrapLongitude(lon: number): number {
 }
 
 /** The point at a great-circle distance from another. @param bearing degrees clockwise from north */
-export function destination(from: Position, bearing: number, rangeM: number): Position {
+export function pointAtBearing(from: Position, bearing: number, rangeM: number): Position {
   const [lat, angle, arc] = [from.lat * RADIANS, bearing * RADIANS, rangeM / EARTH_RADIUS_M];
   const sine = Math.sin(lat) * Math.cos(arc) + Math.cos(lat) * Math.sin(arc) * Math.cos(angle);
   const east = Math.atan2(Math.sin(angle) * Math.sin(arc) * Math.cos(lat), Math.cos(arc) - Math.sin(lat) * sine);

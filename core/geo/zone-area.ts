@@ -15,7 +15,7 @@ export type ZoneArea = z.infer<typeof zoneAreaSchema>;
 type Ring = ZoneArea['coordinates'][number][number];
 
 /** Whether the position lies in the area or on its border. */
-export function areaCovers({ coordinates }: ZoneArea, { lat, lon }: Position): boolean {
+export function areaContainsPoint({ coordinates }: ZoneArea, { lat, lon }: Position): boolean {
   return coordinates.some(([outside, ...holes]) => {
     if (outside === undefined || sideOfRing(outside, lon, lat) === 'outside') return false;
     return holes.every((hole) => sideOfRing(hole, lon, lat) !== 'inside');

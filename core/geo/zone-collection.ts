@@ -1,5 +1,5 @@
-import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
-import { explainCoordinateSystem } from './coordinate-system.ts';
+import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
+import { explainUnsupportedCrs } from './coordinate-system.ts';
 import { geoJsonField } from './geojson-field.ts';
 import type { ZoneArea } from './zone-area.ts';
 import { parseZoneGeometry } from './zone-geometry.ts';
@@ -12,7 +12,7 @@ export interface ParsedZone {
   readonly area: ZoneArea;
 }
 
-export interface ZoneNaming {
+export interface ZoneNamingOptions {
   /** Property to derive zone ids from, instead of the feature's id or name. */
   readonly idProperty?: string | undefined;
   /** Fallback name for a file with a single unnamed area. */
@@ -30,13 +30,13 @@ const GEOMETRIES: ReadonlySet<unknown> = new Set(['Polygon', 'MultiPolygon', 'Ge
  */
 export function parseZoneCollection(
   input: unknown,
-  naming: ZoneNaming = {},
+  naming: ZoneNamingOptions = {},
 ): Result<readonly ParsedZone[], readonly string[]> {
   const features = featuresOf(input);
-  if (typeof features === 'string') return reject([features]);
-  if (features.length === 0) return reject(['the FeatureCollection has no features']);
-  const system = explainCoordinateSystem(input);
-  if (system !== undefined) return reject([system]);
+  if (typeof features === 'string') return failureResult([features]);
+  if (features.length === 0) return failureResult(['the FeatureCollection has no features']);
+  const system = explainUnsupportedCrs(input);
+  if (system !== undefined) return failureResult([system]);
   const [fallbackLabel] = features.length === 1 ? [readLabelProperty(input, 'name') ?? naming.fileName] : [];
   const zones: ParsedZone[] = [];
   const problems: string[] = [];
@@ -47,7 +47,7 @@ export function parseZoneCollection(
       problems.push(`${nameFeature(feature, index)}: another feature has this id; give each its own`);
     } else zones.push(zone);
   }
-  return problems.length === 0 ? accept(zones) : reject(problems);
+  return problems.length === 0 ? successResult(zones) : failureResult(problems);
 }
 
 /** Returns the features, or an error message naming the file's actual format. */
@@ -72,7 +72,7 @@ function parseFeature(
   fallbackLabel: string | undefined,
 ): ParsedZone | string {
   if (geoJsonField(feature, 'type') !== 'Feature') return 'its "type" is not "Feature"';
-  const system = explainCoordinateSystem(feature) ?? explainCoordinateSystem(geoJsonField(feature, 'geometry'));
+  const system = explainUnsupportedCrs(feature) ?? explainUnsupportedCrs(geoJsonField(feature, 'geometry'));
   if (system !== undefined) return system;
   const properties = geoJsonField(feature, 'properties');
   const title = readLabelProperty(properties, 'name');

@@ -1,6 +1,6 @@
 import { boxContains, distanceToBoxM, type BoundingBox } from './box.ts';
 import { distanceM, EARTH_RADIUS_M, type Position } from './position.ts';
-import { areaCovers, type ZoneArea } from './zone-area.ts';
+import { areaContainsPoint, type ZoneArea } from './zone-area.ts';
 
 const RADIANS = Math.PI / 180;
 /** Edges are straight in longitude and latitude. Pieces this short are within about 50 m of a straight line in space. */
@@ -35,7 +35,7 @@ export class ZoneOutline {
     let nearestM = Infinity;
     for (const { box, area, rings } of this.#parts) {
       if (distanceToBoxM(box, from) > Math.min(limitM, nearestM)) continue;
-      if (boxContains(box, from) && areaCovers(area, from)) return 0;
+      if (boxContains(box, from) && areaContainsPoint(area, from)) return 0;
       const point = toVector(from.lon, from.lat);
       for (const ring of rings) nearestM = Math.min(nearestM, distanceToRingM(ring, point));
     }

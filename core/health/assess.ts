@@ -1,10 +1,10 @@
 import { isEarthquakeRule } from '../alerts/earthquake.ts';
 import type { Rule } from '../detection/rules/rule.ts';
-import type { DeliveryCheck } from './delivery.ts';
+import type { DeliverabilityChecker } from './delivery.ts';
 import type { DeviceStates } from './device-states.ts';
 import { FINDING_LEVELS, type Finding, type FindingLevel } from './finding.ts';
 import { capabilityStoppedBy } from './pipeline.ts';
-import type { RuleModel } from './rule-model.ts';
+import type { RuleCoverageAnalyser } from './rule-coverage-analyser.ts';
 
 export type YesNoUnknown = 'yes' | 'no' | 'unknown';
 
@@ -16,19 +16,19 @@ export interface RuleHealth {
   readonly findings: readonly Finding[];
 }
 
-export interface RuleContext {
-  readonly model: RuleModel;
+export interface RuleHealthContext {
+  readonly model: RuleCoverageAnalyser;
   /** Undefined while device states are unavailable. */
   readonly states: DeviceStates | undefined;
   /** Undefined while the routing is unknown. */
-  readonly delivery: DeliveryCheck | undefined;
+  readonly delivery: DeliverabilityChecker | undefined;
   readonly hasChannels: boolean;
   readonly isStreamOnly: boolean;
   readonly platform: readonly Finding[];
   readonly nowMs: number;
 }
 
-export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
+export function assessRuleHealth(rule: Rule, context: RuleHealthContext): RuleHealth {
   const { model, states, delivery, platform, isStreamOnly, nowMs } = context;
   const stopped = new Set(platform.map(capabilityStoppedBy));
   const isUnprobed = platform.some(({ code }) => code === 'not-probed' || code === 'probe-partial');
@@ -66,7 +66,7 @@ export function assessRule(rule: Rule, context: RuleContext): RuleHealth {
 }
 
 /** Findings for incomplete setup. A missing channel becomes a problem once an actual alert can be raised. */
-export function checkSetup(rules: readonly RuleHealth[], context: RuleContext): readonly Finding[] {
+export function checkSetup(rules: readonly RuleHealth[], context: RuleHealthContext): readonly Finding[] {
   const actual = rules.filter(({ rule }) => rule.status === 'Actual');
   const findings: Finding[] = [];
   if (context.delivery !== undefined && !context.hasChannels && !context.isStreamOnly) {
@@ -92,7 +92,7 @@ export function canDetectEarthquakes(rules: readonly RuleHealth[]): YesNoUnknown
  * Counts online seismic stations; those of exercise rules count only if there is no actual rule. Null without an
  * earthquake rule or device states.
  */
-export function countOnlineStations({ model, states }: Pick<RuleContext, 'model' | 'states'>): number | null {
+export function countOnlineStations({ model, states }: Pick<RuleHealthContext, 'model' | 'states'>): number | null {
   const rules = model.alerting.filter((rule) => rule.kind === 'quorum').filter((rule) => isEarthquakeRule(rule));
   if (states === undefined || rules.length === 0) return null;
   const actual = rules.filter(({ status }) => status === 'Actual');

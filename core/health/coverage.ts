@@ -1,8 +1,8 @@
 import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
 import { isInScope, RuleIndex } from '../detection/engine/rule-index.ts';
-import { inRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
+import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
-import { positionPartOf } from '../telemetry/position-record.ts';
+import { coordinateKindOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
 
 export interface RuleDevices {
@@ -24,7 +24,7 @@ const NO_DEVICES: RuleDevices = noDevices();
 const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status]);
 
 /** Which devices each enabled rule evaluates, by the worker's own index and unit conversion. Valid for one registry version. */
-export class RuleCoverage {
+export class RuleDeviceCoverage {
   readonly devices: readonly FleetDevice[];
   /** All rules by id, including disabled ones. */
   readonly rules: ReadonlyMap<string, Rule>;
@@ -100,9 +100,9 @@ function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRu
   for (const [name, unit] of device.metrics) {
     const reading = { device: device.id, metric: name, timeUs: 0, value: 0, unit: unit ?? undefined };
     for (const rule of index.rulesFor(name, target)) {
-      if (matched.get(rule) !== true) matched.set(rule, inRuleUnit(rule, reading) !== undefined);
+      if (matched.get(rule) !== true) matched.set(rule, convertToRuleUnit(rule, reading) !== undefined);
     }
-    if (positionPartOf(name, unit) !== 'lat') continue;
+    if (coordinateKindOf(name, unit) !== 'lat') continue;
     for (const rule of index.rulesFor(POSITION_METRIC, target)) matched.set(rule, true);
   }
   return matched;

@@ -6,14 +6,14 @@ import {
   accountIdOf,
   findFallbackChains,
   type ChannelRecipient,
-  type Routing,
-  type RoutingRoute,
+  type RoutingConfig,
+  type RouteEntry,
 } from '../notifications/routing.ts';
 import { closestWord } from '../text/closest-word.ts';
 import type { Finding } from './finding.ts';
 
 /** The routing, plus address availability, which is otherwise known only at send time. */
-export interface RoutingWithAddresses extends Routing {
+export interface RoutingWithAddresses extends RoutingConfig {
   /** Whether the channel has an address for the account: an email address that is not rejected, or a push subscription. */
   readonly hasAddress: (hop: ChannelRecipient, account: string) => boolean;
 }
@@ -38,15 +38,15 @@ export type AlertLocation = ZonedAlert;
  * Dry-runs hypothetical alerts through the notifier's route matching and recipient resolution. Caches results, so it is
  * valid for one routing only.
  */
-export class DeliveryCheck {
+export class DeliverabilityChecker {
   readonly #routing: RoutingWithAddresses;
-  readonly #routes: readonly RoutingRoute[];
+  readonly #routes: readonly RouteEntry[];
   readonly #namedRules: ReadonlySet<string>;
-  readonly #closed: ReadonlySet<RoutingRoute>;
+  readonly #closed: ReadonlySet<RouteEntry>;
   readonly #outcomes = new Map<string, WeakMap<AlertLocation, Outcome>>();
-  readonly #reaches = new WeakMap<AlertLocation, Map<RoutingRoute, Reach>>();
+  readonly #reaches = new WeakMap<AlertLocation, Map<RouteEntry, Reach>>();
 
-  constructor(routing: RoutingWithAddresses, closed: readonly RoutingRoute[]) {
+  constructor(routing: RoutingWithAddresses, closed: readonly RouteEntry[]) {
     this.#routing = routing;
     this.#routes = routing.routes.filter(({ disabled }) => !disabled);
     this.#namedRules = new Set(this.#routes.flatMap(({ route }) => route.rules ?? []));
@@ -79,7 +79,7 @@ export class DeliveryCheck {
    * Findings that keep a route from notifying anyone, whatever the alert.
    * @param allZones ids of all existing zones
    */
-  checkRoute(stored: RoutingRoute, rules: ReadonlySet<string>, allZones: readonly string[]): readonly Finding[] {
+  checkRoute(stored: RouteEntry, rules: ReadonlySet<string>, allZones: readonly string[]): readonly Finding[] {
     const { route, reach } = stored;
     const unknown = (route.rules ?? []).filter((id) => !rules.has(id));
     const findings: Finding[] = [];
@@ -113,8 +113,8 @@ export class DeliveryCheck {
     return OUTCOMES.find((outcome) => outcomes.has(outcome)) ?? 'no-route';
   }
 
-  #reach(route: RoutingRoute, place: AlertLocation): Reach {
-    const known = this.#reaches.get(place) ?? new Map<RoutingRoute, Reach>();
+  #reach(route: RouteEntry, place: AlertLocation): Reach {
+    const known = this.#reaches.get(place) ?? new Map<RouteEntry, Reach>();
     this.#reaches.set(place, known);
     let reach = known.get(route);
     if (reach === undefined) {
@@ -136,7 +136,7 @@ export class DeliveryCheck {
   }
 }
 
-export const findClosedRoutes = ({ routes }: Routing, nowMs: number): readonly RoutingRoute[] =>
+export const findOffScheduleRoutes = ({ routes }: RoutingConfig, nowMs: number): readonly RouteEntry[] =>
   routes.filter(({ route }) => route.schedule !== undefined && !isScheduleOpen(route.schedule, nowMs));
 
 /** The highest severity that the rule can raise. Routing only the higher levels of a rule is legitimate. */

@@ -1,8 +1,8 @@
 import type { FindingCode, FindingOf } from './finding.ts';
-import { en } from './texts/en.ts';
-import { es } from './texts/es.ts';
+import { englishFindingTexts } from './texts/en.ts';
+import { spanishFindingTexts } from './texts/es.ts';
 
-const CATALOGUES = { en, es };
+const CATALOGUES = { en: englishFindingTexts, es: spanishFindingTexts };
 export type HealthLanguage = keyof typeof CATALOGUES;
 
 export interface FindingText {

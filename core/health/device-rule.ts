@@ -3,20 +3,20 @@ import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevices } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
-import { sampleDevices, type Finding, type FleetDevice } from './finding.ts';
+import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
 import {
   checkBooleanThreshold,
   checkUnmonitoredDevices,
   checkOverdueMetrics,
   metricsOfRule,
   type UnmonitoredDevices,
-} from './unwatched-devices.ts';
+} from './unmonitored-devices.ts';
 
 /** Whether the device can raise an alert of this status: a simulated one raises only exercises. */
 export const canRaiseAlert = (status: CapStatus, device: FleetDevice): boolean =>
   leastSeriousStatus(status, device.status) === status;
 
-export interface DeviceRuleInput extends RuleDevices {
+export interface DeviceRuleHealthInput extends RuleDevices {
   /** The `usable` devices that can raise an alert of the rule's status. */
   readonly eligible: readonly FleetDevice[];
   readonly leftOut: UnmonitoredDevices;
@@ -28,7 +28,7 @@ export interface DeviceRuleInput extends RuleDevices {
 }
 
 /** Findings that keep a per-device rule from firing for some or all of its devices. */
-export function checkDeviceRule(rule: DeviceRule, input: DeviceRuleInput): readonly Finding[] {
+export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthInput): readonly Finding[] {
   const { usable, eligible, wrongUnit, states } = input;
   if (rule.kind === 'geofence' && !input.hasZone(rule.zone)) {
     return [{ code: 'zone-missing', level: 'problem', facts: { zone: rule.zone } }];
@@ -37,7 +37,7 @@ export function checkDeviceRule(rule: DeviceRule, input: DeviceRuleInput): reado
   const unitFindings: readonly Finding[] =
     wrongUnit.length === 0
       ? []
-      : [{ code: 'unit-mismatch', level, facts: { ...sampleDevices(wrongUnit), unit: ruleUnitOf(rule) ?? '' } }];
+      : [{ code: 'unit-mismatch', level, facts: { ...truncateDeviceList(wrongUnit), unit: ruleUnitOf(rule) ?? '' } }];
   if (eligible.length === 0) {
     if (unitFindings.length > 0) return unitFindings;
     const missing = input.isNewInstallation ? 'setup' : 'problem';
@@ -58,7 +58,8 @@ export function checkDeviceRule(rule: DeviceRule, input: DeviceRuleInput): reado
 
 function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): readonly Finding[] {
   const isSending = ({ id }: FleetDevice): boolean => states.connection(id) !== 'offline';
-  if (!devices.some(isSending)) return [{ code: 'devices-offline', level: 'problem', facts: sampleDevices(devices) }];
+  if (!devices.some(isSending))
+    return [{ code: 'devices-offline', level: 'problem', facts: truncateDeviceList(devices) }];
   const skips = states.skipped.get(rule.id);
   if (skips === undefined) return [];
   const reasons = new Map(skips.map(({ device, reason }) => [device, reason]));
@@ -66,5 +67,5 @@ function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states
   const reason = reasons.get(skipped[0]?.id ?? '');
   if (reason === undefined) return [];
   const level = skipped.length === devices.filter(isSending).length ? 'problem' : 'warning';
-  return [{ code: 'readings-skipped', level, facts: { ...sampleDevices(skipped), reason } }];
+  return [{ code: 'readings-skipped', level, facts: { ...truncateDeviceList(skipped), reason } }];
 }

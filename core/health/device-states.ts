@@ -1,5 +1,5 @@
 import type { QuorumRule } from '../detection/rules/rule.ts';
-import type { SkipReason } from '../sensor-health/skipped-readings.ts';
+import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 
 /** The live state of devices, by id. */
 export interface DeviceStates {
@@ -17,5 +17,5 @@ export interface DeviceStates {
   /** By device: the metrics whose last value was a boolean. Read only for `RuleModel.possibleSwitches`. */
   readonly switches: ReadonlyMap<string, readonly string[]>;
   /** By rule: the devices whose readings it repeatedly skips. */
-  readonly skipped: ReadonlyMap<string, readonly { readonly device: string; readonly reason: SkipReason }[]>;
+  readonly skipped: ReadonlyMap<string, readonly { readonly device: string; readonly reason: ReadingSkipReason }[]>;
 }

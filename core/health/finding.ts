@@ -1,6 +1,6 @@
 import type { CapStatus } from '../alerts/alert.ts';
 import type { Position } from '../geo/position.ts';
-import type { SkipReason } from '../sensor-health/skipped-readings.ts';
+import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 
 /**
  * Finding levels, most severe first. `problem`: an alert would be missed, late or lost. `unknown`: the check could not
@@ -10,8 +10,8 @@ import type { SkipReason } from '../sensor-health/skipped-readings.ts';
 export const FINDING_LEVELS = ['problem', 'unknown', 'setup', 'warning'] as const;
 export type FindingLevel = (typeof FINDING_LEVELS)[number];
 
-export const PIPELINE_LINKS = ['ingest', 'worker', 'broadcaster', 'notifier'] as const;
-export type PipelineLink = (typeof PIPELINE_LINKS)[number];
+export const PIPELINE_SERVICES = ['ingest', 'worker', 'broadcaster', 'notifier'] as const;
+export type PipelineLink = (typeof PIPELINE_SERVICES)[number];
 
 export const WORKER_STREAMS = ['triggers', 'alerts', 'registry', 'security'] as const;
 export type WorkerStream = (typeof WORKER_STREAMS)[number];
@@ -22,19 +22,19 @@ export interface NamedEntity {
 }
 
 /** The names of the first few of `total` devices. */
-export interface DeviceSample {
+export interface TruncatedDeviceList {
   readonly names: readonly string[];
   readonly total: number;
 }
 
-export interface QuorumCount {
+export interface QuorumVoteCount {
   readonly votes: number;
   readonly needed: number;
 }
 
 type NoFacts = Readonly<Record<string, never>>;
 
-export interface PlatformFacts {
+export interface SystemFindingParams {
   'redis-down': NoFacts;
   'database-down': NoFacts;
   'database-unwritable': { readonly reason: string };
@@ -53,29 +53,29 @@ export interface PlatformFacts {
   'routing-unknown': NoFacts;
 }
 
-export interface DetectionFacts {
+export interface DetectionFindingParams {
   'no-rule': NoFacts;
   'rule-unreadable': NoFacts;
   'rule-muted': { readonly until: string };
   'zone-missing': { readonly zone: string };
   'no-devices': { readonly metrics: readonly string[] };
   'only-simulated': NoFacts;
-  'unit-mismatch': DeviceSample & { readonly unit: string };
-  'readings-skipped': DeviceSample & { readonly reason: SkipReason };
-  'devices-offline': DeviceSample;
-  'metric-missing': DeviceSample & { readonly metrics: readonly string[] };
-  'metric-overdue': DeviceSample & { readonly metrics: readonly string[] };
-  'test-devices': DeviceSample;
-  'devices-disabled': DeviceSample;
-  'limit-unreachable': DeviceSample & { readonly limit: number };
+  'unit-mismatch': TruncatedDeviceList & { readonly unit: string };
+  'readings-skipped': TruncatedDeviceList & { readonly reason: ReadingSkipReason };
+  'devices-offline': TruncatedDeviceList;
+  'metric-missing': TruncatedDeviceList & { readonly metrics: readonly string[] };
+  'metric-overdue': TruncatedDeviceList & { readonly metrics: readonly string[] };
+  'test-devices': TruncatedDeviceList;
+  'devices-disabled': TruncatedDeviceList;
+  'limit-unreachable': TruncatedDeviceList & { readonly limit: number };
   'trigger-missing': { readonly triggers: readonly string[] };
-  'too-few-sensors': QuorumCount & { readonly unplaced: number };
-  'shared-votes': QuorumCount & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
-  'too-far-apart': QuorumCount & { readonly withinKm: number };
-  'voters-offline': QuorumCount & DeviceSample;
-  'voters-faulty': QuorumCount & DeviceSample;
-  'voters-quarantined': QuorumCount & DeviceSample;
-  'voter-clocks': DeviceSample & { readonly toleranceS: number };
+  'too-few-sensors': QuorumVoteCount & { readonly unplaced: number };
+  'shared-votes': QuorumVoteCount & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
+  'too-far-apart': QuorumVoteCount & { readonly withinKm: number };
+  'voters-offline': QuorumVoteCount & TruncatedDeviceList;
+  'voters-faulty': QuorumVoteCount & TruncatedDeviceList;
+  'voters-quarantined': QuorumVoteCount & TruncatedDeviceList;
+  'voter-clocks': TruncatedDeviceList & { readonly toleranceS: number };
   'clocks-unknown': NoFacts;
   /** Replaces a quorum rule's findings for zone-limited users, as its stations span all zones. */
   'quorum-impaired': NoFacts;
@@ -95,7 +95,7 @@ export interface DetectionFacts {
   };
 }
 
-export interface DeliveryFacts {
+export interface DeliveryFindingParams {
   'no-channel': NoFacts;
   'no-route': { readonly severity: string; readonly zones: readonly string[] | null };
   'no-recipient': { readonly zones: readonly string[] | null };
@@ -111,8 +111,8 @@ export interface DeliveryFacts {
   'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
 }
 
-export type FindingFacts = PlatformFacts & DetectionFacts & DeliveryFacts;
-export type FindingCode = keyof FindingFacts;
+export type FindingParamsByCode = SystemFindingParams & DetectionFindingParams & DeliveryFindingParams;
+export type FindingCode = keyof FindingParamsByCode;
 
 export interface FindingSubject {
   readonly type: 'rule' | 'route' | 'channel' | 'zone';
@@ -122,7 +122,7 @@ export interface FindingSubject {
 export interface FindingOf<Code extends FindingCode> {
   readonly code: Code;
   readonly level: FindingLevel;
-  readonly facts: FindingFacts[Code];
+  readonly facts: FindingParamsByCode[Code];
   /** Whether the rule cannot fire at all, where `level` does not imply it (exercise rule, one device of many). */
   readonly isTotal?: boolean | undefined;
   /** Absent if the finding concerns the whole installation. */
@@ -155,7 +155,7 @@ export interface FleetDevice {
 
 const MAX_NAMED_DEVICES = 3;
 
-export const sampleDevices = (devices: readonly FleetDevice[]): DeviceSample => ({
+export const truncateDeviceList = (devices: readonly FleetDevice[]): TruncatedDeviceList => ({
   names: devices.slice(0, MAX_NAMED_DEVICES).map(({ id, name }) => name ?? id),
   total: devices.length,
 });

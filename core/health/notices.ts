@@ -2,15 +2,15 @@
 import { findingKey, type Finding, type FindingCode } from './finding.ts';
 
 /** Consecutive failed checks before notifying. A restart or failover takes less time. */
-export const CHECKS_TO_CONFIRM = 3;
+export const FAILED_CHECKS_BEFORE_NOTICE = 3;
 export const CHECKS_TO_RECOVER = 12;
 /** Longer recovery period after a relapse, so that a flapping fault counts as one incident. */
-export const CHECKS_TO_RECOVER_AFTER_RELAPSE = 180;
+export const CHECKS_TO_RECOVER_AFTER_FLAPPING = 180;
 /** Minimum interval before the same kind of problem is reported for another rule, route, channel or zone. */
 export const CHECKS_BETWEEN_NOTICES = 30;
 const RELAPSE_WITHIN_CHECKS = 360;
 
-export interface NoticeState {
+export interface HealthNoticeState {
   /** Consecutive checks in which each unreported problem was found. */
   readonly pending: Readonly<Record<string, number>>;
   /** The problems reported in the open incident; empty if there is none. */
@@ -21,7 +21,7 @@ export interface NoticeState {
   readonly isRelapse: boolean;
 }
 
-export const INITIAL_NOTICE_STATE: NoticeState = {
+export const INITIAL_HEALTH_NOTICE_STATE: HealthNoticeState = {
   pending: {},
   reported: [],
   clearChecks: 0,
@@ -29,10 +29,10 @@ export const INITIAL_NOTICE_STATE: NoticeState = {
   isRelapse: false,
 };
 
-export interface NoticeStep {
-  readonly state: NoticeState;
+export interface HealthNoticeUpdate {
+  readonly state: HealthNoticeState;
   /** The notice to send. Adopt its `state` once it is delivered; until then every check returns it again. */
-  readonly notice?: { readonly kind: 'degraded' | 'recovered'; readonly state: NoticeState };
+  readonly notice?: { readonly kind: 'degraded' | 'recovered'; readonly state: HealthNoticeState };
 }
 
 /** A problem's key without its subject. A missing worker also breaks the probe. */
@@ -46,10 +46,14 @@ function kindOf(key: string): string {
  * Advances the notice state by one health check.
  * @param isCertain false if part of the check could not run, which does not count as recovery
  */
-export function advanceNoticeState(before: NoticeState, problems: readonly string[], isCertain: boolean): NoticeStep {
+export function advanceHealthNoticeState(
+  before: HealthNoticeState,
+  problems: readonly string[],
+  isCertain: boolean,
+): HealthNoticeUpdate {
   const reported = new Set(before.reported);
   const unreported = problems.filter((key) => !reported.has(key));
-  const state: NoticeState = {
+  const state: HealthNoticeState = {
     ...before,
     pending: Object.fromEntries(unreported.map((key) => [key, (before.pending[key] ?? 0) + 1])),
     clearChecks: problems.length > 0 || !isCertain ? 0 : before.clearChecks + 1,
@@ -60,15 +64,16 @@ export function advanceNoticeState(before: NoticeState, problems: readonly strin
   const reportedKinds = new Set(before.reported.map(kindOf));
   const isDue = Object.entries(state.pending).some(
     ([key, checks]) =>
-      checks >= CHECKS_TO_CONFIRM && (!reportedKinds.has(kindOf(key)) || sinceNotice >= CHECKS_BETWEEN_NOTICES),
+      checks >= FAILED_CHECKS_BEFORE_NOTICE &&
+      (!reportedKinds.has(kindOf(key)) || sinceNotice >= CHECKS_BETWEEN_NOTICES),
   );
   if (isDue) {
     const isRelapse = isOpen ? state.isRelapse : sinceNotice <= RELAPSE_WITHIN_CHECKS;
     const sent = { ...state, pending: {}, reported: [...reported, ...unreported], checksSinceNotice: 0, isRelapse };
     return { state, notice: { kind: 'degraded', state: sent } };
   }
-  if (isOpen && state.clearChecks >= (state.isRelapse ? CHECKS_TO_RECOVER_AFTER_RELAPSE : CHECKS_TO_RECOVER)) {
-    return { state, notice: { kind: 'recovered', state: { ...INITIAL_NOTICE_STATE, checksSinceNotice: 0 } } };
+  if (isOpen && state.clearChecks >= (state.isRelapse ? CHECKS_TO_RECOVER_AFTER_FLAPPING : CHECKS_TO_RECOVER)) {
+    return { state, notice: { kind: 'recovered', state: { ...INITIAL_HEALTH_NOTICE_STATE, checksSinceNotice: 0 } } };
   }
   return { state };
 }
@@ -84,7 +89,7 @@ const BACKLOGS_CAUSED_BY: Partial<Record<FindingCode, readonly FindingCode[]>> =
  * The problems to list in a notice. New ones come first, as the first becomes the subject line. Backlogs with a known
  * cause are omitted.
  */
-export function problemsToReport(findings: readonly Finding[], { reported }: NoticeState): readonly Finding[] {
+export function problemsToReport(findings: readonly Finding[], { reported }: HealthNoticeState): readonly Finding[] {
   const explained = new Set(findings.flatMap(({ code }) => BACKLOGS_CAUSED_BY[code] ?? []));
   const known = new Set(reported);
   return findings

@@ -22,7 +22,7 @@ export interface OfflineZonesInput {
 }
 
 /** Zones with offline devices, and how much later an earthquake there would be detected. Most affected first. */
-export function findOfflineZones({
+export function findZonesWithOfflineDevices({
   devices,
   zones,
   hasZones,

@@ -30,7 +30,7 @@ export interface PipelineState {
   readonly brokerFailure: string | undefined;
 }
 
-export interface PlatformState {
+export interface SystemHealthState {
   /** Undefined while Redis is down. */
   readonly pipeline: PipelineState | undefined;
   /** Undefined if no notifier has ever reported. */
@@ -40,8 +40,8 @@ export interface PlatformState {
 }
 
 /** Faults of the platform itself, which concern every rule. */
-export function checkPlatform(
-  { pipeline, probe, isDatabaseUp, stuckDeliveries }: PlatformState,
+export function checkSystemHealth(
+  { pipeline, probe, isDatabaseUp, stuckDeliveries }: SystemHealthState,
   nowMs: number,
 ): readonly Finding[] {
   const findings: Finding[] = [];

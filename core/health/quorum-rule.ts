@@ -1,4 +1,4 @@
-import { effectiveQuorum } from '../detection/quorum/adapt.ts';
+import { adaptQuorumToDensity } from '../detection/quorum/adapt.ts';
 import { detectionTimeS, type EligibleStation } from '../detection/quorum/detection-time.ts';
 import { arrivalToleranceS } from '../detection/quorum/quorum-event.ts';
 import { independentVoters } from '../detection/quorum/trigger.ts';
@@ -6,10 +6,10 @@ import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
-import type { RuleCoverage } from './coverage.ts';
+import type { RuleDeviceCoverage } from './coverage.ts';
 import { canRaiseAlert } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
-import { sampleDevices, type Finding, type FleetDevice } from './finding.ts';
+import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
 
 const METRES_PER_DEGREE = 111_195;
 /** Measured offsets include network delay and up to a second of rounding, so smaller differences are noise. */
@@ -30,7 +30,7 @@ export interface QuorumNetwork {
 /** @param isNewInstallation no device that could raise such an alert has sent anything yet */
 export function checkQuorumNetwork(
   rule: QuorumRule,
-  coverage: RuleCoverage,
+  coverage: RuleDeviceCoverage,
   isNewInstallation: boolean,
 ): QuorumNetwork {
   const triggers = rule.triggers
@@ -68,7 +68,7 @@ interface Counts {
 
 function explainTooFew(
   { k }: QuorumRule,
-  coverage: RuleCoverage,
+  coverage: RuleDeviceCoverage,
   triggers: readonly DeviceRule[],
   { inScope, eligible, placed, level }: Counts,
 ): Finding {
@@ -78,7 +78,7 @@ function explainTooFew(
     return {
       code: 'unit-mismatch',
       level: 'problem',
-      facts: { ...sampleDevices(wrongUnit), unit: ruleUnitOf(trigger) ?? '' },
+      facts: { ...truncateDeviceList(wrongUnit), unit: ruleUnitOf(trigger) ?? '' },
     };
   }
   if (eligible > 0)
@@ -146,10 +146,11 @@ function areClocksAlike(stations: readonly QuorumStation[], states: DeviceStates
 function adaptTo(rule: QuorumRule, stations: readonly QuorumStation[]): QuorumRule {
   const around = stations[0]?.position;
   if (rule.adaptive !== true || around === undefined) return rule;
-  return effectiveQuorum(rule, around, stations);
+  return adaptQuorumToDensity(rule, around, stations);
 }
 
-const sampleOfStations = (stations: readonly QuorumStation[]) => sampleDevices(stations.map(({ record }) => record));
+const sampleOfStations = (stations: readonly QuorumStation[]) =>
+  truncateDeviceList(stations.map(({ record }) => record));
 
 /** Checks relative clock offsets. A station that is out of sync cannot vote, and counts against `fraction`. */
 function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], states: DeviceStates): readonly Finding[] {

@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
 
 const MAX_NAME_LENGTH = 100;
 /** Control characters, line breaks and bidirectional overrides, which would corrupt the surrounding line. */
@@ -10,11 +10,13 @@ const FORBIDDEN_CHARACTERS = /[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]/u;
  */
 export function parseDeviceName(text: string): Result<string, string> {
   const name = text.trim().normalize('NFC');
-  if (FORBIDDEN_CHARACTERS.test(name)) return reject('has control characters or a line break in it: leave them out');
+  if (FORBIDDEN_CHARACTERS.test(name))
+    return failureResult('has control characters or a line break in it: leave them out');
   // U+FFFD means that a terminal or program decoded the name with the wrong encoding.
-  if (name.includes('\ufffd')) return reject('has characters that were decoded wrongly: set the terminal to UTF-8');
+  if (name.includes('\ufffd'))
+    return failureResult('has characters that were decoded wrongly: set the terminal to UTF-8');
   const length = Array.from(name).length;
   return length <= MAX_NAME_LENGTH
-    ? accept(name)
-    : reject(`has ${length} characters, and ${MAX_NAME_LENGTH} is the most`);
+    ? successResult(name)
+    : failureResult(`has ${length} characters, and ${MAX_NAME_LENGTH} is the most`);
 }

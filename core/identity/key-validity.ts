@@ -9,7 +9,7 @@ export interface KeyValidity {
 export const MAX_ACTIVE_KEYS = 2;
 
 /** Whether the key is neither expired nor revoked. It may not be valid yet. */
-export function isActiveOrPending(
+export function isKeyActiveOrPending(
   { not_after_ms: notAfterMs, revoked_at_ms: revokedAtMs }: KeyValidity,
   nowMs: number,
 ): boolean {

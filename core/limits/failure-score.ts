@@ -1,5 +1,5 @@
 /** Leaky bucket for failures. The score decays linearly, so occasional failures never reach the limit. */
-export interface FailurePolicy {
+export interface FailureScorePolicy {
   readonly limit: number;
   /** Time for a score at the limit to decay to zero. */
   readonly forgetMs: number;
@@ -12,7 +12,7 @@ export interface FailureScore {
 }
 
 /** Returns the decayed score. No decay is applied if the clock was set back. */
-export function failurePointsAt(score: FailureScore, policy: FailurePolicy, nowMs: number): number {
+export function failurePointsAt(score: FailureScore, policy: FailureScorePolicy, nowMs: number): number {
   const elapsedMs = Math.max(0, nowMs - score.atMs);
   return Math.max(0, score.points - (elapsedMs * policy.limit) / policy.forgetMs);
 }
@@ -21,13 +21,13 @@ export function failurePointsAt(score: FailureScore, policy: FailurePolicy, nowM
 export function addFailurePoints(
   previous: FailureScore | undefined,
   points: number,
-  policy: FailurePolicy,
+  policy: FailureScorePolicy,
   nowMs: number,
 ): FailureScore {
   const current = previous === undefined ? 0 : failurePointsAt(previous, policy, nowMs);
   return { points: Math.min(policy.limit, current + points), atMs: nowMs };
 }
 
-export function isOverLimit(score: FailureScore, policy: FailurePolicy): boolean {
+export function hasReachedFailureLimit(score: FailureScore, policy: FailureScorePolicy): boolean {
   return score.points >= policy.limit;
 }

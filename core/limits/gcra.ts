@@ -2,13 +2,13 @@
  * A rate limit under the generic cell rate algorithm (GCRA, ITU-T I.371), whose only state is the next request's
  * theoretical arrival time. It allows a burst of `quota` requests and refills evenly over `windowS` seconds.
  */
-export interface LimitPolicy {
+export interface RateLimitPolicy {
   readonly name: string;
   readonly quota: number;
   readonly windowS: number;
 }
 
-export interface LimitDecision {
+export interface GcraDecision {
   readonly allowed: boolean;
   /** Further requests that would be allowed immediately. */
   readonly remaining: number;
@@ -18,11 +18,11 @@ export interface LimitDecision {
   readonly arrivalUs: number;
 }
 
-export function emissionIntervalUs(policy: LimitPolicy): number {
+export function emissionIntervalUs(policy: RateLimitPolicy): number {
   return Math.ceil((policy.windowS * 1e6) / policy.quota);
 }
 
-export function checkRateLimit(policy: LimitPolicy, arrivalUs: number, nowUs: number): LimitDecision {
+export function checkRateLimit(policy: RateLimitPolicy, arrivalUs: number, nowUs: number): GcraDecision {
   const intervalUs = emissionIntervalUs(policy);
   const windowUs = intervalUs * policy.quota;
   const current = Math.max(arrivalUs, nowUs);

@@ -1,6 +1,6 @@
 import { isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
 import { isSeverityAtLeast } from './route-match.ts';
-import { FIXED_RECIPIENT, type FallbackChain, type ChannelRecipient } from './routing.ts';
+import { FIXED_RECIPIENT_KEY, type FallbackChain, type ChannelRecipient } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
 /** A notification that one destination should receive. */
@@ -75,7 +75,7 @@ export class DeliveryPlan {
     { channel, recipient }: ChannelRecipient,
   ): readonly Delivery[] {
     const all = this.#ofRecipient(alert.id, route, recipient);
-    return recipient === FIXED_RECIPIENT || everyChannel ? all.filter((each) => each.channel === channel.id) : all;
+    return recipient === FIXED_RECIPIENT_KEY || everyChannel ? all.filter((each) => each.channel === channel.id) : all;
   }
 
   /** Plans a notification on the chain's first channel, and on the next while earlier ones fail or are slow. */
@@ -91,7 +91,7 @@ export class DeliveryPlan {
       if (need === undefined) {
         const delivered = this.historyOf(scope, hop).filter(({ state }) => state === 'delivered');
         // An escalation targets one person, so it does not fall back to a fixed destination.
-        if (hop.recipient === FIXED_RECIPIENT && tried.some(isPersonalEscalation)) break;
+        if (hop.recipient === FIXED_RECIPIENT_KEY && tried.some(isPersonalEscalation)) break;
         coveredUpTo = Math.max(0, ...delivered.map(({ sentVersion = 0 }) => sentVersion));
         break;
       }
@@ -193,7 +193,7 @@ export class DeliveryPlan {
 }
 
 const isPersonalEscalation = ({ purpose, recipient }: Delivery): boolean =>
-  purpose === 'escalation' && recipient !== FIXED_RECIPIENT;
+  purpose === 'escalation' && recipient !== FIXED_RECIPIENT_KEY;
 
 /** The name from which a delivery id is derived. Must stay stable across releases: receivers deduplicate by id. */
 function nameOf(
@@ -208,6 +208,6 @@ function nameOf(
     if (route === null) return ['subscriber', alert.id, recipient, kind === 'cancelled' ? 'cancelled' : 'told'];
     return ['delivery', alert.id, version, route, cause, stepIndex, recipient, everyChannel ? channel.id : ''];
   }
-  if (recipient === FIXED_RECIPIENT) return ['instead', alert.id, version, route, purpose, channel.id];
+  if (recipient === FIXED_RECIPIENT_KEY) return ['instead', alert.id, version, route, purpose, channel.id];
   return ['instead', previous.id, channel.id, ...(previous.recipient === recipient ? [] : [recipient])];
 }

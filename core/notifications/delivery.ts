@@ -1,8 +1,8 @@
 import type { CapStatus, Severity, TransitionKind } from '../alerts/alert.ts';
-import { nextAttemptMs } from './retries.ts';
+import { nextRetryAtMs } from './retries.ts';
 
 /** Why a notification is sent. `missed`: the alert ended before this recipient was notified of its start. */
-export type SendReason =
+export type NotificationReason =
   | 'raised'
   | 'worsened'
   | 'updated'
@@ -31,7 +31,7 @@ export interface Delivery {
   readonly kind: TransitionKind;
   readonly severity: Severity;
   readonly status: CapStatus;
-  readonly reason: SendReason;
+  readonly reason: NotificationReason;
   /** For an earthquake: the intensity class announced for the recipient's location. */
   readonly intensity?: number | undefined;
   readonly fallbacks: readonly string[];
@@ -115,7 +115,7 @@ export function finishAttempt(delivery: Delivery, sent: SendResult, tookMs: numb
     // After a 410 the channel is disabled, but an alert's end stays queued until it is enabled again.
     sent.isFinal === true || (sent.isGone === true && !endsAlert(delivery))
       ? undefined
-      : nextAttemptMs({ attempts, firstDueMs: delivery.dueMs, nowMs, retryAfterS, isOutage });
+      : nextRetryAtMs({ attempts, firstDueMs: delivery.dueMs, nowMs, retryAfterS, isOutage });
   const isAccepted = (addresses?.accepted.length ?? 0) > 0;
   return {
     ...attempted,

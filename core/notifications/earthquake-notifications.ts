@@ -1,18 +1,18 @@
 /** Decides what to send while an earthquake is active and its estimate changes about once a second. */
 import { peakWarnedIntensity, warnedIntensityInZones } from '../alerts/warned-area.ts';
-import { intensityClass, WARNING_INTENSITY } from '../seismology/intensity.ts';
-import type { Shaking } from '../seismology/shaking.ts';
+import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import type { ShakingEstimate } from '../seismology/shaking.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import { isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
-import { stateNotification, deliveriesSinceLastEnd } from './next-notification.ts';
-import { isMoreSevere, snapshotAt, type AlertSnapshot, type TrackedAlert } from './tracked-alert.ts';
+import { alertStateNotification, deliveriesSinceLastEnd } from './next-notification.ts';
+import { isMoreSevere, snapshotAt, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
 
 /** Minimum interval between routine estimate updates to a machine receiver. */
 const COALESCE_MS = 5000;
 /** A magnitude increase of this size extends the warned radius by about a third, so it is sent without coalescing. */
 const MAGNITUDE_STEP = 0.3;
 /** All intensities below III map to this class, so that changes among them trigger no notification. */
-const UNWARNED = WARNING_INTENSITY - 1;
+const UNWARNED = MIN_WARNING_INTENSITY - 1;
 
 export interface ShakingExposure {
   /** Modified Mercalli intensity class. */
@@ -21,15 +21,15 @@ export interface ShakingExposure {
   readonly hasPlace: boolean;
 }
 
-export const toExposure = (intensity: number, hasPlace: boolean): ShakingExposure => ({
+export const toShakingExposure = (intensity: number, hasPlace: boolean): ShakingExposure => ({
   intensity: Math.max(UNWARNED, intensityClass(intensity)),
   hasPlace,
 });
 
 /** @param zones the recipient's zones; null for none, in which case the peak intensity anywhere applies */
-export function exposureOfZones(shaking: Shaking, zones: readonly string[] | null): ShakingExposure {
-  if (zones === null) return toExposure(peakWarnedIntensity(shaking), false);
-  return toExposure(warnedIntensityInZones(shaking, zones), shaking.warned_zones !== undefined);
+export function shakingExposureOfZones(shaking: ShakingEstimate, zones: readonly string[] | null): ShakingExposure {
+  if (zones === null) return toShakingExposure(peakWarnedIntensity(shaking), false);
+  return toShakingExposure(warnedIntensityInZones(shaking, zones), shaking.warned_zones !== undefined);
 }
 
 /**
@@ -59,8 +59,8 @@ export function nextEarthquakeWarningForPerson(
   const snapshot = { ...latest, version };
   const need =
     informed.length === 0
-      ? stateNotification(snapshot, 'raised', 'raised')
-      : stateNotification(snapshot, 'updated', 'worsened');
+      ? alertStateNotification(snapshot, 'raised', 'raised')
+      : alertStateNotification(snapshot, 'updated', 'worsened');
   return { ...need, intensity };
 }
 
@@ -79,7 +79,7 @@ export function nextEarthquakeUpdateForMachine(
   const pending = findPending(history, ({ sentVersion = latest.version }) => sentVersion === latest.version);
   const snapshot = { ...latest, version: pending?.version ?? latest.version };
   if (last === undefined || !current.some(({ arrived }) => arrived === 'yes')) {
-    return { ...stateNotification(snapshot, 'raised', 'raised'), intensity };
+    return { ...alertStateNotification(snapshot, 'raised', 'raised'), intensity };
   }
   const isHigher = isMoreSevere(latest, last);
   const isUrgent =
@@ -87,12 +87,12 @@ export function nextEarthquakeUpdateForMachine(
     intensity > (last.intensity ?? UNWARNED) ||
     hasSignificantChange(alert, snapshotAt(alert, versionOf(last)));
   const dueMs = isUrgent ? 0 : (last.doneMs ?? 0) + COALESCE_MS;
-  return { ...stateNotification(snapshot, 'updated', isHigher ? 'worsened' : 'updated'), intensity, dueMs };
+  return { ...alertStateNotification(snapshot, 'updated', isHigher ? 'worsened' : 'updated'), intensity, dueMs };
 }
 
 /** Whether, since `sent`, an operator acted, the earthquake was located or its magnitude rose significantly. */
-function hasSignificantChange({ recent, latest }: TrackedAlert, sent: AlertSnapshot): boolean {
-  const magnitudeOf = ({ evidence }: AlertSnapshot): number => evidence.shaking?.magnitude ?? 0;
+function hasSignificantChange({ recent, latest }: TrackedAlert, sent: TrackedAlertVersion): boolean {
+  const magnitudeOf = ({ evidence }: TrackedAlertVersion): number => evidence.shaking?.magnitude ?? 0;
   return (
     [...recent, latest].some(({ version, actor }) => version > sent.version && actor !== 'detection') ||
     (sent.evidence.origin === undefined && latest.evidence.origin !== undefined) ||

@@ -1,6 +1,6 @@
 import type { RequiredNotification } from './delivery-plan.ts';
 import { endsAlert, isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
-import { isMoreSevere, MAX_LAG_MS, type AlertSnapshot, type TrackedAlert } from './tracked-alert.ts';
+import { isMoreSevere, MAX_RECEIVER_LAG_MS, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
 
 /** A machine receiver gets every transition only while the backlog delays the latest one by at most this long. */
 const MAX_BACKLOG_MS = 1000;
@@ -18,7 +18,7 @@ export const mayHaveBeenNotified = (history: readonly Delivery[]): boolean =>
  *
  * @param firstVersion the earliest version to send
  */
-export function nextForMachine(
+export function nextNotificationForMachine(
   alert: TrackedAlert,
   history: readonly Delivery[],
   firstVersion: number,
@@ -40,7 +40,7 @@ export function nextForMachine(
   const [oldest = latest] = backlog;
   const keepsUp =
     backlog.length * tookMs <= MAX_BACKLOG_MS &&
-    nowMs - oldest.decidedMs <= MAX_LAG_MS &&
+    nowMs - oldest.decidedMs <= MAX_RECEIVER_LAG_MS &&
     !history.some(({ version, attempts, state }) => version > known && attempts > 0 && state !== 'delivered');
   const next = keepsUp ? oldest : latest;
   const isStarted = deliveriesSinceLastEnd(alert, history).some(
@@ -49,8 +49,8 @@ export function nextForMachine(
   if (endsAlert(next)) return endNotification(alert, isStarted);
   const isHigher = history.every((delivery) => !isUnderWay(delivery) || isMoreSevere(next, delivery));
   return isStarted
-    ? stateNotification(next, 'updated', isHigher ? 'worsened' : 'updated')
-    : stateNotification(next, 'raised', 'raised');
+    ? alertStateNotification(next, 'updated', isHigher ? 'worsened' : 'updated')
+    : alertStateNotification(next, 'raised', 'raised');
 }
 
 /**
@@ -59,7 +59,7 @@ export function nextForMachine(
  *
  * @param firstVersion the first version that the route matched
  */
-export function nextForPerson(
+export function nextNotificationForPerson(
   alert: TrackedAlert,
   history: readonly Delivery[],
   firstVersion: number,
@@ -71,8 +71,8 @@ export function nextForPerson(
     if (!informed.every((delivery) => isMoreSevere(latest, delivery))) return undefined;
     const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
     return informed.length === 0
-      ? stateNotification(snapshot, 'raised', 'raised')
-      : stateNotification(snapshot, 'updated', 'worsened');
+      ? alertStateNotification(snapshot, 'raised', 'raised')
+      : alertStateNotification(snapshot, 'updated', 'worsened');
   }
   if (informed.some((delivery) => endsAlert(delivery) && delivery.version >= latest.version)) return undefined;
   if (latest.kind === 'cancelled') return mayHaveBeenNotified(history) ? endNotification(alert, true) : undefined;
@@ -98,14 +98,14 @@ export function nextEscalationOrReminder(
 }
 
 function endNotification({ latest, peak }: TrackedAlert, isStarted: boolean): RequiredNotification {
-  if (latest.kind === 'cancelled') return stateNotification(latest, 'cancelled', 'cancelled');
+  if (latest.kind === 'cancelled') return alertStateNotification(latest, 'cancelled', 'cancelled');
   return isStarted
-    ? stateNotification(latest, 'cleared', 'resolved')
-    : stateNotification({ ...latest, severity: peak.severity }, 'cleared', 'missed');
+    ? alertStateNotification(latest, 'cleared', 'resolved')
+    : alertStateNotification({ ...latest, severity: peak.severity }, 'cleared', 'missed');
 }
 
-export const stateNotification = (
-  { version, severity, status }: AlertSnapshot,
+export const alertStateNotification = (
+  { version, severity, status }: TrackedAlertVersion,
   kind: RequiredNotification['kind'],
   reason: RequiredNotification['reason'],
 ): RequiredNotification => ({

@@ -1,7 +1,7 @@
 import type { Delivery } from './delivery.ts';
 
 /** Notification state of one alert on one route. */
-export interface RouteProgress {
+export interface RouteNotificationState {
   /** The first version that the route matched. */
   readonly version: number;
   /** When the route first matched, in Unix milliseconds. Escalation delays count from here. */
@@ -12,11 +12,11 @@ export interface RouteProgress {
   readonly grouping?: { readonly version: number; readonly untilMs: number | null } | undefined;
 }
 
-export interface AlertProgress {
+export interface AlertNotificationState {
   /** The highest version of the alert that has been matched against the routes. */
   readonly evaluated: number;
   /** Progress by route id. */
-  readonly routes: Readonly<Record<string, RouteProgress>>;
+  readonly routes: Readonly<Record<string, RouteNotificationState>>;
   /** True once the alert has ended and no delivery is waiting; nothing more is planned for it. */
   readonly isClosed?: boolean | undefined;
 }
@@ -25,5 +25,5 @@ export interface AlertProgress {
 export interface NotificationLog {
   readonly deliveries: readonly Delivery[];
   /** Progress by alert id. */
-  readonly progress: Readonly<Record<string, AlertProgress>>;
+  readonly progress: Readonly<Record<string, AlertNotificationState>>;
 }

@@ -3,36 +3,40 @@ import { destinationOf, isDeliverySettled, type Delivery } from './delivery.ts';
 import {
   nextEarthquakeUpdateForMachine,
   nextEarthquakeWarningForPerson,
-  exposureOfZones,
+  shakingExposureOfZones,
   type ShakingExposure,
 } from './earthquake-notifications.ts';
-import { nextEscalationOrReminder, nextForMachine, nextForPerson } from './next-notification.ts';
-import type { RouteProgress } from './notification-log.ts';
+import {
+  nextEscalationOrReminder,
+  nextNotificationForMachine,
+  nextNotificationForPerson,
+} from './next-notification.ts';
+import type { RouteNotificationState } from './notification-log.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import { overlapsZones, passesRouteFilters } from './route-match.ts';
 import {
   findFallbackChains,
-  locationZonesOf,
+  recipientLocationZones,
   accessibleZonesOf,
   type FallbackChain,
   type ChannelRecipient,
-  type Routing,
-  type RoutingRoute,
+  type RoutingConfig,
+  type RouteEntry,
 } from './routing.ts';
-import { applyStormLimit } from './storm.ts';
+import { applyAlertStormLimit } from './storm.ts';
 import {
-  isWaveWarning,
-  MAX_LAG_MS,
+  isEarlyWarningAlert,
+  MAX_RECEIVER_LAG_MS,
   snapshotAt,
   toZonedAlert,
-  type AlertSnapshot,
+  type TrackedAlertVersion,
   type TrackedAlert,
 } from './tracked-alert.ts';
 
-export interface PlanContext {
+export interface DeliveryPlanContext {
   readonly plan: DeliveryPlan;
-  readonly routing: Routing;
-  readonly storms: Parameters<typeof applyStormLimit>[0];
+  readonly routing: RoutingConfig;
+  readonly storms: Parameters<typeof applyAlertStormLimit>[0];
   readonly nowMs: number;
   /** The newest version that any route has sent to a destination, by alert and destination. */
   readonly sentVersions: ReadonlyMap<string, number>;
@@ -44,13 +48,13 @@ export const MAX_WARNING_AGE_MS = 10 * 60_000;
 export const MAX_HOLD_MS = 7 * 86_400_000;
 
 /** Plans one route's notifications for one alert. Returns the route's progress; undefined if it has never matched. */
-export function planRoute(
-  context: PlanContext,
+export function planRouteDeliveries(
+  context: DeliveryPlanContext,
   alert: TrackedAlert,
-  route: RoutingRoute,
-  before: RouteProgress | undefined,
+  route: RouteEntry,
+  before: RouteNotificationState | undefined,
   evaluated: number,
-): RouteProgress | undefined {
+): RouteNotificationState | undefined {
   if (route.disabled) return before;
   const isSameReach = String(before?.reach) === String(route.reach);
   const progress = before
@@ -64,7 +68,7 @@ export function planRoute(
   return new RoutePlanner(context, alert, route, progress).run();
 }
 
-const passes = ({ route, reach }: RoutingRoute, alert: TrackedAlert, snapshot: AlertSnapshot): boolean =>
+const passes = ({ route, reach }: RouteEntry, alert: TrackedAlert, snapshot: TrackedAlertVersion): boolean =>
   passesRouteFilters(route, reach, {
     rule: alert.rule,
     rule_kind: alert.ruleKind,
@@ -75,11 +79,11 @@ const passes = ({ route, reach }: RoutingRoute, alert: TrackedAlert, snapshot: A
 
 /** A route matches the alert's current state, or a peak that occurred between two reconciliations. */
 function match(
-  { plan, routing, nowMs }: PlanContext,
+  { plan, routing, nowMs }: DeliveryPlanContext,
   alert: TrackedAlert,
-  route: RoutingRoute,
+  route: RouteEntry,
   evaluated: number,
-): RouteProgress | undefined {
+): RouteNotificationState | undefined {
   const { latest, recent, peak } = alert;
   const isCurrent = alert.end === null && passes(route, alert, latest);
   const isUnseen =
@@ -94,14 +98,14 @@ function match(
 }
 
 class RoutePlanner {
-  readonly #context: PlanContext;
+  readonly #context: DeliveryPlanContext;
   readonly #alert: TrackedAlert;
-  readonly #route: RoutingRoute;
+  readonly #route: RouteEntry;
   readonly #scope: DeliveryScope;
   readonly #quietUntilMs: number;
-  #progress: RouteProgress;
+  #progress: RouteNotificationState;
 
-  constructor(context: PlanContext, alert: TrackedAlert, route: RoutingRoute, progress: RouteProgress) {
+  constructor(context: DeliveryPlanContext, alert: TrackedAlert, route: RouteEntry, progress: RouteNotificationState) {
     this.#context = context;
     this.#alert = alert;
     this.#route = route;
@@ -110,7 +114,7 @@ class RoutePlanner {
     this.#quietUntilMs = quietUntilMs(context.routing, route.route, alert, context.nowMs);
   }
 
-  run(): RouteProgress {
+  run(): RouteNotificationState {
     const { routing, plan } = this.#context;
     // A past alert goes to people only: a machine would actuate something for a condition that has ended.
     const isAllowed = (id: string): boolean =>
@@ -151,9 +155,9 @@ class RoutePlanner {
     const { shaking } = this.#alert.latest.evidence;
     if (shaking === undefined || this.#alert.end !== null) return undefined;
     const { route, reach } = this.#route;
-    return exposureOfZones(
+    return shakingExposureOfZones(
       shaking,
-      locationZonesOf(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach),
+      recipientLocationZones(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach),
     );
   }
 
@@ -179,7 +183,7 @@ class RoutePlanner {
     if (!channel.isMachine) {
       const need =
         exposure === undefined
-          ? nextForPerson(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear)
+          ? nextNotificationForPerson(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear)
           : nextEarthquakeWarningForPerson(
               alert,
               history,
@@ -194,10 +198,10 @@ class RoutePlanner {
     const sent = sentVersions.get(`${alert.id}|${destinationOf({ channel: channel.id, recipient })}`) ?? 0;
     const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs || alert.latest.evidence.shaking !== undefined;
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
-    const need = nextForMachine(alert, history, firstVersion, nowMs);
+    const need = nextNotificationForMachine(alert, history, firstVersion, nowMs);
     // Replan when this version becomes too old, so that the latest version replaces it.
     if (need !== undefined && need.version < alert.latest.version) {
-      this.#context.plan.wakeAt(snapshotAt(alert, need.version).decidedMs + MAX_LAG_MS + 1);
+      this.#context.plan.wakeAt(snapshotAt(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
     }
     return isEndOwed ? need : this.#applyQuietHours(need);
   }
@@ -210,7 +214,7 @@ class RoutePlanner {
       const isInSummary = this.#alert.end !== null && (grouping?.untilMs ?? 0) > nowMs;
       const untilMs = isInSummary
         ? (grouping?.untilMs ?? null)
-        : applyStormLimit(storms, this.#route, this.#alert, nowMs);
+        : applyAlertStormLimit(storms, this.#route, this.#alert, nowMs);
       grouping = { version: need.version, untilMs };
       this.#progress = { ...this.#progress, grouping };
     }
@@ -223,10 +227,10 @@ class RoutePlanner {
     if (need.purpose === 'summary' && this.#route.route.summary_at !== undefined) return need;
     const alert = this.#alert;
     const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + MAX_WARNING_AGE_MS;
-    if (alert.end === null && isWaveWarning(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
+    if (alert.end === null && isEarlyWarningAlert(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
     const isStale =
       alert.end === null
-        ? isWaveWarning(alert) && this.#quietUntilMs > liveUntilMs
+        ? isEarlyWarningAlert(alert) && this.#quietUntilMs > liveUntilMs
         : this.#quietUntilMs > this.#context.nowMs && this.#quietUntilMs - alert.latest.decidedMs > MAX_HOLD_MS;
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };
   }

@@ -1,10 +1,15 @@
 import { minutesUntilOpen, isScheduleOpen, mutesAt } from '../detection/rules/active-hours.ts';
-import type { Routing, RoutePolicy } from './routing.ts';
+import type { RoutingConfig, RoutePolicy } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
 const MINUTE_MS = 60_000;
 
-export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, alert: TrackedAlert, atMs: number): number {
+export function quietUntilMs(
+  { mutes }: RoutingConfig,
+  { schedule }: RoutePolicy,
+  alert: TrackedAlert,
+  atMs: number,
+): number {
   const device = alert.ruleKind === 'quorum' ? undefined : alert.subject;
   const ends = mutesAt(mutes.get(alert.rule) ?? [], device, atMs).map(({ until }) => Date.parse(until));
   if (schedule === undefined || isScheduleOpen(schedule, atMs)) return Math.max(atMs, ...ends);
@@ -13,7 +18,7 @@ export function quietUntilMs({ mutes }: Routing, { schedule }: RoutePolicy, aler
 }
 
 /** The next time at which a mute may begin or a schedule may close. */
-export function nextQuietStartMs({ mutes, routes }: Routing, alert: TrackedAlert, nowMs: number): number {
+export function nextQuietStartMs({ mutes, routes }: RoutingConfig, alert: TrackedAlert, nowMs: number): number {
   const starts = (mutes.get(alert.rule) ?? []).map(({ from }) => (from === undefined ? 0 : Date.parse(from)));
   const hasSchedule = routes.some(({ route }) => route.schedule !== undefined);
   const minuteMs = hasSchedule ? (Math.floor(nowMs / MINUTE_MS) + 1) * MINUTE_MS : Infinity;

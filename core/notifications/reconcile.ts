@@ -1,25 +1,25 @@
 import type { Evidence } from '../alerts/alert.ts';
 import { distanceM, type Position } from '../geo/position.ts';
-import { MIN_INTENSITY, WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { expectedFootprints, intensityAt, intensityInArea, shakingAt } from '../seismology/shaking.ts';
-import { chooseSends, type ReadySend } from './choose-sends.ts';
+import { selectDueDeliveries, type DueDelivery } from './select-due-deliveries.ts';
 import { DeliveryPlan, type DeliveryIdFactory, type RequiredNotification } from './delivery-plan.ts';
 import { destinationOf, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
-import { nextEarthquakeWarningForPerson, toExposure } from './earthquake-notifications.ts';
-import { nextForMachine, mayHaveBeenNotified, nextForPerson } from './next-notification.ts';
-import type { AlertProgress, NotificationLog } from './notification-log.ts';
-import { planRoute, type PlanContext, MAX_HOLD_MS, MAX_WARNING_AGE_MS } from './plan-route.ts';
+import { nextEarthquakeWarningForPerson, toShakingExposure } from './earthquake-notifications.ts';
+import { nextNotificationForMachine, mayHaveBeenNotified, nextNotificationForPerson } from './next-notification.ts';
+import type { AlertNotificationState, NotificationLog } from './notification-log.ts';
+import { planRouteDeliveries, type DeliveryPlanContext, MAX_HOLD_MS, MAX_WARNING_AGE_MS } from './plan-route.ts';
 import { nextQuietStartMs } from './quiet-hours.ts';
-import { type Routing, mayReceiveAlert, type RoutingChannel, type Subscriber } from './routing.ts';
-import { settleDeliveries } from './settle.ts';
-import type { StormWindow, StormWindows } from './storm.ts';
+import { type RoutingConfig, mayReceiveAlert, type RoutingChannel, type PublicSubscriber } from './routing.ts';
+import { pruneDeliveries } from './prune-deliveries.ts';
+import type { AlertStormWindow, AlertStormWindows } from './storm.ts';
 import { type TrackedAlert, toZonedAlert } from './tracked-alert.ts';
 
 /** How far an earthquake without an estimate of shaking is assumed to be felt: about the intensity III radius of an M5.3. */
 const UNKNOWN_SIZE_RADIUS_M = 100_000;
 
 /** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and if it is cancelled. */
-function planSubscribers({ plan, routing, nowMs }: PlanContext, alert: TrackedAlert): void {
+function planSubscribers({ plan, routing, nowMs }: DeliveryPlanContext, alert: TrackedAlert): void {
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
   const scope = { alert, route: null, everyChannel: false };
   if (alert.end === null && routing.subscribers.length > 0) plan.wakeAt(alert.detectedMs + MAX_WARNING_AGE_MS + 1);
@@ -31,7 +31,7 @@ function planSubscribers({ plan, routing, nowMs }: PlanContext, alert: TrackedAl
 
 function nextForSubscriber(
   alert: TrackedAlert,
-  subscriber: Subscriber,
+  subscriber: PublicSubscriber,
   history: readonly Delivery[],
   nowMs: number,
 ): RequiredNotification | undefined {
@@ -53,16 +53,16 @@ function nextForSubscriber(
   // Use the current estimate, which is the one that the email shows.
   const { shaking } = evidence;
   const intensity = shaking ? intensityAt(expectedFootprints(shaking), subscriber.position) : MIN_INTENSITY;
-  return nextEarthquakeWarningForPerson(alert, history, version, toExposure(intensity, true));
+  return nextEarthquakeWarningForPerson(alert, history, version, toShakingExposure(intensity, true));
 }
 
-const isWarned = (alert: TrackedAlert, subscriber: Subscriber, nowMs: number): boolean =>
+const isWarned = (alert: TrackedAlert, subscriber: PublicSubscriber, nowMs: number): boolean =>
   alert.isPublic === true &&
   confirmedInTime(alert, subscriber, nowMs) &&
   reachesArea(alert.latest.evidence, subscriber);
 
 /** A subscriber who confirms during an earthquake is warned only if the shaking has not reached them yet. */
-function confirmedInTime(alert: TrackedAlert, { confirmedMs, position }: Subscriber, nowMs: number): boolean {
+function confirmedInTime(alert: TrackedAlert, { confirmedMs, position }: PublicSubscriber, nowMs: number): boolean {
   if (confirmedMs <= alert.raisedMs) return true;
   if (alert.end !== null) return false;
   const arrivalUs = shakingAt(alert.latest.evidence, position)?.arrivalUs;
@@ -70,22 +70,22 @@ function confirmedInTime(alert: TrackedAlert, { confirmedMs, position }: Subscri
   return arrivalUs === undefined ? confirmedMs <= alert.detectedMs : nowMs < arrivalUs / 1000;
 }
 
-function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minIntensity }: Subscriber): boolean {
+function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minIntensity }: PublicSubscriber): boolean {
   const distanceToAreaM = (from: Position): number => Math.max(0, distanceM(from, position) - radiusM);
   if (shaking === undefined) return origin !== undefined && distanceToAreaM(origin) <= UNKNOWN_SIZE_RADIUS_M;
   // No estimate yet: warn only if the epicentre is inside the subscribed area.
   if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
   // A chosen minimum applies to what the email shows: the current estimate at the subscriber's location.
   if (minIntensity) return intensityAt(expectedFootprints(shaking), position) >= minIntensity;
-  return intensityInArea(shaking.warned, distanceToAreaM) >= WARNING_INTENSITY;
+  return intensityInArea(shaking.warned, distanceToAreaM) >= MIN_WARNING_INTENSITY;
 }
 
 export interface ReconcileInput {
   /** Alerts of one rule and subject, oldest first. Only the last can be active. */
   readonly alerts: readonly TrackedAlert[];
-  readonly routing: Routing;
+  readonly routing: RoutingConfig;
   readonly log: NotificationLog;
-  readonly storms: StormWindows;
+  readonly storms: AlertStormWindows;
   /** Unix milliseconds. */
   readonly nowMs: number;
   readonly idOf: DeliveryIdFactory;
@@ -95,10 +95,10 @@ export interface ReconcileResult {
   /** The updated log. Unchanged entries keep their object identity. */
   readonly log: NotificationLog;
   /** What to send now: at most one message per destination. */
-  readonly sends: readonly ReadySend[];
+  readonly sends: readonly DueDelivery[];
   /** When to reconcile again if nothing else happens; Infinity for never. */
   readonly wakeMs: number;
-  readonly storms: StormWindows;
+  readonly storms: AlertStormWindows;
 }
 
 /** While a receiver is down, only this many of the newest alerts per rule and device stay queued for it. */
@@ -110,8 +110,8 @@ const MAX_BACKLOG = 100;
  */
 export function reconcileNotifications({ alerts, routing, log, storms, nowMs, idOf }: ReconcileInput): ReconcileResult {
   const plan = new DeliveryPlan(log.deliveries, idOf, nowMs);
-  const changedStorms = new Map<string, StormWindow>();
-  const context: PlanContext = {
+  const changedStorms = new Map<string, AlertStormWindow>();
+  const context: DeliveryPlanContext = {
     plan,
     routing,
     nowMs,
@@ -128,25 +128,29 @@ export function reconcileNotifications({ alerts, routing, log, storms, nowMs, id
     if (alert.end !== null) planMandatoryEnds(context, alert);
     planSubscribers(context, alert);
   }
-  const deliveries = settleDeliveries({ plan, alerts, routing, nowMs });
+  const deliveries = pruneDeliveries({ plan, alerts, routing, nowMs });
   const waiting = new Set(deliveries.flatMap(({ alert, state }) => (state === 'waiting' ? [alert] : [])));
   for (const { id, end, latest } of open) {
     if (end !== null && !waiting.has(id))
       progress[id] = { routes: {}, ...progress[id], evaluated: latest.version, isClosed: true };
   }
-  const { sends, wakeMs } = chooseSends(deliveries, alerts, routing, nowMs);
+  const { sends, wakeMs } = selectDueDeliveries(deliveries, alerts, routing, nowMs);
   const last = alerts.at(-1);
   // A queued notification must be withdrawn if a mute begins or the schedule closes before it is sent.
   if (sends.length > 0 && last !== undefined) plan.wakeAt(nextQuietStartMs(routing, last, nowMs));
   return { log: { deliveries, progress }, sends, wakeMs: Math.min(wakeMs, plan.wakeMs), storms: changedStorms };
 }
 
-function planRoutes(context: PlanContext, alert: TrackedAlert, before: AlertProgress | undefined): AlertProgress {
+function planRoutes(
+  context: DeliveryPlanContext,
+  alert: TrackedAlert,
+  before: AlertNotificationState | undefined,
+): AlertNotificationState {
   const routes = new Map(Object.entries(before?.routes ?? {}));
   let isChanged = false;
   for (const route of context.routing.routes) {
     const known = routes.get(route.id);
-    const next = planRoute(context, alert, route, known, before?.evaluated ?? 0);
+    const next = planRouteDeliveries(context, alert, route, known, before?.evaluated ?? 0);
     if (next === undefined || next === known) continue;
     routes.set(route.id, next);
     isChanged = true;
@@ -168,7 +172,7 @@ function findSentVersions(deliveries: readonly Delivery[]): ReadonlyMap<string, 
  * Plans the notifications that no mute, schedule or route change may suppress: the end of an alert for stateful
  * receivers that may have received its start, and a cancellation for everyone who was notified.
  */
-function planMandatoryEnds(context: PlanContext, alert: TrackedAlert): void {
+function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): void {
   const { plan, routing, sentVersions, nowMs } = context;
   const { latest } = alert;
   const seen = new Set<string>();
@@ -199,15 +203,15 @@ function planMandatoryEnds(context: PlanContext, alert: TrackedAlert): void {
     const own = history.filter(({ isCovered }) => isCovered !== true);
     const first = Math.max(latest.version, sentVersions.get(`${alert.id}|${destinationOf(delivery)}`) ?? 0);
     const need = channel.isMachine
-      ? nextForMachine(alert, own, first, nowMs)
-      : nextForPerson(alert, mayBeOn ? own : history, first, true);
+      ? nextNotificationForMachine(alert, own, first, nowMs)
+      : nextNotificationForPerson(alert, mayBeOn ? own : history, first, true);
     plan.want(scope, [hop], () => need);
   }
 }
 
 /** The delivery's channel, if it is disabled and its stateful receiver may still show the alert as active. */
 function findDisabled(
-  { plan, routing, nowMs }: PlanContext,
+  { plan, routing, nowMs }: DeliveryPlanContext,
   alert: TrackedAlert,
   delivery: Delivery,
 ): RoutingChannel | undefined {

@@ -19,7 +19,7 @@ export interface FailedAttempt {
 }
 
 /** Time of the next attempt in Unix milliseconds; undefined once retries have lasted a day. */
-export function nextAttemptMs(attempt: FailedAttempt): number | undefined {
+export function nextRetryAtMs(attempt: FailedAttempt): number | undefined {
   const { attempts, firstDueMs, nowMs, retryAfterS = 0, isOutage = false } = attempt;
   const waitS = Math.min(
     BACKOFF_S[Math.min(attempts, BACKOFF_S.length) - 1] ?? 1,

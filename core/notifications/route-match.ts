@@ -1,6 +1,6 @@
 import { severitySchema, type CapStatus, type Severity } from '../alerts/alert.ts';
 import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
-import { isScheduleOpen, type Schedule } from '../detection/rules/active-hours.ts';
+import { isScheduleOpen, type WeeklySchedule } from '../detection/rules/active-hours.ts';
 
 export interface RouteFilters {
   readonly min_severity?: Severity | undefined;
@@ -9,7 +9,7 @@ export interface RouteFilters {
   readonly rules?: readonly string[] | undefined;
   readonly kinds?: readonly string[] | undefined;
   readonly status: readonly CapStatus[];
-  readonly schedule?: Schedule | undefined;
+  readonly schedule?: WeeklySchedule | undefined;
 }
 
 export interface RoutedAlert extends ZonedAlert {

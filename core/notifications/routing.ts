@@ -1,5 +1,5 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
-import type { Mute } from '../detection/rules/active-hours.ts';
+import type { MuteWindow } from '../detection/rules/active-hours.ts';
 import type { Position } from '../geo/position.ts';
 import { ROLES, type Role } from '../roles.ts';
 import { alertAffectsZones, overlapsZones, type RouteFilters } from './route-match.ts';
@@ -27,7 +27,7 @@ export interface RoutePolicy extends RouteFilters {
   }[];
 }
 
-export interface RoutingRoute {
+export interface RouteEntry {
   readonly id: string;
   readonly route: RoutePolicy;
   /** Zones of the route's author. */
@@ -57,7 +57,7 @@ export interface RoutingChannel {
   readonly retryFromMs: number;
 }
 
-export interface Subscriber {
+export interface PublicSubscriber {
   readonly id: string;
   readonly position: Position;
   readonly radiusM: number;
@@ -66,8 +66,8 @@ export interface Subscriber {
   readonly confirmedMs: number;
 }
 
-export interface Routing {
-  readonly routes: readonly RoutingRoute[];
+export interface RoutingConfig {
+  readonly routes: readonly RouteEntry[];
   /** Enabled accounts by id. */
   readonly people: ReadonlyMap<string, RoutingAccount>;
   /** Enabled channels by id. */
@@ -77,14 +77,14 @@ export interface Routing {
   /** `<route>|<account>` of each account that has unsubscribed from a route's emails. */
   readonly stoppedMails: ReadonlySet<string>;
   /** Mutes by rule id. */
-  readonly mutes: ReadonlyMap<string, readonly Mute[]>;
-  readonly subscribers: readonly Subscriber[];
+  readonly mutes: ReadonlyMap<string, readonly MuteWindow[]>;
+  readonly subscribers: readonly PublicSubscriber[];
   /** Mail servers for subscribers, in order of preference. */
   readonly subscriberChannels: readonly string[];
 }
 
 /** Recipient key for a channel's fixed destination. The other keys are `account:<id>` and `subscriber:<id>`. */
-export const FIXED_RECIPIENT = 'channel';
+export const FIXED_RECIPIENT_KEY = 'channel';
 
 export interface ChannelRecipient {
   readonly channel: RoutingChannel;
@@ -99,8 +99,8 @@ export const accountIdOf = (recipient: string): string | undefined =>
 
 /** Builds a fallback chain for each recipient in the audience whose zones the alert affects. */
 export function findFallbackChains(
-  routing: Routing,
-  route: RoutingRoute,
+  routing: RoutingConfig,
+  route: RouteEntry,
   { to, channels: channelIds }: { readonly to: RouteAudience; readonly channels: readonly string[] },
   alert: ZonedAlert,
 ): readonly FallbackChain[] {
@@ -111,15 +111,17 @@ export function findFallbackChains(
   const people = own.length === channels.length ? [] : findPeople(routing, route, to, alert);
   const personal = people
     .map((person) => channels.flatMap((channel) => hopTo(routing, route.id, person, channel)))
-    .filter((chain) => chain.some(({ recipient }) => recipient !== FIXED_RECIPIENT));
+    .filter((chain) => chain.some(({ recipient }) => recipient !== FIXED_RECIPIENT_KEY));
   if (route.route.every_channel) {
-    return [...own, ...personal.flat().filter(({ recipient }) => recipient !== FIXED_RECIPIENT)].map((hop) => [hop]);
+    return [...own, ...personal.flat().filter(({ recipient }) => recipient !== FIXED_RECIPIENT_KEY)].map((hop) => [
+      hop,
+    ]);
   }
   return personal.length > 0 ? personal : own.length > 0 ? [own] : [];
 }
 
 /** Whether the recipient still exists and may receive at least the alert's public view through this channel. */
-export function mayReceiveAlert(routing: Routing, hop: ChannelRecipient, alert: ZonedAlert): boolean {
+export function mayReceiveAlert(routing: RoutingConfig, hop: ChannelRecipient, alert: ZonedAlert): boolean {
   return alertAffectsZones(accessibleZonesOf(routing, hop, null), alert);
 }
 
@@ -128,7 +130,11 @@ export function mayReceiveAlert(routing: Routing, hop: ChannelRecipient, alert: 
  *
  * @param reach zones of the route's author, which a fixed destination inherits
  */
-export function accessibleZonesOf({ people }: Routing, { channel, recipient }: ChannelRecipient, reach: Zones): Zones {
+export function accessibleZonesOf(
+  { people }: RoutingConfig,
+  { channel, recipient }: ChannelRecipient,
+  reach: Zones,
+): Zones {
   const accountId = accountIdOf(recipient);
   if (accountId === undefined) return sharedZones(reach, channel.zones);
   const person = people.get(accountId);
@@ -139,15 +145,15 @@ export function accessibleZonesOf({ people }: Routing, { channel, recipient }: C
  * The zones that count as a recipient's location: those that the route also names, or else all of the recipient's. Null
  * for a global recipient.
  */
-export function locationZonesOf(rights: Zones, routeZones: Zones): Zones {
+export function recipientLocationZones(rights: Zones, routeZones: Zones): Zones {
   const shared = sharedZones(routeZones, rights);
   return shared?.length === 0 ? rights : shared;
 }
 
-const toOwnHop = (channel: RoutingChannel): ChannelRecipient => ({ channel, recipient: FIXED_RECIPIENT });
+const toOwnHop = (channel: RoutingChannel): ChannelRecipient => ({ channel, recipient: FIXED_RECIPIENT_KEY });
 
 function hopTo(
-  { stoppedMails }: Routing,
+  { stoppedMails }: RoutingConfig,
   routeId: string,
   person: RoutingAccount,
   channel: RoutingChannel,
@@ -160,8 +166,8 @@ function hopTo(
 
 /** Resolves an audience to accounts. A zone admin's route reaches only global accounts and those zones' own. */
 function findPeople(
-  routing: Routing,
-  { reach, route }: RoutingRoute,
+  routing: RoutingConfig,
+  { reach, route }: RouteEntry,
   { people, roles }: RouteAudience,
   alert: ZonedAlert,
 ): readonly RoutingAccount[] {

@@ -1,24 +1,24 @@
 import { nextTimeOfDay } from '../time/next-time-of-day.ts';
-import type { RoutingRoute } from './routing.ts';
+import type { RouteEntry } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
 /** Number of notifications to people that a route has sent since `fromMs` (Unix milliseconds). */
-export interface StormWindow {
+export interface AlertStormWindow {
   readonly fromMs: number;
   readonly count: number;
 }
 
 /** Storm windows by route and severity. */
-export type StormWindows = ReadonlyMap<string, StormWindow>;
+export type AlertStormWindows = ReadonlyMap<string, AlertStormWindow>;
 
 /** Time to wait for the rest of a backfill upload before summarising its past alerts. */
 const PAST_GATHER_MS = 5000;
 const PAST_SPACING_MS = 60_000;
 
 /** Counts a notification against the storm limit. Returns when its summary is due, or null to send it now. */
-export function applyStormLimit(
-  windows: { get(key: string): StormWindow | undefined; set(key: string, window: StormWindow): void },
-  routing: RoutingRoute,
+export function applyAlertStormLimit(
+  windows: { get(key: string): AlertStormWindow | undefined; set(key: string, window: AlertStormWindow): void },
+  routing: RouteEntry,
   { ruleKind, latest, peak, end, isPast }: TrackedAlert,
   nowMs: number,
 ): number | null {
@@ -38,8 +38,8 @@ export function applyStormLimit(
 
 /** When the next summary of a route's past alerts is due: soon after the first, then once per storm window at most. */
 function nextPastSummaryMs(
-  windows: Parameters<typeof applyStormLimit>[0],
-  { id, route }: RoutingRoute,
+  windows: Parameters<typeof applyAlertStormLimit>[0],
+  { id, route }: RouteEntry,
   nowMs: number,
 ): number {
   const key = `${id}|past`;

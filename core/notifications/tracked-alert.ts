@@ -27,7 +27,7 @@ export interface AlertChange {
 }
 
 /** An alert at one version. Times are Unix milliseconds. */
-export interface AlertSnapshot {
+export interface TrackedAlertVersion {
   readonly version: number;
   readonly kind: TransitionKind;
   readonly severity: Severity;
@@ -45,7 +45,7 @@ export interface AlertSnapshot {
 }
 
 /** `unwatched`: its rule or device was removed or changed. `lost`: the alert log lost it, so its true end is unknown. */
-export type EndCause = 'resolved' | 'false-alarm' | 'unwatched' | 'lost';
+export type AlertEndCause = 'resolved' | 'false-alarm' | 'unwatched' | 'lost';
 
 export interface TrackedAlert {
   readonly id: string;
@@ -60,11 +60,11 @@ export interface TrackedAlert {
   readonly order: number;
   /** Time of the latest transition made by detection rather than an operator. */
   readonly detectedMs: number;
-  readonly latest: AlertSnapshot;
+  readonly latest: TrackedAlertVersion;
   /** Recent earlier versions, oldest first, for machines that get every transition. */
-  readonly recent: readonly AlertSnapshot[];
+  readonly recent: readonly TrackedAlertVersion[];
   /** The first version with the highest severity. */
-  readonly peak: AlertSnapshot;
+  readonly peak: TrackedAlertVersion;
   /** The version since which severity and status have not changed. */
   readonly levelVersion: number;
   /**
@@ -72,7 +72,7 @@ export interface TrackedAlert {
    * acknowledged until it ends.
    */
   readonly unacknowledged: { readonly version: number; readonly sinceMs: number; readonly isExpiry: boolean } | null;
-  readonly end: EndCause | null;
+  readonly end: AlertEndCause | null;
   /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;
   /** True for an actual earthquake that was seen while active. Public subscribers are notified of it. */
@@ -80,7 +80,7 @@ export interface TrackedAlert {
 }
 
 /** A receiver that lags further behind than this gets only the latest version. */
-export const MAX_LAG_MS = 10_000;
+export const MAX_RECEIVER_LAG_MS = 10_000;
 const MAX_RECENT = 64;
 /** The actor that cancels the remaining alerts when a rule or the demo is removed. */
 const REMOVAL_ACTOR = 'operator:telltale';
@@ -103,7 +103,7 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
     detectedMs: change.actor === 'detection' ? latest.decidedMs : before.detectedMs,
     latest,
     recent: [...before.recent, previous]
-      .filter(({ decidedMs }) => decidedMs >= latest.decidedMs - MAX_LAG_MS)
+      .filter(({ decidedMs }) => decidedMs >= latest.decidedMs - MAX_RECEIVER_LAG_MS)
       .slice(-MAX_RECENT),
     peak: end === null && isMoreSevere(latest, before.peak) ? latest : before.peak,
     levelVersion: isSameLevel ? before.levelVersion : latest.version,
@@ -122,7 +122,7 @@ export function backfillEarlierChanges(known: TrackedAlert, changes: readonly Al
   return { ...known, beganMs, raisedMs, peak, levelVersion, unacknowledged };
 }
 
-export function toAlertChange(alert: TrackedAlert, snapshot: AlertSnapshot): AlertChange {
+export function toAlertChange(alert: TrackedAlert, snapshot: TrackedAlertVersion): AlertChange {
   const { version, kind, severity, status, actor, zones, evidence, acknowledged } = snapshot;
   return {
     ...{ alert_id: alert.id, rule: alert.rule, rule_kind: alert.ruleKind, subject: alert.subject },
@@ -136,7 +136,7 @@ export function toAlertChange(alert: TrackedAlert, snapshot: AlertSnapshot): Ale
 }
 
 /** Ends an active alert that the alert log no longer has. */
-export function endAsLost(alert: TrackedAlert, nowMs: number): TrackedAlert {
+export function endLostAlert(alert: TrackedAlert, nowMs: number): TrackedAlert {
   const { latest } = alert;
   const version = latest.version + 1;
   return {
@@ -147,19 +147,22 @@ export function endAsLost(alert: TrackedAlert, nowMs: number): TrackedAlert {
   };
 }
 
-type Level = Pick<AlertSnapshot, 'severity' | 'status'>;
+type Level = Pick<TrackedAlertVersion, 'severity' | 'status'>;
 
 /** Whether the severity is higher, or an exercise has become an actual alert. */
 export const isMoreSevere = (level: Level, than: Level): boolean =>
   !isSeverityAtLeast(than.severity, level.severity) || (level.status === 'Actual' && than.status !== 'Actual');
 
 /** Whether this is a located quorum alert, such as an earthquake: valid only while the waves travel. */
-export const isWaveWarning = ({ ruleKind, latest: { evidence } }: TrackedAlert): boolean =>
+export const isEarlyWarningAlert = ({ ruleKind, latest: { evidence } }: TrackedAlert): boolean =>
   ruleKind === 'quorum' && (evidence.origin !== undefined || evidence.shaking !== undefined);
 
-export const toZonedAlert = ({ zones, evidence }: AlertSnapshot): ZonedAlert => ({ zones, shaking: evidence.shaking });
+export const toZonedAlert = ({ zones, evidence }: TrackedAlertVersion): ZonedAlert => ({
+  zones,
+  shaking: evidence.shaking,
+});
 
-export const snapshotAt = ({ recent, latest }: TrackedAlert, version: number): AlertSnapshot =>
+export const snapshotAt = ({ recent, latest }: TrackedAlert, version: number): TrackedAlertVersion =>
   recent.find((snapshot) => snapshot.version === version) ?? latest;
 
 function startTracking(change: AlertChange): TrackedAlert {
@@ -185,7 +188,7 @@ function startTracking(change: AlertChange): TrackedAlert {
   };
 }
 
-function toSnapshot(change: AlertChange, previous: AlertSnapshot | undefined): AlertSnapshot {
+function toSnapshot(change: AlertChange, previous: TrackedAlertVersion | undefined): TrackedAlertVersion {
   const { acknowledged_by: by, acknowledged_until_us: untilUs, evidence } = change;
   const decidedMs = change.decided_us / 1000;
   const earlier = previous?.acknowledged;
@@ -218,13 +221,13 @@ function mergeEvidence(before: Evidence, next: Evidence): Evidence {
   return next.shaking === undefined && before.shaking !== undefined ? { ...next, shaking: before.shaking } : next;
 }
 
-function unacknowledgedOf({ version, decidedMs, acknowledged }: AlertSnapshot): TrackedAlert['unacknowledged'] {
+function unacknowledgedOf({ version, decidedMs, acknowledged }: TrackedAlertVersion): TrackedAlert['unacknowledged'] {
   if (acknowledged === null) return { version, sinceMs: decidedMs, isExpiry: false };
   return acknowledged.untilMs === null ? null : { version, sinceMs: acknowledged.untilMs, isExpiry: true };
 }
 
 /** Only an operator or a quorum recount marks a false alarm; other cancellations are configuration changes. */
-function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): EndCause | null {
+function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): AlertEndCause | null {
   if (kind !== 'cancelled') return kind === 'cleared' ? 'resolved' : null;
   if (actor !== 'detection') return actor === REMOVAL_ACTOR ? 'unwatched' : 'false-alarm';
   return ruleKind === 'quorum' && (evidence.fraction ?? 0) > 0 ? 'false-alarm' : 'unwatched';

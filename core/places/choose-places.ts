@@ -1,15 +1,15 @@
 import { distanceM, type Position } from '../geo/position.ts';
-import { WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import {
-  radiusOfClassM,
+  intensityClassRadiusM,
   shakingAt,
   type LocalShaking,
-  type Shaking,
+  type ShakingEstimate,
   type ShakingEvidence,
 } from '../seismology/shaking.ts';
 import type { Place } from './place.ts';
 
-export interface ChosenPlace extends Place, LocalShaking {
+export interface PlaceWithShaking extends Place, LocalShaking {
   readonly kind: 'own' | 'named' | 'town';
 }
 
@@ -31,16 +31,16 @@ const TOWN_SPACING = { shareOfRadius: 0.2, minM: 10_000, maxM: 80_000 };
  * The places to mention for an earthquake: the recipient's own, then named places, then towns, each group in order of
  * arrival. Only the own place is included without being warned. Empty for an alert without an estimate of shaking.
  */
-export function choosePlaces(
+export function selectPlacesToMention(
   evidence: ShakingEvidence,
   { own, named, towns }: PlaceCandidates,
   limit: number,
-): readonly ChosenPlace[] {
+): readonly PlaceWithShaking[] {
   const { shaking } = evidence;
   if (shaking === undefined) return [];
-  const estimate = (kind: ChosenPlace['kind'], { id, name, position }: Place): ChosenPlace[] => {
+  const estimate = (kind: PlaceWithShaking['kind'], { id, name, position }: Place): PlaceWithShaking[] => {
     const local = shakingAt(evidence, position);
-    if (local === undefined || (kind !== 'own' && local.warnedIntensity < WARNING_INTENSITY)) return [];
+    if (local === undefined || (kind !== 'own' && local.warnedIntensity < MIN_WARNING_INTENSITY)) return [];
     return [{ id, name, position, kind, ...local }];
   };
 
@@ -54,7 +54,7 @@ export function choosePlaces(
 
   const spacingM = townSpacingM(shaking);
   const suburbM = Math.min(SUBURB_M, spacingM / 2);
-  const chosenTowns: ChosenPlace[] = [];
+  const chosenTowns: PlaceWithShaking[] = [];
   for (const town of towns) {
     if (first.length + chosenTowns.length >= limit) break;
     if (first.some((place) => place.name === town.name || isWithin(suburbM, place, town))) continue;
@@ -65,17 +65,20 @@ export function choosePlaces(
 }
 
 /** The position after which an earthquake is named. It is the same in every version, so that titles do not change. */
-export function titlePosition({ anchor, warned }: Shaking): Position | undefined {
+export function earthquakeNamingPosition({ anchor, warned }: ShakingEstimate): Position | undefined {
   return anchor ?? warned[0];
 }
 
 const isWithin = (radiusM: number, a: Place, b: Place): boolean => distanceM(a.position, b.position) < radiusM;
 
 /** Without an origin there are no arrival times: strongest first. */
-const byArrival = (a: ChosenPlace, b: ChosenPlace): number =>
+const byArrival = (a: PlaceWithShaking, b: PlaceWithShaking): number =>
   (a.arrivalUs ?? 0) - (b.arrivalUs ?? 0) || b.intensity - a.intensity;
 
-function townSpacingM({ warned }: Shaking): number {
-  const radiusM = Math.max(0, ...warned.map((footprint) => radiusOfClassM(footprint, WARNING_INTENSITY) ?? 0));
+function townSpacingM({ warned }: ShakingEstimate): number {
+  const radiusM = Math.max(
+    0,
+    ...warned.map((footprint) => intensityClassRadiusM(footprint, MIN_WARNING_INTENSITY) ?? 0),
+  );
   return Math.min(TOWN_SPACING.maxM, Math.max(TOWN_SPACING.minM, radiusM * TOWN_SPACING.shareOfRadius));
 }

@@ -1,13 +1,13 @@
 import { distanceM, type Position } from '../geo/position.ts';
 
 /** A possible epicentre, and its detection time in seconds after the origin time (Infinity: never). */
-export interface PossibleSource {
+export interface CandidateEpicentre {
   readonly position: Position;
   readonly detectedS: number;
 }
 
 /** Warning times at a place for epicentres in one distance band. 0: the S wave arrives first. */
-export interface WarningBand {
+export interface WarningTimeBand {
   readonly from_km: number;
   readonly to_km: number;
   readonly min_s: number;
@@ -19,11 +19,11 @@ export const ASSUMED_LATENCY_S = 2;
 const BAND_LIMITS_KM = [0, 25, 50, 100, 200, 400];
 
 /** Warning times at a place by distance band. Bands without a detectable epicentre are omitted. */
-export function warningBands(
+export function warningTimesByDistance(
   place: Position,
-  sources: readonly PossibleSource[],
+  sources: readonly CandidateEpicentre[],
   wave: { readonly slowMS: number; readonly depthM: number },
-): WarningBand[] {
+): WarningTimeBand[] {
   const warnings = sources
     .filter(({ detectedS }) => detectedS < Infinity)
     .map(({ position, detectedS }) => {

@@ -7,10 +7,10 @@
  * high-pass output. Results are summed over axes into frames on a fixed time grid, so axes need no common timestamps.
  */
 
-export const FRAME_US = 100_000;
+export const MOTION_FRAME_US = 100_000;
 
 /** Motion in one 100 ms frame, summed over the axes, in SI units squared. */
-export interface Frame {
+export interface MotionFrame {
   /** Start of the frame, in frames since the Unix epoch. */
   index: number;
   /** Squared peaks. */
@@ -24,7 +24,7 @@ export interface Frame {
 }
 
 /** Filter state of one axis. Mutated in place. */
-export interface AxisState {
+export interface AxisFilterState {
   timeUs: number;
   /** Velocity and displacement are withheld until this time, while the start-up transient decays. */
   settledUs: number;
@@ -65,7 +65,7 @@ const SPIKE_STEPS = 30;
 const SPIKE_RETURN_STEPS = 4;
 
 /** @param values the first samples, m/s² */
-export function startAxis(timeUs: number, values: Float64Array): AxisState {
+export function initialAxisFilterState(timeUs: number, values: Float64Array): AxisFilterState {
   const offset = values.reduce((sum, value) => sum + value, 0) / values.length;
   return {
     timeUs: timeUs - 1,
@@ -81,7 +81,7 @@ export function startAxis(timeUs: number, values: Float64Array): AxisState {
 }
 
 /** Resets the integrators. After a tilt, the current static acceleration becomes the offset. */
-export function restartAxis(axis: AxisState, hasTilted = false): void {
+export function resetAxisFilter(axis: AxisFilterState, hasTilted = false): void {
   if (hasTilted) axis.offset = axis.integrators[1];
   axis.integrators = [0, axis.offset, 0, 0, 0, 0];
   axis.partial = [0, 0, 0, 0, 0];
@@ -89,7 +89,7 @@ export function restartAxis(axis: AxisState, hasTilted = false): void {
 }
 
 /** Whether a sample at this time is too far from the previous one to continue the axis. */
-export function isDiscontinuous(axis: AxisState, timeUs: number): boolean {
+export function isDiscontinuous(axis: AxisFilterState, timeUs: number): boolean {
   return Math.abs(timeUs - axis.timeUs) > CLOCK_STEP_US;
 }
 
@@ -99,17 +99,22 @@ export function isDiscontinuous(axis: AxisState, timeUs: number): boolean {
  * @param timesUs ascending
  * @param values  m/s²
  */
-export function filterAxis(axis: AxisState, timesUs: Float64Array, values: Float64Array, frames: Frame[]): void {
+export function filterAxis(
+  axis: AxisFilterState,
+  timesUs: Float64Array,
+  values: Float64Array,
+  frames: MotionFrame[],
+): void {
   if ((timesUs[timesUs.length - 1] ?? 0) <= axis.timeUs) return;
   const earliestUs = axis.timeUs - MAX_OVERLAP_US;
   let next = 0;
   while ((timesUs[next] ?? 0) < earliestUs) next += 1;
   while (next < timesUs.length) {
     const timeUs = timesUs[next] ?? 0;
-    if (Math.floor(timeUs / FRAME_US) > Math.floor(axis.timeUs / FRAME_US)) closeFrame(axis, frames);
+    if (Math.floor(timeUs / MOTION_FRAME_US) > Math.floor(axis.timeUs / MOTION_FRAME_US)) closeFrame(axis, frames);
     if (timeUs - axis.timeUs > MAX_GAP_US) {
       axis.timeUs = timeUs;
-      restartAxis(axis);
+      resetAxisFilter(axis);
     }
     next = filterFrame(axis, timesUs, values, next);
   }
@@ -119,12 +124,12 @@ export function filterAxis(axis: AxisState, timesUs: Float64Array, values: Float
  * Filters the samples from index `from` to the end of their frame, and returns the next index. This is the hottest loop
  * of detection, so the state lives in local variables and the three filter stages are unrolled.
  */
-function filterFrame(axis: AxisState, timesUs: Float64Array, values: Float64Array, from: number): number {
+function filterFrame(axis: AxisFilterState, timesUs: Float64Array, values: Float64Array, from: number): number {
   const { integrators, partial } = axis;
   let { timeUs: lastUs, periodS, held, accepted, meanStep } = axis;
   let { 0: band1, 1: low1, 2: band2, 3: low2, 4: band3, 5: low3 } = integrators;
   let { 0: peak1, 1: peak2, 2: peak3, 3: squares } = partial;
-  const endUs = (Math.floor(Math.max(timesUs[from] ?? 0, lastUs) / FRAME_US) + 1) * FRAME_US;
+  const endUs = (Math.floor(Math.max(timesUs[from] ?? 0, lastUs) / MOTION_FRAME_US) + 1) * MOTION_FRAME_US;
   let next = from;
   do {
     const elapsedUs = (timesUs[next] ?? 0) - lastUs;
@@ -175,10 +180,10 @@ function filterFrame(axis: AxisState, timesUs: Float64Array, values: Float64Arra
   return next;
 }
 
-function closeFrame(axis: AxisState, frames: Frame[]): void {
+function closeFrame(axis: AxisFilterState, frames: MotionFrame[]): void {
   const { partial } = axis;
   if (partial[4] === 0) return;
-  const frame = frameAt(frames, Math.floor(axis.timeUs / FRAME_US));
+  const frame = frameAt(frames, Math.floor(axis.timeUs / MOTION_FRAME_US));
   const shift = axis.integrators[1] - axis.offset;
   axis.offset += shift / OFFSET_WINDOW_FRAMES;
   frame.acceleration += partial[0] ** 2;
@@ -191,7 +196,7 @@ function closeFrame(axis: AxisState, frames: Frame[]): void {
   axis.partial = [0, 0, 0, 0, 0];
 }
 
-function frameAt(frames: Frame[], index: number): Frame {
+function frameAt(frames: MotionFrame[], index: number): MotionFrame {
   let at = frames.length;
   while (at > 0 && (frames[at - 1]?.index ?? 0) >= index) at -= 1;
   const known = frames[at];

@@ -4,7 +4,7 @@ import { peakAccelerationMS2, peakVelocityMS } from './attenuation.ts';
 export const MIN_INTENSITY = 1;
 export const MAX_INTENSITY = 10;
 /** Places are warned from an expected intensity of III, in order to reach those that actually get IV. */
-export const WARNING_INTENSITY = 3;
+export const MIN_WARNING_INTENSITY = 3;
 
 /** The ground-motion equations are meaningless beyond this distance. */
 const MAX_RADIUS_M = 1_500_000;

@@ -1,12 +1,12 @@
 /** Magnitude from peak displacement, after the Virtual Seismologist (Cua and Heaton 2007). */
 import { peakAccelerationMS2, pWaveDisplacementM, sWaveDisplacementM } from './attenuation.ts';
-import type { Peaks } from './motion.ts';
+import type { PeakGroundMotion } from './motion.ts';
 
 export interface StationAmplitude {
   readonly distanceM: number;
   readonly depthM?: number | undefined;
-  readonly peak: Peaks;
-  readonly background: Peaks;
+  readonly peak: PeakGroundMotion;
+  readonly background: PeakGroundMotion;
   /** Seconds of data since the P wave and since the S wave; negative before them. */
   readonly afterPS: number;
   readonly afterSS: number;

@@ -1,20 +1,20 @@
 /** Turns the acceleration samples of one station into motion reports. */
 import {
   filterAxis,
-  FRAME_US,
+  MOTION_FRAME_US,
   isDiscontinuous,
-  restartAxis,
-  startAxis,
-  type AxisState,
-  type Frame,
+  resetAxisFilter,
+  initialAxisFilterState,
+  type AxisFilterState,
+  type MotionFrame,
 } from './axis-filter.ts';
 import {
   recordTrigger,
-  startTracker,
-  takeMotionReport,
-  trackFrame,
-  type PickerSettings,
-  type TrackerState,
+  initialMotionTrackerState,
+  pollMotionReport,
+  trackMotionFrame,
+  type PhasePickerSettings,
+  type MotionTrackerState,
 } from './motion-tracker.ts';
 import type { MotionReport } from './motion.ts';
 
@@ -27,57 +27,58 @@ export interface AxisSamples {
 }
 
 /** State of one station's monitor. Mutated in place. */
-export interface MonitorState {
-  axes: (AxisState & { metric: string })[];
+export interface MotionMonitorState {
+  axes: (AxisFilterState & { metric: string })[];
   /** Frames that not every axis has completed yet. */
-  frames: Frame[];
-  tracker?: TrackerState | undefined;
+  frames: MotionFrame[];
+  tracker?: MotionTrackerState | undefined;
 }
 
 /** Frames do not wait for an axis that is further behind the others than this. */
 const MAX_AXIS_LAG_US = 3e6;
 
-export const startMonitor = (): MonitorState => ({ axes: [], frames: [] });
+export const initialMotionMonitorState = (): MotionMonitorState => ({ axes: [], frames: [] });
 
 /**
  * Feeds one message to the monitor, and returns a report if one is due.
  * @param triggerUs onset of a trigger that the rule found in these samples
  */
-export function monitorSamples(
-  state: MonitorState,
+export function processMotionSamples(
+  state: MotionMonitorState,
   message: readonly AxisSamples[],
-  settings: PickerSettings,
+  settings: PhasePickerSettings,
   triggerUs?: number,
 ): MotionReport | undefined {
   for (const samples of message) filterAxis(axisOf(state, samples), samples.timesUs, samples.values, state.frames);
   const frames = takeCompleteFrames(state);
-  const tracker = (state.tracker ??= frames[0] && startTracker(frames[0].index * FRAME_US));
+  const tracker = (state.tracker ??= frames[0] && initialMotionTrackerState(frames[0].index * MOTION_FRAME_US));
   if (tracker === undefined) return undefined;
   const { tiltedUs } = tracker;
-  for (const frame of frames) if (frame.index * FRAME_US >= tracker.untilUs) trackFrame(tracker, frame, settings);
+  for (const frame of frames)
+    if (frame.index * MOTION_FRAME_US >= tracker.untilUs) trackMotionFrame(tracker, frame, settings);
   if (triggerUs !== undefined) recordTrigger(tracker, triggerUs);
   // Restart the filters after a knock or tilt: they would ring for seconds, which looks like a large, slow
   // displacement.
   const hasTilted = tracker.tiltedUs !== tiltedUs;
-  if (hasTilted || tracker.burst?.fault === 'knock') for (const axis of state.axes) restartAxis(axis, hasTilted);
-  return takeMotionReport(tracker, triggerUs !== undefined);
+  if (hasTilted || tracker.burst?.fault === 'knock') for (const axis of state.axes) resetAxisFilter(axis, hasTilted);
+  return pollMotionReport(tracker, triggerUs !== undefined);
 }
 
-function axisOf(state: MonitorState, { metric, timesUs, values }: AxisSamples): AxisState {
+function axisOf(state: MotionMonitorState, { metric, timesUs, values }: AxisSamples): AxisFilterState {
   const firstUs = timesUs[0] ?? 0;
   const known = state.axes.find((axis) => axis.metric === metric);
   if (known !== undefined && !isDiscontinuous(known, firstUs)) return known;
-  if (known !== undefined) Object.assign(state, startMonitor(), { tracker: undefined });
-  const axis = { metric, ...startAxis(firstUs, values) };
+  if (known !== undefined) Object.assign(state, initialMotionMonitorState(), { tracker: undefined });
+  const axis = { metric, ...initialAxisFilterState(firstUs, values) };
   state.axes.push(axis);
   return axis;
 }
 
-function takeCompleteFrames({ axes, frames }: MonitorState): readonly Frame[] {
+function takeCompleteFrames({ axes, frames }: MotionMonitorState): readonly MotionFrame[] {
   let newestUs = 0;
   for (const { timeUs } of axes) newestUs = Math.max(newestUs, timeUs);
   let completeUs = newestUs;
   for (const { timeUs } of axes) if (timeUs >= newestUs - MAX_AXIS_LAG_US) completeUs = Math.min(completeUs, timeUs);
-  const open = frames.findIndex(({ index }) => index >= Math.floor(completeUs / FRAME_US));
+  const open = frames.findIndex(({ index }) => index >= Math.floor(completeUs / MOTION_FRAME_US));
   return frames.splice(0, open === -1 ? frames.length : open);
 }

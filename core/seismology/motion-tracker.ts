@@ -5,21 +5,21 @@
  * is back at the noise level. Onsets are picked against the preceding few seconds, so that an arrival is detected in
  * the coda of another, where a trigger rule's long window is saturated.
  */
-import { FRAME_US, type Frame } from './axis-filter.ts';
+import { MOTION_FRAME_US, type MotionFrame } from './axis-filter.ts';
 import {
-  largestPeaks,
-  noPeaks,
+  maxPeakMotion,
+  zeroPeakMotion,
   predominantFrequencyHz,
-  raisePeaks,
-  type Arrival,
+  updatePeakMotion,
+  type MotionSinceOnset,
   type MotionReport,
-  type MotionSecond,
-  type Peaks,
+  type OneSecondMotion,
+  type PeakGroundMotion,
   type StrongMotion,
 } from './motion.ts';
 import { continuousIntensity, sustainedIntensity } from './strong-motion.ts';
 
-export interface PickerSettings {
+export interface PhasePickerSettings {
   /** In m/s². */
   readonly noiseFloor: number;
   /** After a start or a burst the rule is insensitive for this long. */
@@ -29,7 +29,7 @@ export interface PickerSettings {
 }
 
 /** Mutated in place. Times are Unix microseconds. */
-export interface TrackerState {
+export interface MotionTrackerState {
   /**
    * Time of the start, or of the end of the last burst with a sharp onset. The rule's long window needs time to recover
    * after either.
@@ -41,20 +41,20 @@ export interface TrackerState {
   /** When the energy began to rise above the background. */
   riseUs?: number | undefined;
   /** Accumulators of the unfinished second, with sums in place of the means. */
-  current: Peaks & { energy: number; logEnergy: number; shift: number; frames: number };
+  current: PeakGroundMotion & { energy: number; logEnergy: number; shift: number; frames: number };
   /** The last completed seconds, oldest first. */
-  seconds: MotionSecond[];
-  noise?: (Peaks & { energy: number }) | undefined;
+  seconds: OneSecondMotion[];
+  noise?: (PeakGroundMotion & { energy: number }) | undefined;
   tiltedUs?: number | undefined;
   burst?: Burst | undefined;
 }
 
-interface Burst extends Arrival {
-  whole: Arrival;
+interface Burst extends MotionSinceOnset {
+  whole: MotionSinceOnset;
   /** Peak velocity in the burst's first second, or when the burst was first detected. */
   firstVelocity: number;
   isPick: boolean;
-  recent: Peaks;
+  recent: PeakGroundMotion;
   intensity: number;
   reportedUs: number;
   strong?: StrongMotion | undefined;
@@ -98,11 +98,11 @@ const GROWTH = 2;
 const REPORT_US = 900_000;
 const EARLY_REPORT_US = 200_000;
 
-export function startTracker(timeUs: number): TrackerState {
+export function initialMotionTrackerState(timeUs: number): MotionTrackerState {
   return { disturbedUs: timeUs, untilUs: timeUs, shortEnergy: 0, isArmed: false, current: emptySecond(), seconds: [] };
 }
 
-const emptySecond = (): TrackerState['current'] => ({
+const emptySecond = (): MotionTrackerState['current'] => ({
   acceleration: 0,
   velocity: 0,
   displacement: 0,
@@ -112,17 +112,17 @@ const emptySecond = (): TrackerState['current'] => ({
   frames: 0,
 });
 
-export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSettings): void {
-  const timeUs = frame.index * FRAME_US;
+export function trackMotionFrame(state: MotionTrackerState, frame: MotionFrame, settings: PhasePickerSettings): void {
+  const timeUs = frame.index * MOTION_FRAME_US;
   if (Math.floor(timeUs / SECOND_US) > Math.floor((state.untilUs - 1) / SECOND_US)) closeSecond(state, settings);
-  state.untilUs = timeUs + FRAME_US;
+  state.untilUs = timeUs + MOTION_FRAME_US;
   const peaks = {
     acceleration: Math.sqrt(frame.acceleration),
     velocity: Math.sqrt(frame.velocity),
     displacement: Math.sqrt(frame.displacement),
   };
   const { current } = state;
-  raisePeaks(current, peaks);
+  updatePeakMotion(current, peaks);
   current.energy += frame.energy;
   current.logEnergy += Math.log(frame.energy + Number.EPSILON);
   current.shift = frame.shift;
@@ -130,9 +130,9 @@ export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSe
   state.shortEnergy += (frame.energy - state.shortEnergy) / SHORT_WINDOW_FRAMES;
   pick(state, timeUs, settings);
   if (state.burst !== undefined) {
-    raisePeaks(state.burst.recent, peaks);
-    raisePeaks(state.burst.peak, peaks);
-    raisePeaks(state.burst.whole.peak, peaks);
+    updatePeakMotion(state.burst.recent, peaks);
+    updatePeakMotion(state.burst.peak, peaks);
+    updatePeakMotion(state.burst.whole.peak, peaks);
     const isFirstMotion = state.burst.firstVelocity === 0 || timeUs - state.burst.whole.onsetUs < SECOND_US;
     if (isFirstMotion) state.burst.firstVelocity = state.burst.whole.peak.velocity;
   }
@@ -142,7 +142,7 @@ export function trackFrame(state: TrackerState, frame: Frame, settings: PickerSe
  * Records that the trigger rule has fired. A pick of the same arrival is dropped, so that the station does not vote
  * twice.
  */
-export function recordTrigger(state: TrackerState, onsetUs: number): void {
+export function recordTrigger(state: MotionTrackerState, onsetUs: number): void {
   const { burst } = state;
   const isSameArrival = burst !== undefined && !burst.isOver && onsetUs - burst.onsetUs < PICK_HOLD_OFF_US;
   if (isSameArrival && burst.isSharp) burst.isPick = false;
@@ -150,14 +150,16 @@ export function recordTrigger(state: TrackerState, onsetUs: number): void {
 }
 
 /** Undefined while the station is quiet or no report is due. */
-export function takeMotionReport(state: TrackerState, isForced: boolean): MotionReport | undefined {
+export function pollMotionReport(state: MotionTrackerState, isForced: boolean): MotionReport | undefined {
   const { burst, untilUs } = state;
   if (burst === undefined) return undefined;
   const { onsetUs, isSharp, isPick, recent, peak, background, whole, intensity, strong, fault, isOver } = burst;
   const intervalUs = untilUs - onsetUs < EARLY_US ? EARLY_REPORT_US : REPORT_US;
   if (!isForced && !isPick && !isOver && untilUs - burst.reportedUs < intervalUs) return undefined;
   if (isOver && isSharp) state.disturbedUs = untilUs;
-  state.burst = isOver ? undefined : { ...burst, isPick: false, recent: noPeaks(), intensity: 0, reportedUs: untilUs };
+  state.burst = isOver
+    ? undefined
+    : { ...burst, isPick: false, recent: zeroPeakMotion(), intensity: 0, reportedUs: untilUs };
   return {
     untilUs,
     onsetUs,
@@ -173,7 +175,7 @@ export function takeMotionReport(state: TrackerState, isForced: boolean): Motion
   };
 }
 
-function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPick }: PickerSettings): void {
+function pick(state: MotionTrackerState, timeUs: number, { noiseFloor, warmUpS, canPick }: PhasePickerSettings): void {
   const { seconds, burst, shortEnergy } = state;
   if (seconds.length < HISTORY_SECONDS) return;
   let background = 0;
@@ -188,17 +190,17 @@ function pick(state: TrackerState, timeUs: number, { noiseFloor, warmUpS, canPic
   beginArrival(state, state.riseUs, true).isPick = canPick && isRuleBlind && !isTilted(state);
 }
 
-function beginArrival(state: TrackerState, onsetUs: number, isSharp: boolean): Burst {
+function beginArrival(state: MotionTrackerState, onsetUs: number, isSharp: boolean): Burst {
   const before = state.burst?.isOver === false ? state.burst : undefined;
-  const background = largestPeaks(state.seconds.slice(0, HISTORY_SECONDS - 1));
-  const arrival = (): Arrival => ({ onsetUs, isSharp, peak: largestPeaks([state.current]), background });
+  const background = maxPeakMotion(state.seconds.slice(0, HISTORY_SECONDS - 1));
+  const arrival = (): MotionSinceOnset => ({ onsetUs, isSharp, peak: maxPeakMotion([state.current]), background });
   const isFirst = before === undefined || (!before.whole.isSharp && onsetUs - before.whole.onsetUs < PICK_HOLD_OFF_US);
   state.burst = {
     ...arrival(),
     whole: isFirst ? arrival() : before.whole,
     firstVelocity: before?.firstVelocity ?? 0,
     isPick: false,
-    recent: before?.recent ?? noPeaks(),
+    recent: before?.recent ?? zeroPeakMotion(),
     intensity: before?.intensity ?? 0,
     reportedUs: 0,
     strong: before?.strong,
@@ -208,11 +210,11 @@ function beginArrival(state: TrackerState, onsetUs: number, isSharp: boolean): B
   return state.burst;
 }
 
-function isTilted({ tiltedUs, untilUs }: TrackerState): boolean {
+function isTilted({ tiltedUs, untilUs }: MotionTrackerState): boolean {
   return tiltedUs !== undefined && untilUs - tiltedUs < TILT_HOLD_US;
 }
 
-function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void {
+function closeSecond(state: MotionTrackerState, { noiseFloor }: PhasePickerSettings): void {
   const sums = state.current;
   const { acceleration, velocity, displacement, frames } = sums;
   if (frames === 0) return;
@@ -258,7 +260,7 @@ function closeSecond(state: TrackerState, { noiseFloor }: PickerSettings): void 
   }
 }
 
-function updateNoise(state: TrackerState, second: MotionSecond): NonNullable<TrackerState['noise']> {
+function updateNoise(state: MotionTrackerState, second: OneSecondMotion): NonNullable<MotionTrackerState['noise']> {
   const { acceleration, velocity, displacement, energy } = second;
   const noise = (state.noise ??= { acceleration, velocity, displacement, energy });
   noise.acceleration = nextNoiseLevel(noise.acceleration, acceleration);

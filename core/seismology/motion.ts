@@ -1,12 +1,12 @@
 /** Peak ground motion, as the length of the three-axis vector: m/s², m/s and m. */
-export interface Peaks {
+export interface PeakGroundMotion {
   acceleration: number;
   velocity: number;
   displacement: number;
 }
 
 /** One second of a station's motion. */
-export interface MotionSecond extends Peaks {
+export interface OneSecondMotion extends PeakGroundMotion {
   /** Mean square of the acceleration. */
   energy: number;
   /** Geometric over arithmetic mean of the frame energies: near 1 for continuous motion, near 0 for impacts. */
@@ -25,30 +25,30 @@ export interface StrongMotion {
 }
 
 /** Motion from an onset until now. */
-export interface Arrival {
+export interface MotionSinceOnset {
   /** Unix microseconds. */
   onsetUs: number;
   /** The onset is abrupt enough to be timed. Otherwise `onsetUs` is when the motion emerged from the noise. */
   isSharp: boolean;
-  peak: Peaks;
+  peak: PeakGroundMotion;
   /** Peaks in the seconds before the onset: noise, or the coda of an earlier arrival. */
-  background: Peaks;
+  background: PeakGroundMotion;
 }
 
 /**
  * A station's report, sent about once a second while it moves. The inherited fields describe its latest arrival. Times
  * are by the station's clock.
  */
-export interface MotionReport extends Readonly<Arrival> {
+export interface MotionReport extends Readonly<MotionSinceOnset> {
   readonly untilUs: number;
   /**
    * The onset is new and sharp, and occurred while the trigger rule could not fire, so it counts as a trigger itself.
    */
   readonly isPick: boolean;
   /** Peaks since the previous report. */
-  readonly recent: Peaks;
+  readonly recent: PeakGroundMotion;
   /** The whole burst of motion, of which the latest arrival is the last part. */
-  readonly whole: Arrival;
+  readonly whole: MotionSinceOnset;
   /** Highest intensity (MMI) of any second of continuous motion since the previous report. Impacts do not raise it. */
   readonly intensity: number;
   readonly strong?: StrongMotion | undefined;
@@ -56,17 +56,18 @@ export interface MotionReport extends Readonly<Arrival> {
   readonly fault?: 'knock' | 'tilt' | undefined;
 }
 
-export const predominantFrequencyHz = ({ acceleration, velocity }: Peaks): number =>
+export const predominantFrequencyHz = ({ acceleration, velocity }: PeakGroundMotion): number =>
   acceleration / (2 * Math.PI * velocity);
 
-export const noPeaks = (): Peaks => ({ acceleration: 0, velocity: 0, displacement: 0 });
+export const zeroPeakMotion = (): PeakGroundMotion => ({ acceleration: 0, velocity: 0, displacement: 0 });
 
 /** Raises each of `peaks` to at least the value in `to`, in place. */
-export function raisePeaks(peaks: Peaks, to: Peaks): Peaks {
+export function updatePeakMotion(peaks: PeakGroundMotion, to: PeakGroundMotion): PeakGroundMotion {
   if (to.acceleration > peaks.acceleration) peaks.acceleration = to.acceleration;
   if (to.velocity > peaks.velocity) peaks.velocity = to.velocity;
   if (to.displacement > peaks.displacement) peaks.displacement = to.displacement;
   return peaks;
 }
 
-export const largestPeaks = (all: readonly Peaks[]): Peaks => all.reduce<Peaks>(raisePeaks, noPeaks());
+export const maxPeakMotion = (all: readonly PeakGroundMotion[]): PeakGroundMotion =>
+  all.reduce<PeakGroundMotion>(updatePeakMotion, zeroPeakMotion());

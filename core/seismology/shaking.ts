@@ -10,11 +10,11 @@ import { expectedIntensity, intensityRadiusM, MIN_INTENSITY } from './intensity.
 
 /** At least this intensity (MMI) is expected within the radius. */
 const ringSchema = z.object({ intensity: z.number(), radius_m: z.number() });
-export type Ring = z.infer<typeof ringSchema>;
+export type IntensityRing = z.infer<typeof ringSchema>;
 
 /** Rings around one centre, innermost first. Centres are coarsened, so that they reveal no device's position. */
 const footprintSchema = z.object({ lat: z.number(), lon: z.number(), rings: z.array(ringSchema) });
-export type Footprint = z.infer<typeof footprintSchema>;
+export type ShakingFootprint = z.infer<typeof footprintSchema>;
 
 export const shakingSchema = z.object({
   /** Absent while there is no origin, or fewer than two sites have measured it. */
@@ -34,11 +34,11 @@ export const shakingSchema = z.object({
    */
   warned_zones: z.array(z.object({ zone: z.string(), intensity: z.number() })).optional(),
 });
-export type Shaking = z.infer<typeof shakingSchema>;
+export type ShakingEstimate = z.infer<typeof shakingSchema>;
 
 export interface ShakingEvidence {
   readonly origin?: (Position & { readonly depth_m: number; readonly time_us: number }) | undefined;
-  readonly shaking?: Shaking | undefined;
+  readonly shaking?: ShakingEstimate | undefined;
 }
 
 export interface LocalShaking {
@@ -64,16 +64,22 @@ export function shakingAt({ origin, shaking }: ShakingEvidence, place: Position)
   };
 }
 
-export function expectedFootprints({ source, sites }: Pick<Shaking, 'source' | 'sites'>): readonly Footprint[] {
+export function expectedFootprints({
+  source,
+  sites,
+}: Pick<ShakingEstimate, 'source' | 'sites'>): readonly ShakingFootprint[] {
   return source === undefined ? sites : [source, ...sites];
 }
 
-export function intensityAt(footprints: readonly Footprint[], place: Position): number {
+export function intensityAt(footprints: readonly ShakingFootprint[], place: Position): number {
   return intensityInArea(footprints, (centre) => distanceM(centre, place));
 }
 
 /** The highest intensity in an area. @param distanceToM from a centre to the nearest point of the area; 0 inside it */
-export function intensityInArea(footprints: readonly Footprint[], distanceToM: (centre: Position) => number): number {
+export function intensityInArea(
+  footprints: readonly ShakingFootprint[],
+  distanceToM: (centre: Position) => number,
+): number {
   let highest = MIN_INTENSITY;
   for (const footprint of footprints) {
     highest = Math.max(highest, intensityAtDistance(footprint.rings, distanceToM(footprint)));
@@ -81,7 +87,7 @@ export function intensityInArea(footprints: readonly Footprint[], distanceToM: (
   return highest;
 }
 
-export function intensityAtDistance(rings: readonly Ring[], awayM: number): number {
+export function intensityAtDistance(rings: readonly IntensityRing[], awayM: number): number {
   const index = rings.findIndex(({ radius_m: radiusM }) => awayM <= radiusM);
   const [inner, outer] = [rings[index - 1], rings[index]];
   if (outer === undefined) return MIN_INTENSITY;
@@ -92,12 +98,12 @@ export function intensityAtDistance(rings: readonly Ring[], awayM: number): numb
 }
 
 /** Radius within which a footprint expects at least this intensity class; undefined if it never does. */
-export function radiusOfClassM({ rings }: Footprint, intensityClass: number): number | undefined {
+export function intensityClassRadiusM({ rings }: ShakingFootprint, intensityClass: number): number | undefined {
   return rings.findLast(({ intensity }) => intensity >= intensityClass)?.radius_m;
 }
 
 /** The intensity at the epicentre, then one ring for each class down to I. */
-export function ringsOfMagnitude(magnitude: number): Ring[] {
+export function intensityRingsForMagnitude(magnitude: number): IntensityRing[] {
   const peak = Math.floor(expectedIntensity(magnitude, 0) * 100) / 100;
   const rings = [{ intensity: peak, radius_m: 0 }];
   for (let intensity = Math.floor(peak); intensity >= MIN_INTENSITY; intensity -= 1) {

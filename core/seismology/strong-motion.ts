@@ -1,9 +1,9 @@
 /** Detects earthquake-like strong motion at one station. It needs no onset and no baseline. */
-import { intensityOfMotion, WARNING_INTENSITY } from './intensity.ts';
-import { predominantFrequencyHz, type MotionSecond, type Peaks } from './motion.ts';
+import { intensityOfMotion, MIN_WARNING_INTENSITY } from './intensity.ts';
+import { predominantFrequencyHz, type OneSecondMotion, type PeakGroundMotion } from './motion.ts';
 
 /** Seconds that strong motion must last: longer than a knock or a slammed door rings. */
-export const SUSTAINED_S = 3;
+export const MIN_STRONG_MOTION_DURATION_S = 3;
 /** Number of independent sites that must measure strong motion for an alert. */
 export const STRONG_SITES = 2;
 
@@ -28,23 +28,23 @@ const MAX_NOISE_VELOCITY_M_S = 0.0035;
  *
  * @param noise typical peaks of a quiet second
  */
-export function sustainedIntensity(seconds: readonly MotionSecond[], noise: Peaks): number | undefined {
-  if (seconds.length < SUSTAINED_S) return undefined;
+export function sustainedIntensity(seconds: readonly OneSecondMotion[], noise: PeakGroundMotion): number | undefined {
+  if (seconds.length < MIN_STRONG_MOTION_DURATION_S) return undefined;
   const minVelocity = MIN_SIGNAL_TO_NOISE * Math.min(noise.velocity, MAX_NOISE_VELOCITY_M_S);
   let lowest = Infinity;
-  for (const second of seconds.slice(-SUSTAINED_S)) {
+  for (const second of seconds.slice(-MIN_STRONG_MOTION_DURATION_S)) {
     if (second.velocity < minVelocity || !isEarthquakeLike(second)) return undefined;
     lowest = Math.min(lowest, intensityOfMotion(second.acceleration, second.velocity));
   }
-  return lowest >= WARNING_INTENSITY ? lowest : undefined;
+  return lowest >= MIN_WARNING_INTENSITY ? lowest : undefined;
 }
 
 /** The intensity of one second of motion; 0 if it contains an impact or an abrupt onset. */
-export function continuousIntensity({ acceleration, velocity, continuity }: MotionSecond): number {
+export function continuousIntensity({ acceleration, velocity, continuity }: OneSecondMotion): number {
   return continuity >= MIN_CONTINUITY ? intensityOfMotion(acceleration, velocity) : 0;
 }
 
-function isEarthquakeLike(second: MotionSecond): boolean {
+function isEarthquakeLike(second: OneSecondMotion): boolean {
   const { velocity, displacement, continuity } = second;
   const frequencyHz = predominantFrequencyHz(second);
   return (

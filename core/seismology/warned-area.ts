@@ -1,14 +1,14 @@
 /** Builds the shaking estimate of an alert from its magnitude and from measured intensities. */
 import { coarsenDevicePosition, coarsenEpicentre } from '../geo/coarsen.ts';
 import { distanceM, type Position } from '../geo/position.ts';
-import { intensityClass, WARNING_INTENSITY } from './intensity.ts';
+import { intensityClass, MIN_WARNING_INTENSITY } from './intensity.ts';
 import {
   expectedFootprints,
   intensityAt,
-  radiusOfClassM,
-  ringsOfMagnitude,
-  type Footprint,
-  type Shaking,
+  intensityClassRadiusM,
+  intensityRingsForMagnitude,
+  type ShakingFootprint,
+  type ShakingEstimate,
 } from './shaking.ts';
 
 export interface MeasuredIntensity {
@@ -35,34 +35,40 @@ const MAX_WARNED = 24;
 const MERGE_MARGIN = 1.02;
 
 /** @param before the alert's previous version, whose warned area is retained */
-export function estimateShaking({ source, measured, sWaveMS }: ShakingInput, before: Shaking | undefined): Shaking {
+export function estimateShaking(
+  { source, measured, sWaveMS }: ShakingInput,
+  before: ShakingEstimate | undefined,
+): ShakingEstimate {
   const magnitude = source && Math.round(source.magnitude * 10) / 10;
-  const footprint = source && { ...coarsenEpicentre(source.position), rings: ringsOfMagnitude(magnitude ?? 0) };
+  const footprint = source && {
+    ...coarsenEpicentre(source.position),
+    rings: intensityRingsForMagnitude(magnitude ?? 0),
+  };
   const estimate = { ...(footprint && { magnitude, source: footprint }), sites: siteFootprints(measured, footprint) };
   const [first] = expectedFootprints(estimate);
   const anchor = before?.anchor ?? (first && { lat: first.lat, lon: first.lon });
-  const warned = extendWarned(before?.warned ?? [], expectedFootprints(estimate));
+  const warned = extendWarnedArea(before?.warned ?? [], expectedFootprints(estimate));
   return { ...estimate, warned, s_wave_m_s: sWaveMS, ...(anchor && { anchor }) };
 }
 
-export function peakIntensity(footprints: readonly Footprint[]): number {
+export function peakIntensity(footprints: readonly ShakingFootprint[]): number {
   return Math.max(0, ...footprints.map(({ rings }) => rings[0]?.intensity ?? 0));
 }
 
 /** Distance from a point to the farthest warned place; 0 if none is warned. */
-export function farthestWarnedM({ warned }: Shaking, from: Position): number {
-  const reachM = (footprint: Footprint): number => {
-    const radiusM = radiusOfClassM(footprint, WARNING_INTENSITY);
+export function maxWarnedDistanceM({ warned }: ShakingEstimate, from: Position): number {
+  const reachM = (footprint: ShakingFootprint): number => {
+    const radiusM = intensityClassRadiusM(footprint, MIN_WARNING_INTENSITY);
     return radiusM === undefined ? 0 : distanceM(from, footprint) + radiusM;
   };
   return Math.max(0, ...warned.map(reachM));
 }
 
 /** The union of both lists, without footprints that others cover. Returns the same array if nothing was added. */
-export function extendWarned(warned: Footprint[], added: readonly Footprint[]): Footprint[] {
+export function extendWarnedArea(warned: ShakingFootprint[], added: readonly ShakingFootprint[]): ShakingFootprint[] {
   let all = warned;
   for (const footprint of added) {
-    const rings = footprint.rings.filter(({ intensity }) => intensity >= WARNING_INTENSITY);
+    const rings = footprint.rings.filter(({ intensity }) => intensity >= MIN_WARNING_INTENSITY);
     const next = { ...footprint, rings };
     if (rings.length === 0 || all.some((known) => covers(known, next))) continue;
     all = [...all.filter((known) => !covers(next, known)), next];
@@ -71,29 +77,33 @@ export function extendWarned(warned: Footprint[], added: readonly Footprint[]): 
   return all;
 }
 
-function siteFootprints(measured: readonly MeasuredIntensity[], source: Footprint | undefined): Footprint[] {
+function siteFootprints(
+  measured: readonly MeasuredIntensity[],
+  source: ShakingFootprint | undefined,
+): ShakingFootprint[] {
   const strongestFirst = [...measured].sort((a, b) => b.intensity - a.intensity);
   // No single device decides: the strongest site is capped at the second strongest.
   const corroborated = strongestFirst[1]?.intensity ?? 0;
-  const footprints: Footprint[] = [];
+  const footprints: ShakingFootprint[] = [];
   for (const { position, intensity: own } of strongestFirst) {
     const expected = source === undefined ? Infinity : intensityAt([source], position);
     const isNeighbour = (other: MeasuredIntensity): boolean =>
       other.position !== position && distanceM(other.position, position) <= NEIGHBOUR_M;
     // Far outside the estimated area, a measurement is credible only if a neighbour confirms it.
     const support =
-      expected < WARNING_INTENSITY - 1 ? (strongestFirst.find(isNeighbour)?.intensity ?? 0) : corroborated;
+      expected < MIN_WARNING_INTENSITY - 1 ? (strongestFirst.find(isNeighbour)?.intensity ?? 0) : corroborated;
     const intensity = Math.floor(Math.min(own, support, expected + MAX_OVER_ESTIMATE) * 10) / 10;
     const footprint = { ...coarsenDevicePosition(position), rings: [{ intensity, radius_m: SITE_RADIUS_M }] };
     const known = source === undefined ? footprints : [source, ...footprints];
-    if (intensity >= WARNING_INTENSITY && !known.some((other) => covers(other, footprint))) footprints.push(footprint);
+    if (intensity >= MIN_WARNING_INTENSITY && !known.some((other) => covers(other, footprint)))
+      footprints.push(footprint);
     if (footprints.length === MAX_SITES) break;
   }
   return footprints;
 }
 
 /** Whether each ring of `inner` lies within a ring of `outer` that has at least its intensity. */
-function covers(outer: Footprint, inner: Footprint): boolean {
+function covers(outer: ShakingFootprint, inner: ShakingFootprint): boolean {
   const apartM = distanceM(outer, inner);
   return inner.rings.every((ring) =>
     outer.rings.some((other) => other.intensity >= ring.intensity && other.radius_m >= ring.radius_m + apartM),
@@ -101,9 +111,9 @@ function covers(outer: Footprint, inner: Footprint): boolean {
 }
 
 /** Replaces the two footprints that are cheapest to merge by one that covers both. */
-function mergeClosest(footprints: readonly Footprint[]): Footprint[] {
-  const sizeM = ({ rings }: Footprint): number => rings.at(-1)?.radius_m ?? 0;
-  let best: { readonly pair: readonly [Footprint, Footprint]; readonly costM: number } | undefined;
+function mergeClosest(footprints: readonly ShakingFootprint[]): ShakingFootprint[] {
+  const sizeM = ({ rings }: ShakingFootprint): number => rings.at(-1)?.radius_m ?? 0;
+  let best: { readonly pair: readonly [ShakingFootprint, ShakingFootprint]; readonly costM: number } | undefined;
   for (const large of footprints) {
     for (const small of footprints) {
       if (small === large || sizeM(small) > sizeM(large)) continue;

@@ -1,5 +1,5 @@
 /** Statistics of one accelerometer axis over one window. Values are in m/s². */
-export interface AxisSummary {
+export interface AxisStats {
   readonly mean: number;
   readonly variance: number;
   readonly rateHz: number;
@@ -13,7 +13,7 @@ export interface AxisSummary {
 }
 
 /** The state that an axis carries from one window to the next. */
-export type AxisState = readonly [lastUs: number, lastValue: number, flatUs: number, intervalUs: number];
+export type AxisWindowState = readonly [lastUs: number, lastValue: number, flatUs: number, intervalUs: number];
 
 const MIN_SAMPLES = 10;
 /** Keeps sums of squares finite, so that the state can be written as JSON. */
@@ -47,7 +47,7 @@ class Ceiling {
 }
 
 /** Accumulates the samples of one axis in place: this runs for every sample of every accelerometer. */
-export class AxisWindow {
+export class AxisStatsWindow {
   lastUs = 0;
   lastValue = 0;
   /** How long the value has not changed. */
@@ -68,11 +68,11 @@ export class AxisWindow {
   #top = new Ceiling();
   #bottom = new Ceiling();
 
-  constructor(state?: AxisState) {
+  constructor(state?: AxisWindowState) {
     if (state !== undefined) [this.lastUs, this.lastValue, this.flatUs, this.#intervalUs] = state;
   }
 
-  get state(): AxisState {
+  get state(): AxisWindowState {
     return [this.lastUs, this.lastValue, this.flatUs, this.#intervalUs];
   }
 
@@ -110,7 +110,7 @@ export class AxisWindow {
   }
 
   /** Summarises a full window and starts the next one. */
-  close(): AxisSummary {
+  close(): AxisStats {
     // When most intervals look like gaps, the sample rate has dropped.
     if (this.#gaps * 2 > this.#intervals) this.#gaps = this.#missingUs = 0;
     this.#intervalUs = Math.round((this.#spanUs - this.#missingUs) / Math.max(1, this.#intervals - this.#gaps));

@@ -1,15 +1,19 @@
-import type { MeasuredProblem, SensorProblem, SkipProblem } from './sensor-problems.ts';
+import type { SensorFault, SensorProblem, SkippedReadingsProblem } from './sensor-problems.ts';
 
-export interface Explanation {
+export interface SensorProblemExplanation {
   readonly cause: string;
   readonly fix: string;
 }
 
-export function explainProblem(problem: SensorProblem): Explanation {
-  return problem.kind === 'skipped' ? explainSkip(problem) : explainMeasured(problem);
+export function explainSensorProblem(problem: SensorProblem): SensorProblemExplanation {
+  return problem.kind === 'skipped' ? explainSkippedReadings(problem) : explainMeasured(problem);
 }
 
-export function explainSkip({ rule, reason, metric }: Omit<SkipProblem, 'kind'>): Explanation {
+export function explainSkippedReadings({
+  rule,
+  reason,
+  metric,
+}: Omit<SkippedReadingsProblem, 'kind'>): SensorProblemExplanation {
   const skips = `Rule ${rule} skips readings of ${metric}`;
   switch (reason) {
     case 'late':
@@ -47,7 +51,7 @@ export function explainSkip({ rule, reason, metric }: Omit<SkipProblem, 'kind'>)
 
 const rounded = (value: number): string => String(Number(value.toPrecision(3)));
 
-function explainMeasured({ kind, value, limit = 0, metric = '' }: MeasuredProblem): Explanation {
+function explainMeasured({ kind, value, limit = 0, metric = '' }: SensorFault): SensorProblemExplanation {
   switch (kind) {
     case 'overdue':
       return {

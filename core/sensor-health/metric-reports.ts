@@ -1,7 +1,7 @@
 /** Detects a metric that has stopped while its device keeps sending others, as with a dead probe. */
-import { addReport, hasHeartbeat, learnedIntervalUs, type Cadence } from './report-interval.ts';
+import { updateReportCadence, hasRegularInterval, learnedIntervalUs, type ReportCadence } from './report-interval.ts';
 
-export interface MetricReports extends Cadence {
+export interface MetricReportHistory extends ReportCadence {
   readonly metric: string;
   readonly value: number;
   /** The last interval after which the value was unchanged. Undefined for a sensor that sends only changes. */
@@ -21,14 +21,14 @@ export interface OverdueMetric {
 
 const OVERDUE = { intervals: 3, minUs: 30e6, reports: 2 };
 
-export function addReading(
-  before: MetricReports | undefined,
+export function recordMetricReport(
+  before: MetricReportHistory | undefined,
   metric: string,
   timeUs: number,
   value: number,
-): MetricReports {
+): MetricReportHistory {
   if (before === undefined) return { metric, value, lastUs: timeUs, gapsUs: [], longestUs: 0, missed: 0 };
-  const cadence = addReport(before, timeUs);
+  const cadence = updateReportCadence(before, timeUs);
   if (cadence === before) return { ...before, missed: 0 };
   const gapUs = timeUs - before.lastUs;
   const repeatUs = value === before.value ? gapUs : before.repeatUs;
@@ -37,9 +37,9 @@ export function addReading(
 }
 
 /** @param nowUs time of the device's newest reading, by its own clock */
-export function findOverdue(reports: MetricReports, nowUs: number): OverdueMetric | undefined {
+export function checkMetricOverdue(reports: MetricReportHistory, nowUs: number): OverdueMetric | undefined {
   const { metric, value, lastUs, gapsUs, repeatUs, longestUs, missed } = reports;
-  if (missed < OVERDUE.reports || !hasHeartbeat(gapsUs)) return undefined;
+  if (missed < OVERDUE.reports || !hasRegularInterval(gapsUs)) return undefined;
   // Alternating on/off values are changes, however regular they are.
   if (repeatUs === undefined && (value === 0 || value === 1)) return undefined;
   const intervalUs = Math.max(learnedIntervalUs(reports, false), repeatUs ?? longestUs);

@@ -1,6 +1,6 @@
 /** Learns how often a device reports, from the times between its messages. */
 
-export interface Cadence {
+export interface ReportCadence {
   /** Time of the newest reading of the last counted message, by the device's clock. */
   readonly lastUs: number;
   /** Recent intervals between reports, oldest first. */
@@ -20,7 +20,7 @@ const FIRST_INTERVAL_US = 1200e6;
 /** A device has a heartbeat if this many of its recent intervals are within this tolerance of one of them. */
 const HEARTBEAT = { gaps: 5, tolerance: 0.15 };
 
-export function addReport(before: Cadence | undefined, newestUs: number): Cadence {
+export function updateReportCadence(before: ReportCadence | undefined, newestUs: number): ReportCadence {
   if (before === undefined) return { lastUs: newestUs, gapsUs: [] };
   const gapUs = newestUs - before.lastUs;
   if (gapUs < BURST_US) return before;
@@ -34,8 +34,8 @@ export function addReport(before: Cadence | undefined, newestUs: number): Cadenc
  *
  * @param hasSwitch the device has an on/off metric, so it may report only changes
  */
-export function learnedIntervalUs({ gapsUs }: Cadence, hasSwitch: boolean): number {
-  if (hasSwitch && !hasHeartbeat(gapsUs)) return ON_CHANGE_INTERVAL_US;
+export function learnedIntervalUs({ gapsUs }: ReportCadence, hasSwitch: boolean): number {
+  if (hasSwitch && !hasRegularInterval(gapsUs)) return ON_CHANGE_INTERVAL_US;
   let longest = 0;
   let second = 0;
   for (const gapUs of gapsUs) {
@@ -45,7 +45,7 @@ export function learnedIntervalUs({ gapsUs }: Cadence, hasSwitch: boolean): numb
   return gapsUs.length === 0 ? FIRST_INTERVAL_US : gapsUs.length < 3 ? longest : second;
 }
 
-export function hasHeartbeat(gapsUs: readonly number[]): boolean {
+export function hasRegularInterval(gapsUs: readonly number[]): boolean {
   const matches = (periodUs: number): number =>
     gapsUs.filter((gapUs) => Math.abs(gapUs - periodUs) <= HEARTBEAT.tolerance * periodUs).length;
   return gapsUs.some((periodUs) => matches(periodUs) >= HEARTBEAT.gaps);

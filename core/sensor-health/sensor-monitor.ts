@@ -1,12 +1,17 @@
 import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
 import { estimateClockOffset, sampleClockOffset } from '../telemetry/clock-offset.ts';
-import { isDelayedEnvelope, LATE_AFTER_US, MAX_METRICS_PER_DEVICE, type EnvelopeTimes } from '../telemetry/reading.ts';
-import { AxisWindow, type AxisState } from './axis-window.ts';
-import { addReading, findOverdue, type MetricReports } from './metric-reports.ts';
-import { addWindow, type MotionHealth } from './motion-health.ts';
-import { addReport, learnedIntervalUs, type Cadence } from './report-interval.ts';
-import { findProblems, type SensorProblem, type SensorRole } from './sensor-problems.ts';
-import { SkipCounter, type SkippedReadings } from './skipped-readings.ts';
+import {
+  isDelayedEnvelope,
+  LATE_READING_THRESHOLD_US,
+  MAX_METRICS_PER_DEVICE,
+  type EnvelopeTimes,
+} from '../telemetry/reading.ts';
+import { AxisStatsWindow, type AxisWindowState } from './axis-window.ts';
+import { recordMetricReport, checkMetricOverdue, type MetricReportHistory } from './metric-reports.ts';
+import { updateAccelerometerHealth, type AccelerometerHealth } from './accelerometer-health.ts';
+import { updateReportCadence, learnedIntervalUs, type ReportCadence } from './report-interval.ts';
+import { findSensorProblems, type SensorProblem, type SensorUsage } from './sensor-problems.ts';
+import { SkippedReadingCounter, type SkippedReadings } from './skipped-readings.ts';
 
 export interface ObservedPack extends EnvelopeTimes {
   readonly readings: ReadingColumns;
@@ -15,16 +20,16 @@ export interface ObservedPack extends EnvelopeTimes {
 }
 
 /** The health state of one device. It is stored with the detection checkpoint. */
-export interface SensorState {
+export interface SensorHealthState {
   readonly atUs: number;
-  readonly axes?: readonly (AxisState | null)[] | undefined;
-  readonly motion?: MotionHealth | undefined;
-  readonly cadence?: Cadence | undefined;
+  readonly axes?: readonly (AxisWindowState | null)[] | undefined;
+  readonly motion?: AccelerometerHealth | undefined;
+  readonly cadence?: ReportCadence | undefined;
   readonly hasSwitch?: boolean | undefined;
   /** The metrics whose last value was a boolean. */
   readonly switches?: readonly string[] | undefined;
   /** Reporting cadence of the metrics that rules read, other than the accelerometer axes. */
-  readonly reports?: readonly MetricReports[] | undefined;
+  readonly reports?: readonly MetricReportHistory[] | undefined;
   /** The smallest clock sample of each recent window. */
   readonly clockMs: readonly number[];
   readonly skipped: readonly SkippedReadings[];
@@ -40,20 +45,20 @@ const CLOCK_WINDOWS = 3;
  */
 const STUCK_AFTER_US = { lively: 20e6, zero: 120e6, other: 40e6 };
 
-export function clockBehindMs({ clockMs }: Pick<SensorState, 'clockMs'>): number | undefined {
+export function clockBehindMs({ clockMs }: Pick<SensorHealthState, 'clockMs'>): number | undefined {
   return clockMs.length < CLOCK_WINDOWS ? undefined : estimateClockOffset(clockMs)?.offsetMs;
 }
 
 /** Tracks the health of one device. Each message costs a few additions per sample; the rest is done once per window. */
-export class SensorMonitor {
-  readonly skips: SkipCounter;
+export class SensorHealthMonitor {
+  readonly skips: SkippedReadingCounter;
   #atUs: number;
-  #axes: (AxisWindow | undefined)[] | undefined;
-  #motion: MotionHealth | undefined;
-  #cadence: Cadence | undefined;
+  #axes: (AxisStatsWindow | undefined)[] | undefined;
+  #motion: AccelerometerHealth | undefined;
+  #cadence: ReportCadence | undefined;
   #hasSwitch: boolean;
   #switches: readonly string[];
-  readonly #reports: Map<string, MetricReports>;
+  readonly #reports: Map<string, MetricReportHistory>;
   #clockMs: readonly number[];
   #problems: readonly SensorProblem[];
   #windowFromUs: number;
@@ -62,10 +67,10 @@ export class SensorMonitor {
   #isDue = false;
   #isVoter = false;
 
-  constructor(state?: SensorState) {
-    this.skips = new SkipCounter(state?.skipped);
+  constructor(state?: SensorHealthState) {
+    this.skips = new SkippedReadingCounter(state?.skipped);
     this.#atUs = this.#windowFromUs = state?.atUs ?? 0;
-    this.#axes = state?.axes?.map((axis) => (axis === null ? undefined : new AxisWindow(axis)));
+    this.#axes = state?.axes?.map((axis) => (axis === null ? undefined : new AxisStatsWindow(axis)));
     this.#motion = state?.motion;
     this.#cadence = state?.cadence;
     this.#hasSwitch = state?.hasSwitch ?? false;
@@ -76,7 +81,7 @@ export class SensorMonitor {
     this.#stuckUs = this.#findStuckUs();
   }
 
-  get state(): SensorState {
+  get state(): SensorHealthState {
     return {
       atUs: this.#atUs,
       axes: this.#axes?.map((axis) => axis?.state ?? null),
@@ -145,7 +150,7 @@ export class SensorMonitor {
     return this.#isDue;
   }
 
-  assess(role: SensorRole): void {
+  assess(role: SensorUsage): void {
     this.#isDue = false;
     this.#isVoter = role.clockToleranceS !== undefined;
     const facts = {
@@ -153,15 +158,17 @@ export class SensorMonitor {
       stuckUs: this.#stuckUs,
       clockBehindMs: clockBehindMs({ clockMs: this.#clockMs }),
       skipped: this.skips.entries,
-      overdue: [...this.#reports.values()].flatMap((each) => findOverdue(each, this.#cadence?.lastUs ?? 0) ?? []),
+      overdue: [...this.#reports.values()].flatMap(
+        (each) => checkMetricOverdue(each, this.#cadence?.lastUs ?? 0) ?? [],
+      ),
     };
-    this.#problems = findProblems(facts, role);
+    this.#problems = findSensorProblems(facts, role);
   }
 
   #addSamples(pack: ObservedPack): void {
     if (isDelayedEnvelope(pack)) return;
     const { length, metrics, metricIds, timesUs, values } = pack.readings;
-    const lateBeforeUs = pack.createdUs - LATE_AFTER_US;
+    const lateBeforeUs = pack.createdUs - LATE_READING_THRESHOLD_US;
     for (const [axis, metric] of AXES.entries()) {
       const id = metrics.indexOf(metric);
       if (id < 0) continue;
@@ -170,9 +177,9 @@ export class SensorMonitor {
         if (metricIds[index] !== id) continue;
         const timeUs = timesUs[index] ?? 0;
         if (timeUs < lateBeforeUs) continue;
-        window ??= (this.#axes ??= [undefined, undefined, undefined])[axis] = new AxisWindow();
+        window ??= (this.#axes ??= [undefined, undefined, undefined])[axis] = new AxisStatsWindow();
         // The clock was set back.
-        if (window.lastUs - timeUs > LATE_AFTER_US) window.interrupt();
+        if (window.lastUs - timeUs > LATE_READING_THRESHOLD_US) window.interrupt();
         window.add(timeUs, values[index] ?? 0);
       }
     }
@@ -182,8 +189,8 @@ export class SensorMonitor {
   #addReport(newestUs: number, { createdUs }: ObservedPack): boolean {
     const before = this.#cadence;
     // After an interruption, or when the clock was set back, measure from this message.
-    const isRestart = before !== undefined && before.lastUs - createdUs > LATE_AFTER_US;
-    this.#cadence = isRestart ? { ...before, lastUs: newestUs } : addReport(before, newestUs);
+    const isRestart = before !== undefined && before.lastUs - createdUs > LATE_READING_THRESHOLD_US;
+    this.#cadence = isRestart ? { ...before, lastUs: newestUs } : updateReportCadence(before, newestUs);
     if (isRestart) {
       for (const [metric, each] of this.#reports) {
         if (!this.#isOverdue(metric) || each.lastUs > newestUs)
@@ -205,7 +212,7 @@ export class SensorMonitor {
       if (!pending.includes(metric)) continue;
       pending.splice(pending.indexOf(metric), 1);
       const { timeUs, value } = readings.at(index);
-      this.#reports.set(metric, addReading(this.#reports.get(metric), metric, timeUs, value));
+      this.#reports.set(metric, recordMetricReport(this.#reports.get(metric), metric, timeUs, value));
       if (this.#isOverdue(metric)) this.#isDue = true;
     }
   }
@@ -229,7 +236,7 @@ export class SensorMonitor {
     if (this.#windowClockMs < Infinity) this.#clockMs = [...this.#clockMs, this.#windowClockMs].slice(-CLOCK_WINDOWS);
     this.#windowClockMs = Infinity;
     const full = this.#axes?.flatMap((axis) => (axis?.isFull === true ? [axis.close()] : [])) ?? [];
-    if (full.length > 0) this.#motion = addWindow(this.#motion, full, nowUs);
+    if (full.length > 0) this.#motion = updateAccelerometerHealth(this.#motion, full, nowUs);
   }
 
   #findStuckUs(): number | undefined {

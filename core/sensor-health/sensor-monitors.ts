@@ -1,30 +1,30 @@
-import { SensorMonitor, type SensorState } from './sensor-monitor.ts';
-import type { SensorRole } from './sensor-problems.ts';
+import { SensorHealthMonitor, type SensorHealthState } from './sensor-monitor.ts';
+import type { SensorUsage } from './sensor-problems.ts';
 
-export class SensorMonitors {
-  readonly #monitors = new Map<string, SensorMonitor>();
+export class SensorHealthMonitors {
+  readonly #monitors = new Map<string, SensorHealthMonitor>();
   readonly #changed = new Set<string>();
 
-  constructor(states: Iterable<readonly [device: string, state: SensorState]> = []) {
-    for (const [device, state] of states) this.#monitors.set(device, new SensorMonitor(state));
+  constructor(states: Iterable<readonly [device: string, state: SensorHealthState]> = []) {
+    for (const [device, state] of states) this.#monitors.set(device, new SensorHealthMonitor(state));
   }
 
-  of(device: string): SensorMonitor {
+  of(device: string): SensorHealthMonitor {
     let monitor = this.#monitors.get(device);
-    if (monitor === undefined) this.#monitors.set(device, (monitor = new SensorMonitor()));
+    if (monitor === undefined) this.#monitors.set(device, (monitor = new SensorHealthMonitor()));
     return monitor;
   }
 
-  find(device: string): SensorMonitor | undefined {
+  find(device: string): SensorHealthMonitor | undefined {
     return this.#monitors.get(device);
   }
 
-  assess(device: string, role: SensorRole): void {
+  assess(device: string, role: SensorUsage): void {
     this.of(device).assess(role);
     this.#changed.add(device);
   }
 
-  takeChanged(): ReadonlyMap<string, SensorState> {
+  takeChanged(): ReadonlyMap<string, SensorHealthState> {
     const changed = new Map([...this.#changed].map((device) => [device, this.of(device).state]));
     this.#changed.clear();
     return changed;

@@ -1,10 +1,16 @@
 import { CLOCK_SKEW_WARNING_MS } from '../telemetry/clock-offset.ts';
 import type { OverdueMetric } from './metric-reports.ts';
-import { gapsOf, GRAVITY, MAX_TILT_DEGREES, noiseOf, type MotionHealth } from './motion-health.ts';
-import type { SkippedReadings, SkipReason } from './skipped-readings.ts';
+import {
+  sampleGapStatsOf,
+  GRAVITY,
+  MAX_TILT_DEGREES,
+  noiseFloorOf,
+  type AccelerometerHealth,
+} from './accelerometer-health.ts';
+import type { SkippedReadings, ReadingSkipReason } from './skipped-readings.ts';
 
 /** Most serious first. */
-export const MEASURED_PROBLEMS = [
+export const SENSOR_FAULT_KINDS = [
   'overdue',
   'stuck',
   'scale',
@@ -16,8 +22,8 @@ export const MEASURED_PROBLEMS = [
   'tilt',
 ] as const;
 
-export interface MeasuredProblem {
-  readonly kind: (typeof MEASURED_PROBLEMS)[number];
+export interface SensorFault {
+  readonly kind: (typeof SENSOR_FAULT_KINDS)[number];
   /**
    * `stuck`: seconds without change. `scale`, `noisy`, `clipping`: m/s². `clock`: seconds behind, negative when ahead.
    * `low_rate`: Hz. `gaps`: percent of the time. `tilt`: degrees. `overdue`: seconds without a reading.
@@ -31,17 +37,17 @@ export interface MeasuredProblem {
   readonly periodic?: boolean | undefined;
 }
 
-export interface SkipProblem {
+export interface SkippedReadingsProblem {
   readonly kind: 'skipped';
   readonly rule: string;
-  readonly reason: SkipReason;
+  readonly reason: ReadingSkipReason;
   readonly metric: string;
 }
 
-export type SensorProblem = MeasuredProblem | SkipProblem;
+export type SensorProblem = SensorFault | SkippedReadingsProblem;
 
 export interface SensorFacts {
-  readonly motion: MotionHealth | undefined;
+  readonly motion: AccelerometerHealth | undefined;
   /** How long the values have been constant; undefined unless the sensor is stuck. */
   readonly stuckUs: number | undefined;
   readonly clockBehindMs: number | undefined;
@@ -50,7 +56,7 @@ export interface SensorFacts {
 }
 
 /** How the device is used, which decides the checks that apply. */
-export interface SensorRole {
+export interface SensorUsage {
   readonly isMobile: boolean;
   /** The clock error that the device's quorums tolerate; undefined if it is in no quorum. */
   readonly clockToleranceS: number | undefined;
@@ -68,7 +74,7 @@ const MIN_WINDOWS = 3;
  * Consecutive messages with skipped readings before a problem is reported. A wrong unit or type does not fix itself, so
  * it is reported at once.
  */
-const MIN_STREAK: Readonly<Record<SkipReason, number>> = {
+const MIN_STREAK: Readonly<Record<ReadingSkipReason, number>> = {
   late: 3,
   out_of_order: 3,
   same_time: 3,
@@ -77,33 +83,36 @@ const MIN_STREAK: Readonly<Record<SkipReason, number>> = {
   missing_axis: 3,
 };
 
-export function findProblems(facts: SensorFacts, role: SensorRole): readonly SensorProblem[] {
+export function findSensorProblems(facts: SensorFacts, role: SensorUsage): readonly SensorProblem[] {
   const { motion, stuckUs, clockBehindMs, skipped, overdue } = facts;
   const measured = [
     ...overdue.map(overdueProblem),
     ...(stuckUs === undefined ? [] : [{ kind: 'stuck', value: Math.round(stuckUs / 1e6) } as const]),
     ...(clockBehindMs === undefined ? [] : clockProblems(clockBehindMs / 1000, role)),
     ...(motion === undefined ? [] : motionProblems(motion, role)),
-  ].sort((a, b) => MEASURED_PROBLEMS.indexOf(a.kind) - MEASURED_PROBLEMS.indexOf(b.kind));
+  ].sort((a, b) => SENSOR_FAULT_KINDS.indexOf(a.kind) - SENSOR_FAULT_KINDS.indexOf(b.kind));
   const skips = skipped
     .filter(({ reason, streak }) => streak >= MIN_STREAK[reason])
-    .map(({ rule, reason, metric }): SkipProblem => ({ kind: 'skipped', rule, reason, metric }));
+    .map(({ rule, reason, metric }): SkippedReadingsProblem => ({ kind: 'skipped', rule, reason, metric }));
   return [...skips, ...measured];
 }
 
-function overdueProblem({ metric, silentUs, intervalUs, isPeriodic }: OverdueMetric): MeasuredProblem {
+function overdueProblem({ metric, silentUs, intervalUs, isPeriodic }: OverdueMetric): SensorFault {
   return { kind: 'overdue', metric, value: Math.round(silentUs / 1e6), limit: intervalUs / 1e6, periodic: isPeriodic };
 }
 
-function clockProblems(behindS: number, { clockToleranceS = Infinity }: SensorRole): readonly MeasuredProblem[] {
+function clockProblems(behindS: number, { clockToleranceS = Infinity }: SensorUsage): readonly SensorFault[] {
   const limit = Math.min(clockToleranceS, CLOCK_SKEW_WARNING_MS / 1000);
   const isOff = behindS < -limit || behindS > Math.min(limit + DELAY_ALLOWANCE_S, CLOCK_SKEW_WARNING_MS / 1000);
   return isOff ? [{ kind: 'clock', value: behindS, limit }] : [];
 }
 
-function motionProblems(motion: MotionHealth, { isMobile, clockToleranceS }: SensorRole): readonly MeasuredProblem[] {
+function motionProblems(
+  motion: AccelerometerHealth,
+  { isMobile, clockToleranceS }: SensorUsage,
+): readonly SensorFault[] {
   const { gravity = 0, rateHz, windows, clipping, tilt } = motion;
-  const problems: MeasuredProblem[] = [];
+  const problems: SensorFault[] = [];
   // A value near 1 means gravity in g; far above 9.81 means gal, mg or raw counts. Anything else may be a sensor
   // offset.
   if (Math.abs(gravity - 1) < 0.1 || gravity > 2 * GRAVITY) {
@@ -114,7 +123,7 @@ function motionProblems(motion: MotionHealth, { isMobile, clockToleranceS }: Sen
     problems.push({ kind: 'tilt', value: tilt.degrees, limit: MAX_TILT_DEGREES });
   }
   if (clockToleranceS === undefined || windows < MIN_WINDOWS) return problems;
-  const [noise, gaps] = [noiseOf(motion), gapsOf(motion)];
+  const [noise, gaps] = [noiseFloorOf(motion), sampleGapStatsOf(motion)];
   // Five percent of slack: a sensor set to the minimum rate is not slow.
   if (rateHz < 0.95 * MIN_RATE_HZ) problems.push({ kind: 'low_rate', value: rateHz, limit: MIN_RATE_HZ });
   if (noise > MAX_NOISE) problems.push({ kind: 'noisy', value: noise, limit: MAX_NOISE });

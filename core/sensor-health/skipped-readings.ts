@@ -1,6 +1,6 @@
 /** Readings that were accepted and stored, but that a rule did not evaluate. */
 
-export const SKIP_REASONS = [
+export const READING_SKIP_REASONS = [
   'late',
   'out_of_order',
   'same_time',
@@ -8,11 +8,11 @@ export const SKIP_REASONS = [
   'not_a_number',
   'missing_axis',
 ] as const;
-export type SkipReason = (typeof SKIP_REASONS)[number];
+export type ReadingSkipReason = (typeof READING_SKIP_REASONS)[number];
 
 export interface SkippedReadings {
   readonly rule: string;
-  readonly reason: SkipReason;
+  readonly reason: ReadingSkipReason;
   readonly metric: string;
   readonly count: number;
   readonly lastUs: number;
@@ -20,8 +20,8 @@ export interface SkippedReadings {
   readonly streak: number;
 }
 
-export interface SkipRecorder {
-  skip(rule: string, reason: SkipReason, metric: string, count?: number): void;
+export interface SkippedReadingRecorder {
+  skip(rule: string, reason: ReadingSkipReason, metric: string, count?: number): void;
 }
 
 /** Maximum entries per device; the least recent are dropped. */
@@ -29,9 +29,9 @@ const MAX_ENTRIES = 32;
 const RETENTION_US = 30 * 86_400e6;
 
 /** The skipped readings of one device, by rule and reason. */
-export class SkipCounter implements SkipRecorder {
+export class SkippedReadingCounter implements SkippedReadingRecorder {
   #entries: readonly SkippedReadings[];
-  #pending: { rule: string; reason: SkipReason; metric: string; count: number }[] | undefined;
+  #pending: { rule: string; reason: ReadingSkipReason; metric: string; count: number }[] | undefined;
 
   constructor(entries: readonly SkippedReadings[] = []) {
     this.#entries = entries;
@@ -42,7 +42,7 @@ export class SkipCounter implements SkipRecorder {
     return this.#entries;
   }
 
-  skip(rule: string, reason: SkipReason, metric: string, count = 1): void {
+  skip(rule: string, reason: ReadingSkipReason, metric: string, count = 1): void {
     const known = this.#pending?.find((each) => each.rule === rule && each.reason === reason);
     if (known === undefined) (this.#pending ??= []).push({ rule, reason, metric, count });
     else known.count += count;

@@ -1,16 +1,16 @@
 /** A period in which no ingest process accepted readings. Unix microseconds, by the clock of the log. */
-export type Outage = readonly [fromUs: number, toUs: number];
+export type IngestOutage = readonly [fromUs: number, toUs: number];
 
 /** Ingest is down when its heartbeat, written once a second, is older than this. */
-export const OUTAGE_AFTER_US = 5_000_000;
+export const OUTAGE_THRESHOLD_US = 5_000_000;
 
 /** Platform downtime, which does not count as device silence. */
-export class Downtime {
-  static readonly NONE = new Downtime([]);
-  readonly #outages: readonly Outage[];
+export class IngestDowntime {
+  static readonly NONE = new IngestDowntime([]);
+  readonly #outages: readonly IngestOutage[];
 
   /** @param outages oldest first; an ongoing one ends in the future */
-  constructor(outages: readonly Outage[]) {
+  constructor(outages: readonly IngestOutage[]) {
     this.#outages = outages;
   }
 
@@ -20,7 +20,7 @@ export class Downtime {
     for (let index = this.#outages.length - 1; index >= 0; index -= 1) {
       const [fromUs, toUs] = this.#outages[index] ?? [0, 0];
       // A message from well inside an outage disproves it: ingest of release 38b2dba writes no heartbeat.
-      if (seenUs > fromUs + OUTAGE_AFTER_US) break;
+      if (seenUs > fromUs + OUTAGE_THRESHOLD_US) break;
       downUs += Math.max(0, Math.min(toUs, untilUs) - Math.max(fromUs, seenUs));
     }
     return downUs;
@@ -31,7 +31,7 @@ export class Downtime {
     let extendedUs = deadlineUs;
     for (const [fromUs, toUs] of this.#outages) {
       if (fromUs >= extendedUs) break;
-      if (seenUs > fromUs + OUTAGE_AFTER_US) continue;
+      if (seenUs > fromUs + OUTAGE_THRESHOLD_US) continue;
       extendedUs += Math.max(0, Math.min(toUs, nowUs) - Math.max(fromUs, seenUs));
     }
     return extendedUs;

@@ -1,4 +1,4 @@
-import { Downtime } from './downtime.ts';
+import { IngestDowntime } from './downtime.ts';
 import { isOnline } from './is-online.ts';
 import { isStaleReading } from './reading.ts';
 
@@ -41,7 +41,7 @@ export type ConnectionStatus = 'online' | 'late' | 'silent';
 export interface ExpectedReporting {
   /** The reporting interval that an operator has set; it replaces the learned one. */
   readonly intervalUs?: number | undefined;
-  readonly downtime?: Downtime | undefined;
+  readonly downtime?: IngestDowntime | undefined;
 }
 
 export function connectionStatusOf(
@@ -51,7 +51,7 @@ export function connectionStatusOf(
 ): ConnectionStatus {
   if (lastSeen === undefined) return 'silent';
   const { atUs, newestUs } = lastSeen;
-  const { intervalUs: periodUs = lastSeen.periodUs, downtime = Downtime.NONE } = expected;
+  const { intervalUs: periodUs = lastSeen.periodUs, downtime = IngestDowntime.NONE } = expected;
   if (!isOnline({ atUs, periodUs }, nowUs - downtime.between(atUs, nowUs))) return 'silent';
   return isStaleReading(newestUs, atUs) ? 'late' : 'online';
 }

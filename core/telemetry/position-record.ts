@@ -1,23 +1,23 @@
 /** The coordinate that a SenML record contributes to a position. */
-export type PositionPart = 'lat' | 'lon' | 'altM';
+export type CoordinateKind = 'lat' | 'lon' | 'altM';
 
 /** SenML has units for latitude and longitude but not for altitude, so altitude is a length with this metric name. */
 const ALTITUDE_METRIC = 'alt';
 
 /** @param unit primary SenML unit */
-export function positionPartOf(metric: string, unit: string | null | undefined): PositionPart | undefined {
+export function coordinateKindOf(metric: string, unit: string | null | undefined): CoordinateKind | undefined {
   if (unit === 'lat' || unit === 'lon') return unit;
   return unit === 'm' && metric === ALTITUDE_METRIC ? 'altM' : undefined;
 }
 
 /** Whether the value is a valid coordinate: WGS 84 degrees (RFC 8428 section 12.1), or any number of metres. */
-export function isValidCoordinate(part: PositionPart, value: unknown): value is number {
+export function isValidCoordinate(part: CoordinateKind, value: unknown): value is number {
   if (typeof value !== 'number') return false;
   return part === 'altM' || Math.abs(value) <= (part === 'lat' ? 90 : 180);
 }
 
 /** Pairs latitudes with longitudes by timestamp (RFC 8428 section 5.1.3), regardless of their names and order. */
-export class PositionPairs {
+export class LatLonPairer {
   readonly #atTime = new Map<number, { lat?: string; lon?: string }>();
 
   /**

@@ -7,12 +7,12 @@ export const MAX_METRICS_PER_DEVICE = 64;
 /** Counts each sample of a waveform. Sort keys and log fields depend on it staying at or below 1,000. */
 export const MAX_READINGS_PER_PACK = 1000;
 /** A reading that was older than this when its envelope was signed is late. */
-export const LATE_AFTER_US = 60_000_000;
+export const LATE_READING_THRESHOLD_US = 60_000_000;
 /**
  * An envelope that arrives later than this after signing was queued by a gateway or broker. Equals the default HTTP
  * freshness window.
  */
-export const DELAYED_AFTER_US = 300_000_000;
+export const DELAYED_ENVELOPE_THRESHOLD_US = 300_000_000;
 
 export function parseMetricName(text: string): MetricName | undefined {
   return METRIC.test(text) ? (text as MetricName) : undefined;
@@ -45,7 +45,7 @@ export interface EnvelopeTimes {
 }
 
 export function isDelayedEnvelope({ createdUs, receivedUs }: EnvelopeTimes): boolean {
-  return receivedUs - createdUs > DELAYED_AFTER_US;
+  return receivedUs - createdUs > DELAYED_ENVELOPE_THRESHOLD_US;
 }
 
 /**
@@ -53,10 +53,10 @@ export function isDelayedEnvelope({ createdUs, receivedUs }: EnvelopeTimes): boo
  * does not make readings late.
  */
 export function isLateReading(timeUs: number, envelope: EnvelopeTimes): boolean {
-  return envelope.createdUs - timeUs > LATE_AFTER_US || isDelayedEnvelope(envelope);
+  return envelope.createdUs - timeUs > LATE_READING_THRESHOLD_US || isDelayedEnvelope(envelope);
 }
 
 /** Whether a reading is over a minute old by the server's clock. */
 export function isStaleReading(timeUs: number, nowUs: number): boolean {
-  return nowUs - timeUs > LATE_AFTER_US;
+  return nowUs - timeUs > LATE_READING_THRESHOLD_US;
 }

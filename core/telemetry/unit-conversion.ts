@@ -73,7 +73,7 @@ export function isKnownUnit(unit: string): boolean {
 }
 
 /** Suggests the intended unit for a spelling such as `°C`, `kmh` or `HPA`. */
-export function meantUnit(text: string): string | undefined {
+export function suggestUnit(text: string): string | undefined {
   const plain = text
     .trim()
     .replaceAll('º', '°')

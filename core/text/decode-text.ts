@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
@@ -13,11 +13,11 @@ export function decodeText(bytes: Uint8Array): Result<string, string> {
   try {
     text = createTextDecoder(bytes).decode(bytes);
   } catch {
-    return reject(encoding === 'utf-8' ? explainInvalidUtf8(bytes) : 'damaged UTF-16: save it as UTF-8');
+    return failureResult(encoding === 'utf-8' ? explainInvalidUtf8(bytes) : 'damaged UTF-16: save it as UTF-8');
   }
   return text.includes('\0')
-    ? reject(`not UTF-8: it has zero bytes; ${fileTypeHint(bytes)}save it as UTF-8`)
-    : accept(text);
+    ? failureResult(`not UTF-8: it has zero bytes; ${fileTypeHint(bytes)}save it as UTF-8`)
+    : successResult(text);
 }
 
 /**

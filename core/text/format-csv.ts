@@ -1,4 +1,4 @@
-import { printable } from './printable.ts';
+import { escapeControlChars } from './printable.ts';
 
 /** Leading characters that make a spreadsheet treat a cell as a formula. */
 const FORMULA = '[=+\\-@\\t\\r\\uff1d\\uff0b\\uff0d\\uff20]';
@@ -24,6 +24,6 @@ export function unescapeCsvCell(cell: string): string {
 function cellOf(value: Cell): string {
   if (value === null) return '';
   if (typeof value !== 'string') return String(value);
-  const text = printable(BEGINS_FORMULA.test(value) ? `'${value}` : value);
+  const text = escapeControlChars(BEGINS_FORMULA.test(value) ? `'${value}` : value);
   return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

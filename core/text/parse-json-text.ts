@@ -1,4 +1,4 @@
-import { accept, reject, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
 
 /** Quoted excerpts are kept shorter than any secret. */
 const MAX_EXCERPT_LENGTH = 10;
@@ -6,9 +6,9 @@ const MAX_EXCERPT_LENGTH = 10;
 /** Parses JSON. An error gives the position of the syntax error: `line 3, column 7: ...`. */
 export function parseJsonText(text: string): Result<unknown, string> {
   try {
-    return accept(JSON.parse(text));
+    return successResult(JSON.parse(text));
   } catch {
-    return reject(explainJson(text));
+    return failureResult(explainJson(text));
   }
 }
 

@@ -12,17 +12,17 @@ const SHORT_ESCAPES = new Map([
 ]);
 
 /** Escapes control characters (as `\x1b`, for example), so that untrusted text prints safely as one terminal line. */
-export function printable(text: string): string {
+export function escapeControlChars(text: string): string {
   return text.replace(CONTROL_CHARACTERS, (each) => SHORT_ESCAPES.get(each) ?? `\\x${hexOf(each, 2)}`);
 }
 
 /** Like `printable`, but preserves line breaks. */
-export function printableLines(text: string): string {
-  return text.split('\n').map(printable).join('\n');
+export function escapeControlCharsPerLine(text: string): string {
+  return text.split('\n').map(escapeControlChars).join('\n');
 }
 
 /** JSON.stringify that also escapes DEL and C1 control characters, for safe printing. */
-export function formatJson(value: unknown, indent?: number): string {
+export function formatTerminalSafeJson(value: unknown, indent?: number): string {
   return JSON.stringify(value, null, indent).replace(UNESCAPED_IN_JSON, (each) => `\\u${hexOf(each, 4)}`);
 }
 

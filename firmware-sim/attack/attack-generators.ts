@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { MAX_CONTENT_BYTES } from '../../contracts/protocol/http-signature.ts';
+import { MAX_PACK_CONTENT_BYTES } from '../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE } from '../../contracts/protocol/jws-envelope.ts';
 import { createApiKey } from '../../core/identity/api-key.ts';
 import { createSigner } from '../envelope/create-signer.ts';
@@ -110,5 +110,5 @@ function withUnknownApiKey(device: FleetDevice): FleetDevice {
 }
 
 function withOversizeLength({ headers }: Envelope): TelemetryPost {
-  return { headers: { ...headers, 'Content-Length': String(MAX_CONTENT_BYTES + 1) }, content: 'withheld' };
+  return { headers: { ...headers, 'Content-Length': String(MAX_PACK_CONTENT_BYTES + 1) }, content: 'withheld' };
 }

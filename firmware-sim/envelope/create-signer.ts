@@ -1,5 +1,9 @@
-import { coseSigStructure, formatCoseEnvelope, formatCoseProtected } from '../../contracts/protocol/cose-envelope.ts';
-import { SENML_CBOR } from '../../contracts/protocol/envelope-claim.ts';
+import {
+  coseSigStructure,
+  formatCoseEnvelope,
+  encodeCoseProtectedHeader,
+} from '../../contracts/protocol/cose-envelope.ts';
+import { SENML_CBOR } from '../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor } from '../../contracts/protocol/senml-cbor.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { Pack } from '../pack.ts';
@@ -17,7 +21,7 @@ const COSE_MEDIA_TYPE = 'application/cose; cose-type="cose-sign1"';
 class CoseSigner extends DeviceSigner {
   signContent(content: Uint8Array, createdS: number, nonce: number): Envelope {
     const header = { createdS, keyId: this.key.name, nonce, mediaType: SENML_CBOR } as const;
-    const protectedBytes = formatCoseProtected(header);
+    const protectedBytes = encodeCoseProtectedHeader(header);
     const signature = this.key.sign(coseSigStructure(protectedBytes, content));
     const message = formatCoseEnvelope(protectedBytes, content, signature);
     return createSelfContainedEnvelope(header, { apiKey: this.apiKey, mediaType: COSE_MEDIA_TYPE, message });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { SENML_JSON } from '../../contracts/protocol/envelope-claim.ts';
+import { SENML_JSON } from '../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../contracts/protocol/http-signature.ts';
 import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';

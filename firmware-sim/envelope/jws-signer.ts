@@ -1,4 +1,4 @@
-import { SENML_JSON } from '../../contracts/protocol/envelope-claim.ts';
+import { SENML_JSON } from '../../contracts/protocol/unverified-envelope.ts';
 import { formatJwsEnvelope, formatJwsSigningInput, JWS_MEDIA_TYPE } from '../../contracts/protocol/jws-envelope.ts';
 import type { Pack } from '../pack.ts';
 import { DeviceSigner } from './device-signer.ts';

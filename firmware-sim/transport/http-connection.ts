@@ -1,6 +1,6 @@
 import http, { type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import https from 'node:https';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../contracts/protocol/http-signature.ts';
+import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../contracts/protocol/http-signature.ts';
 import type { TelemetryReply } from './parse-reply.ts';
 import { REPLY_TIMEOUT_MS, type NoResponseReason } from './transport.ts';
 
@@ -52,7 +52,7 @@ export class HttpConnection implements Disposable {
 
   /** Never rejects; an abort is reported as `unanswered`. */
   async post({ headers, content }: TelemetryPost, signal: AbortSignal): Promise<HttpExchange> {
-    const options = { method: TELEMETRY_METHOD, headers, agent: this.#agent, signal, ...this.#binding };
+    const options = { method: TELEMETRY_HTTP_METHOD, headers, agent: this.#agent, signal, ...this.#binding };
     const request = this.#client.request(this.#url, options);
     const timer = setTimeout(
       () => request.destroy(new ReplyTimeout(`no reply within ${this.#replyTimeoutMs / 1000} s`)),

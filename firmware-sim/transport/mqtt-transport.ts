@@ -1,7 +1,7 @@
 import { connect, type MqttClient } from 'mqtt';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
-import { mqttTopics, receiptSchema } from '../../contracts/protocol/mqtt-topics.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { mqttTopics, mqttReceiptSchema } from '../../contracts/protocol/mqtt-topics.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import type { Envelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import { parseReply } from './parse-reply.ts';
@@ -74,7 +74,7 @@ export class MqttTransport implements Transport {
   }
 
   #onReceipt(payload: Buffer): void {
-    const receipt = parseJsonWith(receiptSchema, payload.toString());
+    const receipt = parseJsonWithSchema(mqttReceiptSchema, payload.toString());
     // Ignore receipts for earlier sends or for another sender's message on this topic.
     if (receipt?.nonce !== this.#pending?.nonce || receipt === undefined) return;
     const reply = { status: receipt.status, retryAfter: undefined, body: payload.toString() };

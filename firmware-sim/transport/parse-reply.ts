@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { ProblemCode } from '../../contracts/protocol/problem.ts';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import type { DeliveryResult } from './transport.ts';
 
 export interface TelemetryReply {
@@ -22,10 +22,10 @@ const BLOCKED: ProblemCode = 'blocked';
 /** Parses a response from `POST /v1/telemetry`. */
 export function parseReply({ status, retryAfter, body }: TelemetryReply): DeliveryResult {
   if (status === 202) {
-    const accepted = parseJsonWith(acceptedSchema, body);
+    const accepted = parseJsonWithSchema(acceptedSchema, body);
     return accepted ? { kind: 'accepted', readings: accepted.accepted } : { kind: 'refused', code: 'unexpected-reply' };
   }
-  const problem = parseJsonWith(problemSchema, body);
+  const problem = parseJsonWithSchema(problemSchema, body);
   const code = problem?.code ?? `http-${status}`;
   if (RETRYABLE_STATUSES.has(status) || code === BLOCKED)
     return { kind: 'busy', code, retryAfterMs: parseRetryAfterMs(retryAfter) };

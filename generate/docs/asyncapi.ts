@@ -1,5 +1,9 @@
 import { z } from 'zod';
-import { clientMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../contracts/alerts/alert-stream.ts';
+import {
+  streamClientMessageSchema,
+  serverMessageSchema,
+  ALERT_STREAM_SUBPROTOCOL,
+} from '../../contracts/alerts/alert-stream.ts';
 import { allowUnknownFields } from '../../contracts/api/open-schema.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
@@ -36,7 +40,7 @@ const FROM_SERVER: readonly MessageSummary[] = [
 /** Generates the AsyncAPI 3.0 document for `/ws/alerts` from the message schemas. */
 export function createAsyncApi(): JsonSchema {
   const messages = [
-    ...FROM_CLIENT.map((message) => [message, 'input', clientMessageSchema] as const),
+    ...FROM_CLIENT.map((message) => [message, 'input', streamClientMessageSchema] as const),
     ...FROM_SERVER.map((message) => [message, 'output', serverMessageSchema] as const),
   ].map(([{ type, summary }, io, union]) => {
     const option = union.options.find(({ shape }) => shape.type.value === type);
@@ -46,7 +50,7 @@ export function createAsyncApi(): JsonSchema {
     return [type, { name: type, title: type, summary, contentType: 'application/json', payload }] as const;
   });
   const known = new Set(
-    [...clientMessageSchema.options, ...serverMessageSchema.options].map(({ shape }) => shape.type.value),
+    [...streamClientMessageSchema.options, ...serverMessageSchema.options].map(({ shape }) => shape.type.value),
   );
   if (known.size !== messages.length) throw new Error('a message of the contract is not described');
   const reference = ({ type }: MessageSummary): JsonSchema => ({ $ref: `#/channels/alerts/messages/${type}` });
@@ -67,7 +71,7 @@ export function createAsyncApi(): JsonSchema {
         address: '/ws/alerts',
         title: 'Alerts',
         description:
-          `Subprotocol ${SUBPROTOCOL}. A token may come in the first message, or in the handshake as a subprotocol ` +
+          `Subprotocol ${ALERT_STREAM_SUBPROTOCOL}. A token may come in the first message, or in the handshake as a subprotocol ` +
           '"bearer.<token>" next to it; never in the URL.',
         messages: Object.fromEntries(messages.map(([type]) => [type, { $ref: `#/components/messages/${type}` }])),
         bindings: { ws: { method: 'GET', bindingVersion: '0.1.0' } },

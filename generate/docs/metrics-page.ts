@@ -12,14 +12,14 @@ interface Section {
 
 /** The export that each service's `metrics.ts` provides for this generator. */
 interface MetricsModule {
-  readonly registerUnread: (registry: Registry) => void;
+  readonly registerMetricsForDocs: (registry: Registry) => void;
 }
 
 const SERVICE_SECTIONS: readonly Section[] = await Promise.all(
   SERVICE_NAMES.map(async (name) => {
     const { href } = new URL(`../../services/${name}/metrics${extname(import.meta.filename)}`, import.meta.url);
-    const { registerUnread } = (await import(href)) as MetricsModule;
-    return { title: `${name.charAt(0).toUpperCase()}${name.slice(1)}`, register: registerUnread };
+    const { registerMetricsForDocs } = (await import(href)) as MetricsModule;
+    return { title: `${name.charAt(0).toUpperCase()}${name.slice(1)}`, register: registerMetricsForDocs };
   }),
 );
 

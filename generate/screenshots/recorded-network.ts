@@ -5,7 +5,7 @@ import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { ParsedZone } from '../../core/geo/zone-collection.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { ADMIN, valueOf } from '../../tests/support/control.ts';
 import { deviceRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
@@ -69,7 +69,10 @@ export async function registerNetwork(
   { databaseUrl: url, redisUrl }: { readonly databaseUrl: string; readonly redisUrl: string },
   manifest: string,
 ): Promise<void> {
-  const database = openPostgres({ url, name: 'screenshots', maxConnections: 1 }, createLogger('screenshots', 'silent'));
+  const database = openPostgresPool(
+    { url, name: 'screenshots', maxConnections: 1 },
+    createLogger('screenshots', 'silent'),
+  );
   try {
     const registry = new Registry(database);
     valueOf(await importZones({ database }, ADMIN, drawZones()));
@@ -85,6 +88,6 @@ export async function registerNetwork(
     for (const [id, name] of Object.entries(NAMES)) if (isRecorded(id)) await registry.describeDevice(id, { name });
     await waitForProjection(redisUrl, await registry.applyRules(readRules(RULES)));
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }

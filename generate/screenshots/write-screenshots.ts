@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Page } from 'puppeteer-core';
 import { createBenchDatabase } from '../../measure/bench/private-database.ts';
-import { loadRunFile } from '../../platform/config/run-file.ts';
+import { loadLocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
@@ -67,7 +67,7 @@ async function replayOnPlatform(
         void running.exited.then(() => reject(running.failure('exited unexpectedly')));
       }, reject);
     });
-    const run = await loadRunFile(folder);
+    const run = await loadLocalRuntimeInfo(folder);
     if (run === undefined) throw new Error('the platform wrote no run file');
     const [fleet, manifest] = [join(folder, 'fleet'), join(folder, 'manifest.json')];
     const simulator = { ...program, env: withoutTelltaleSettings(process.env), name: 'firmware-sim' };

@@ -3,7 +3,7 @@ import { migrate } from '../../platform/postgres/migrate.ts';
 import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres, type TemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from './bench.ts';
-import { openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 
 const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
@@ -37,5 +37,5 @@ async function administer(cluster: TemporaryPostgres, sql: string): Promise<void
 }
 
 export function connectBenchDatabase(url: string): pg.Pool {
-  return openPostgres({ url, name: 'bench', maxConnections: 1 }, createLogger('bench', 'silent'));
+  return openPostgresPool({ url, name: 'bench', maxConnections: 1 }, createLogger('bench', 'silent'));
 }

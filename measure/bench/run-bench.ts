@@ -6,7 +6,7 @@ import { BENCHES, findBench } from './benches.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
-import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 
 /** A hung mount must not block the bench. */
 const TIMEOUT_MS = 30_000;
@@ -24,7 +24,7 @@ await runMain(async () => {
   const options = parseBenchOptions(process.argv, BENCHES);
   const bench = findBench(options.bench);
   const settings = parseStackSettings(process.env);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   await flushDiskCache();

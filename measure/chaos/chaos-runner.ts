@@ -4,7 +4,7 @@ import type { BenchContext } from '../bench/bench.ts';
 import { parseDeviceId } from '../../core/identity/ids.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
 import { apiKeyRegistration, keyRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
@@ -180,7 +180,7 @@ function round(seconds: number): number {
 
 async function register(stack: ChaosStack, fleet: readonly FleetDevice[]): Promise<void> {
   const options = { url: stack.databaseUrl, name: 'chaos', maxConnections: 1 };
-  const database = openPostgres(options, createLogger('chaos', 'silent'));
+  const database = openPostgresPool(options, createLogger('chaos', 'silent'));
   try {
     const registry = new Registry(database);
     await registry.applyRules([PROBE_RULE, ...HEAVY_RULES]);

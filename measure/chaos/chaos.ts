@@ -2,7 +2,7 @@ import { openBenchFolder } from '../bench/bench-folder.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
-import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { uniformAt } from '../../firmware-sim/random.ts';
 import { parseChaosOptions } from './chaos-options.ts';
 import {
@@ -26,7 +26,7 @@ const INTERRUPTED = 130;
 await runMain(async () => {
   const options = parseChaosOptions(process.argv);
   const settings = parseStackSettings(process.env);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   let drawn = 0;
   const random = () => uniformAt(options.seed, (drawn += 1));
   await using guard = openProcessGuard();

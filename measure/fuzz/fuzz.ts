@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { runMain } from '../../runtime/process/failure.ts';
-import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { parseFuzzOptions } from './fuzz-options.ts';
 import { fuzzParsers } from './fuzz-parsers.ts';
 import { formatFinding, MAX_RSS_MB, reportFuzz } from './fuzz-report.ts';
@@ -13,7 +13,7 @@ await runMain(async () => {
   const names = FUZZ_TARGETS.map(({ name }) => name);
   const { cases, seed = randomInt(2 ** 31), only, json } = parseFuzzOptions(process.argv, names);
   const targets = FUZZ_TARGETS.filter(({ name }) => only === undefined || name === only);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   const startedMs = performance.now();
   const onDone = (name: string, count: number, findings: number) => {
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Command, Option } from 'commander';
-import { DATA_PLANE } from '../../contracts/services.ts';
+import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
-import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { countBacklog } from '../chaos/audit/backlog.ts';
 import type { ComponentName } from '../chaos/stack/chaos-stack.ts';
 import { ChaosRunner } from '../chaos/chaos-runner.ts';
@@ -18,7 +18,7 @@ const MEASURE_MS = 10_000;
 const SAMPLE_INTERVAL_MS = 10_000;
 /** Maximum storage backlog, in seconds of load. */
 const MAX_BACKLOG_S = 5;
-const INSPECTED: readonly ComponentName[] = [...DATA_PLANE, 'worker-2'];
+const INSPECTED: readonly ComponentName[] = [...DATA_PLANE_SERVICES, 'worker-2'];
 /** Raises the rate limits, because a few devices generate the load of many. */
 const WITHOUT_LIMITS = { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000', TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000' };
 const INTERRUPTED = 130;
@@ -38,7 +38,7 @@ function parseOptions(argv: readonly string[]): { readonly minutes: number; read
 await runMain(async () => {
   const { minutes, json } = parseOptions(process.argv);
   const settings = parseStackSettings(process.env);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const context = { guard, folder: folder.path, stop, progress: console.error };

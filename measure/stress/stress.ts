@@ -1,7 +1,7 @@
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { openProcessGuard } from '../../runtime/process/guard.ts';
-import { createStopRequest } from '../../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import { isBroadcastStressPassed as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
@@ -30,7 +30,7 @@ const INTERRUPTED = 130;
 await runMain(async () => {
   const options = parseStressOptions(process.argv);
   const settings = parseStackSettings(process.env);
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   await using guard = openProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   try {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
-import { parseNetwork } from '../http/client-address.ts';
+import { parseCidr } from '../http/client-address.ts';
 
 /** Setting schemas shared between services. Every input is an environment string. */
 export const integerSetting = (min: number, max: number) =>
@@ -16,7 +16,7 @@ export const portSetting = integerSetting(1, 65_535);
 /** Comma-separated IP addresses and CIDR networks. */
 export const networksSetting = z.string().transform((text, context) =>
   text.split(',').flatMap((part) => {
-    const network = parseNetwork(part.trim());
+    const network = parseCidr(part.trim());
     if (network === undefined)
       context.addIssue(
         `"${part.trim()}" is not an IP address or network, such as 10.0.0.1 or 10.0.0.0/8 (without leading zeros)`,
@@ -35,21 +35,21 @@ export const logSettings = {
 const redisNode = z.url({ protocol: /^rediss?$/ });
 
 /** URL of one Redis server, or comma-separated URLs of cluster nodes. */
-export const redisUrl = z
+export const redisUrlSetting = z
   .string()
   .refine((text) => text.split(/,(?=rediss?:)/).every((node) => redisNode.safeParse(node).success), {
     error: 'must be a redis:// or rediss:// URL, or several of a cluster separated by commas',
   });
 
 export const redisSettings = {
-  REDIS_URL: redisUrl.describe('Redis; separate several nodes of a Redis Cluster by commas'),
+  REDIS_URL: redisUrlSetting.describe('Redis; separate several nodes of a Redis Cluster by commas'),
   TELLTALE_SHARDS: integerSetting(1, 256)
     .default(DEFAULT_SHARD_COUNT)
     .describe('number of shards; cannot be changed after the first start on an empty Redis'),
 };
 
-export const jobsSettings = {
-  TELLTALE_JOBS_REDIS_URL: redisUrl.optional().meta({
+export const jobQueueSettings = {
+  TELLTALE_JOBS_REDIS_URL: redisUrlSetting.optional().meta({
     description: 'another Redis for jobs, such as messages and imports',
     defaultText: 'the value of `REDIS_URL`',
   }),
@@ -65,7 +65,7 @@ export const keyRingSettings = {
     ),
 };
 
-export const serviceTrustSettings = {
+export const serviceAuthSettings = {
   TELLTALE_API_SERVICE_KEYS_DIR: z
     .string()
     .min(1)
@@ -151,7 +151,7 @@ export const commandLineSettings = {
 const TOOL_PREFIXES = ['TELLTALE_DEV_', 'TELLTALE_TEST_'] as const;
 
 /** Prefixes of settings that belong to other components, and so are not reported as unknown. */
-export function foreignPrefixes(own: ServiceName): readonly string[] {
+export function otherServiceEnvPrefixes(own: ServiceName): readonly string[] {
   const others = Object.values(SERVICES).filter(({ name }) => name !== own);
   return [...others.map(({ settingsPrefix }) => settingsPrefix), ...TOOL_PREFIXES, ...Object.keys(commandLineSettings)];
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { editDistance } from '../../core/text/closest-word.ts';
 import { explainSettingIssue } from './explain-issue.ts';
-import { readSettingValues, withTrimmedNames, type Environment } from './read-values.ts';
+import { readSettingValues, withTrimmedNames, type EnvironmentVariables } from './read-values.ts';
 
 /** Lists all configuration problems at once; `main` prints it and exits. */
 export class ConfigError extends Error {
@@ -33,7 +33,7 @@ export interface ConfigSource<Shape extends z.core.$ZodLooseShape> {
  */
 export function loadConfig<Shape extends z.core.$ZodLooseShape>(
   { shape, foreignPrefixes }: ConfigSource<Shape>,
-  environment: Environment,
+  environment: EnvironmentVariables,
 ): z.infer<z.ZodObject<Shape>> {
   const names = Object.keys(shape);
   const { values, problems: readProblems } = readSettingValues(names, environment);
@@ -49,7 +49,11 @@ export function loadConfig<Shape extends z.core.$ZodLooseShape>(
   return parsed.data;
 }
 
-function unknownNames(environment: Environment, known: readonly string[], foreign: readonly string[]): string[] {
+function unknownNames(
+  environment: EnvironmentVariables,
+  known: readonly string[],
+  foreign: readonly string[],
+): string[] {
   return Object.keys(withTrimmedNames(environment))
     .filter((name) => name.startsWith(OUR_PREFIX))
     .filter((name) => !foreign.some((prefix) => name.startsWith(prefix)))

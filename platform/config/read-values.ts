@@ -1,6 +1,6 @@
 import { readTextFile } from '../files/read-text-file.ts';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 export interface SettingValues {
   readonly values: Readonly<Record<string, string>>;
@@ -11,7 +11,7 @@ export interface SettingValues {
 const MULTILINE: ReadonlySet<string> = new Set(['TELLTALE_API_KEY_RING']);
 
 /** Reads the named settings from the environment or from their `NAME_FILE` files. An empty value counts as unset. */
-export function readSettingValues(names: readonly string[], given: Environment): SettingValues {
+export function readSettingValues(names: readonly string[], given: EnvironmentVariables): SettingValues {
   const environment = withTrimmedNames(given);
   const values: Record<string, string> = {};
   const problems: string[] = [];
@@ -26,11 +26,11 @@ export function readSettingValues(names: readonly string[], given: Environment):
 }
 
 /** Trims variable names: an env file with a byte order mark prepends it to the first name. */
-export function withTrimmedNames(environment: Environment): Environment {
+export function withTrimmedNames(environment: EnvironmentVariables): EnvironmentVariables {
   return Object.fromEntries(Object.entries(environment).map(([name, value]) => [name.trim(), value]));
 }
 
-function readValue(name: string, environment: Environment, problems: string[]): string {
+function readValue(name: string, environment: EnvironmentVariables, problems: string[]): string {
   const direct = environment[name];
   const file = cleanValue(environment[`${name}_FILE`] ?? '');
   if (file === '') return cleanValue(direct ?? '');

@@ -21,17 +21,17 @@ const runFileSchema = z.object({
 });
 
 /** Addresses of the running local platform, for tools such as `npm run sim`. Contains passwords. */
-export type RunFile = z.infer<typeof runFileSchema>;
+export type LocalRuntimeInfo = z.infer<typeof runFileSchema>;
 
 const pathIn = (folder: string) => join(folder, 'run.json');
 
-export async function writeRunFile(folder: string, run: RunFile): Promise<AsyncDisposable> {
+export async function writeLocalRuntimeInfo(folder: string, run: LocalRuntimeInfo): Promise<AsyncDisposable> {
   const path = pathIn(folder);
   await writeFile(path, `${JSON.stringify(run, null, 2)}\n`, { mode: 0o600 });
   return { [Symbol.asyncDispose]: () => rm(path, { force: true }) };
 }
 
-export async function loadRunFile(folder: string): Promise<RunFile | undefined> {
+export async function loadLocalRuntimeInfo(folder: string): Promise<LocalRuntimeInfo | undefined> {
   try {
     return runFileSchema.safeParse(JSON.parse(await readFile(pathIn(folder), 'utf8'))).data;
   } catch {

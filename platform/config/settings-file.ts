@@ -4,22 +4,22 @@ import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { readTextFile } from '../files/read-text-file.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
-import { readSettingValues, type Environment } from './read-values.ts';
+import { readSettingValues, type EnvironmentVariables } from './read-values.ts';
 
 const ASSIGNMENT = /^(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)$/;
 /** Quoted or unquoted, with an optional comment after a space. */
 const VALUE = /^(?:"[^"]*"|'[^']*'|[^"'`#][^#]*|)(?:\s+#.*)?$/;
 
-export function dataFolderOf(env: Environment): string {
+export function dataFolderOf(env: EnvironmentVariables): string {
   return resolve(readSettingValues(['TELLTALE_DEV_DIR'], env).values['TELLTALE_DEV_DIR'] ?? '.telltale');
 }
 
-export function settingsFileIn(folder: string): string {
+export function settingsFilePath(folder: string): string {
   return resolve(folder, 'settings.env');
 }
 
 /** Adds the settings in the data folder's `settings.env`. A variable in `env` overrides both NAME and NAME_FILE. */
-export function withSettingsFile(env: Environment): Environment {
+export function withSettingsFile(env: EnvironmentVariables): EnvironmentVariables {
   const isOverridden = (name: string): boolean => {
     const base = name.replace(/_FILE$/, '');
     return env[base] !== undefined || env[`${base}_FILE`] !== undefined;
@@ -29,8 +29,8 @@ export function withSettingsFile(env: Environment): Environment {
 }
 
 /** Empty if there is no file. */
-export function readSettingsFile(folder: string): Environment {
-  const path = settingsFileIn(folder);
+export function readSettingsFile(folder: string): EnvironmentVariables {
+  const path = settingsFilePath(folder);
   if (!existsSync(path)) return {};
   const settings = {};
   // `parseEnv` reports no errors, and on Node 20 a malformed line swallows the next one: validate and parse each line.
@@ -47,7 +47,7 @@ export function readSettingsFile(folder: string): Environment {
 }
 
 /** Changes when a setting in the file does; comments do not count. */
-export function digestSettingsFile(folder: string): string {
+export function hashSettingsFile(folder: string): string {
   return createHash('sha256')
     .update(JSON.stringify(readSettingsFile(folder)))
     .digest('hex');

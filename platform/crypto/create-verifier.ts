@@ -1,9 +1,9 @@
 import { createPublicKey, verify, type KeyObject } from 'node:crypto';
 import { p256 } from '@noble/curves/nist.js';
-import { SIGNATURE_BYTES } from '../../contracts/protocol/envelope-claim.ts';
+import { SIGNATURE_BYTES } from '../../contracts/protocol/unverified-envelope.ts';
 import { ScanResistantCache } from '../../core/memory/scan-resistant-cache.ts';
-import { coordinatesOf } from './p256-key.ts';
-import type { SignatureVerifier, VerifierName } from './signature-verifier.ts';
+import { publicKeyCoordinatesOf } from './p256-key.ts';
+import type { SignatureVerifier, SignatureBackend } from './signature-verifier.ts';
 
 /** Verifies with OpenSSL through node:crypto, 32 times as fast as noble. */
 class NodeVerifier implements SignatureVerifier {
@@ -35,7 +35,7 @@ function importKey(publicKey: string): KeyObject | undefined {
   if (bytes.length !== 65 || bytes[0] !== 4) return undefined;
   try {
     // Importing as a JWK takes 66 µs, against 106 µs as SubjectPublicKeyInfo.
-    return createPublicKey({ key: { kty: 'EC', crv: 'P-256', ...coordinatesOf(bytes) }, format: 'jwk' });
+    return createPublicKey({ key: { kty: 'EC', crv: 'P-256', ...publicKeyCoordinatesOf(bytes) }, format: 'jwk' });
   } catch {
     return undefined;
   }
@@ -58,7 +58,7 @@ class NobleVerifier implements SignatureVerifier {
   }
 }
 
-export function createVerifier(name: VerifierName, maxCachedKeys: number): SignatureVerifier {
+export function createSignatureVerifier(name: SignatureBackend, maxCachedKeys: number): SignatureVerifier {
   switch (name) {
     case 'node':
       return new NodeVerifier(maxCachedKeys);

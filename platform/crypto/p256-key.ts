@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { p256 } from '@noble/curves/nist.js';
 import { parseKeyThumbprint, type KeyThumbprint } from '../../core/identity/ids.ts';
-import { accept, reject, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
 
 const SPKI_PREFIX = Buffer.from('3059301306072a8648ce3d020106082a8648ce3d030107034200', 'hex');
 
@@ -18,9 +18,9 @@ export function parsePublicKey(input: Uint8Array): Result<PublicKey, string> {
   try {
     bytes = p256.Point.fromBytes(point).toBytes(false);
   } catch {
-    return reject('not a P-256 public key: the curve must be P-256 and the point on it');
+    return failureResult('not a P-256 public key: the curve must be P-256 and the point on it');
   }
-  return accept({ bytes, thumbprint: thumbprintOf(bytes) });
+  return successResult({ bytes, thumbprint: thumbprintOf(bytes) });
 }
 
 function isSpki(input: Uint8Array): boolean {
@@ -33,14 +33,14 @@ export interface PublicKeyCoordinates {
 }
 
 /** The coordinates of an uncompressed point, base64url, as in a JWK. */
-export function coordinatesOf(bytes: Uint8Array): PublicKeyCoordinates {
+export function publicKeyCoordinatesOf(bytes: Uint8Array): PublicKeyCoordinates {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return { x: buffer.toString('base64url', 1, 33), y: buffer.toString('base64url', 33, 65) };
 }
 
 /** JWK thumbprint (RFC 7638): SHA-256 of the required fields in lexical order. */
 function thumbprintOf(bytes: Uint8Array): KeyThumbprint {
-  const { x, y } = coordinatesOf(bytes);
+  const { x, y } = publicKeyCoordinatesOf(bytes);
   const json = JSON.stringify({ crv: 'P-256', kty: 'EC', x, y });
   const thumbprint = parseKeyThumbprint(createHash('sha256').update(json).digest('base64url'));
   if (thumbprint === undefined) throw new Error('a SHA-256 digest is 43 base64url characters');

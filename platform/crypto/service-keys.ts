@@ -4,7 +4,7 @@ import { readTextFile } from '../files/read-text-file.ts';
 import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
 
-export interface ServiceKey {
+export interface ServiceHmacKey {
   readonly id: string;
   readonly secret: Buffer;
 }
@@ -18,11 +18,11 @@ const PROPAGATION_MS = 120_000;
  * Shared HMAC keys for service-to-service requests: one file per key, 32 bytes in base64, reloaded when the folder
  * changes. All keys verify. The last by name signs, once it has had time to propagate.
  */
-export class ServiceKeys {
+export class ServiceHmacKeyStore {
   readonly #folder: string;
   readonly #log: Logger;
   readonly #propagationMs: number;
-  #keys: ReadonlyMap<string, ServiceKey & { readonly sinceMs: number }> = new Map();
+  #keys: ReadonlyMap<string, ServiceHmacKey & { readonly sinceMs: number }> = new Map();
   #state = '';
 
   constructor(folder: string, log: Logger, propagationMs = PROPAGATION_MS) {
@@ -75,12 +75,12 @@ export class ServiceKeys {
     }
   }
 
-  find(id: string): ServiceKey | undefined {
+  find(id: string): ServiceHmacKey | undefined {
     return this.#keys.get(id);
   }
 
   /** The key to sign with. */
-  get current(): ServiceKey {
+  get current(): ServiceHmacKey {
     const all = [...this.#keys.values()].sort((a, b) => (a.id < b.id ? 1 : -1));
     const settledMs = Date.now() - this.#propagationMs;
     const current = all.find(({ sinceMs }) => sinceMs <= settledMs) ?? all.at(-1);

@@ -1,5 +1,5 @@
 import { createHash, sign, type KeyObject } from 'node:crypto';
-import { SENML_JSON } from '../../contracts/protocol/envelope-claim.ts';
+import { SENML_JSON } from '../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../contracts/protocol/http-signature.ts';
 import { firstNonceAfterBoot } from '../../core/identity/nonce.ts';
 

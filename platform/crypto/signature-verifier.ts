@@ -8,4 +8,4 @@ export interface SignatureVerifier {
   verify(publicKey: string, message: Uint8Array, signature: Uint8Array): boolean;
 }
 
-export type VerifierName = 'node' | 'noble';
+export type SignatureBackend = 'node' | 'noble';

@@ -8,7 +8,7 @@ import { CommandFailure } from '../lifecycle/command-failure.ts';
 
 const jwksSchema = z.object({ keys: z.array(z.looseObject({ kid: z.string() })) });
 
-export interface SigningKeys {
+export interface TokenSigningKeys {
   readonly privateKey: CryptoKey | Uint8Array;
   readonly keyId: string;
   /** JWKS file with the public keys, for TELLTALE_BROADCASTER_JWKS_PATH. */
@@ -16,7 +16,7 @@ export interface SigningKeys {
 }
 
 /** Loads or creates the token signing keys in a folder: an owner-only private key file and a public JWKS file. */
-export async function openSigningKeys(folder: string, isNewKey: boolean): Promise<SigningKeys> {
+export async function loadOrCreateSigningKeys(folder: string, isNewKey: boolean): Promise<TokenSigningKeys> {
   const [keyPath, jwksPath] = [join(folder, 'signing-key.json'), join(folder, 'jwks.json')];
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const saved = isNewKey ? undefined : readIfPresent(keyPath);

@@ -32,11 +32,11 @@ function readBytes(path: string): Uint8Array {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new CommandFailure(`${path} cannot be read: ${explainUnreadable(error)}`);
+    throw new CommandFailure(`${path} cannot be read: ${explainFileReadError(error)}`);
   }
 }
 
-export function explainUnreadable(error: unknown): string {
+export function explainFileReadError(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return REASONS.get(code) ?? `the system refuses it (${code === '' ? String(error) : code})`;
 }

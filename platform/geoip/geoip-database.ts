@@ -1,6 +1,6 @@
 import ipaddr from 'ipaddr.js';
 import { Reader, type Response } from 'mmdb-lib';
-import { accept, reject, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
 
 export interface GeoIpLocation {
   /** ISO 3166-1 alpha-2 code. */
@@ -17,7 +17,8 @@ export interface GeoIpDatabase {
   readonly find: (address: string) => GeoIpLocation;
 }
 
-export const GEOIP_FIX = 'use an unpacked country or city .mmdb file with IPv4 and IPv6, such as GeoLite2-City.mmdb';
+export const GEOIP_DATABASE_HINT =
+  'use an unpacked country or city .mmdb file with IPv4 and IPv6, such as GeoLite2-City.mmdb';
 
 /** Networks per IP version that are searched for a country code when a file is loaded. */
 const SAMPLE_SIZE = 1000;
@@ -32,9 +33,11 @@ export function parseGeoIpDatabase(bytes: Buffer): Result<GeoIpDatabase, string>
       records.some((record) => parseLocation(record).country !== null),
     );
     if (!hasIpv4 && !hasIpv6) {
-      return reject(`has no country codes (fields: ${Object.keys(samples.flat()[0] ?? {}).join(', ') || 'none'})`);
+      return failureResult(
+        `has no country codes (fields: ${Object.keys(samples.flat()[0] ?? {}).join(', ') || 'none'})`,
+      );
     }
-    return accept({
+    return successResult({
       type: reader.metadata.databaseType,
       warning:
         hasIpv4 && hasIpv6
@@ -44,7 +47,7 @@ export function parseGeoIpDatabase(bytes: Buffer): Result<GeoIpDatabase, string>
       find: (address) => (address.includes(':') && !hasIpv6Tree ? UNKNOWN_LOCATION : lookUp(reader, address)),
     });
   } catch {
-    return reject('is damaged or not in MaxMind DB format');
+    return failureResult('is damaged or not in MaxMind DB format');
   }
 }
 

@@ -1,9 +1,9 @@
 import { readFile, stat } from 'node:fs/promises';
-import { reject } from '../../core/mqtt-closed-loop-load.ts';
-import { explainUnreadable } from '../files/read-text-file.ts';
+import { failureResult } from '../../core/mqtt-closed-loop-load.ts';
+import { explainFileReadError } from '../files/read-text-file.ts';
 import type { Logger } from '../log/logger.ts';
 import {
-  GEOIP_FIX,
+  GEOIP_DATABASE_HINT,
   parseGeoIpDatabase,
   UNKNOWN_LOCATION,
   type GeoIpLocation,
@@ -36,17 +36,17 @@ export class GeoIpLookup {
     this.#version = version;
     const path = this.#path;
     const parsed = await readFile(path).then(parseGeoIpDatabase, (error: unknown) =>
-      reject(`cannot be read (${explainUnreadable(error)})`),
+      failureResult(`cannot be read (${explainFileReadError(error)})`),
     );
     if (!parsed.ok) {
       const effect = this.isLoaded ? 'the previous file stays in use' : 'country blocks have no effect';
-      this.#log.error({ path }, `the GeoIP file ${parsed.error}, so ${effect}: ${GEOIP_FIX}`);
+      this.#log.error({ path }, `the GeoIP file ${parsed.error}, so ${effect}: ${GEOIP_DATABASE_HINT}`);
       return;
     }
     this.#database = parsed.value;
     const { type, warning } = parsed.value;
     if (warning === undefined) this.#log.info({ path, type }, 'GeoIP file loaded');
-    else this.#log.warn({ path, type }, `the GeoIP file ${warning}: ${GEOIP_FIX}`);
+    else this.#log.warn({ path, type }, `the GeoIP file ${warning}: ${GEOIP_DATABASE_HINT}`);
   }
 
   /** @param source an IP address, or an IPv6 /64 prefix */

@@ -10,7 +10,7 @@ const IPV6_PREFIX_BITS = 64;
  * Parses an IP address or CIDR network. Returns undefined for invalid text and for ambiguous forms such as `010.0.0.1`
  * and `10.1`.
  */
-export function parseNetwork(text: string): Range | undefined {
+export function parseCidr(text: string): Range | undefined {
   const withBits = text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`;
   const isValid = withBits.includes(':')
     ? ipaddr.isValidCIDR(withBits)
@@ -25,12 +25,12 @@ export function isInNetworks(address: Address, networks: readonly Range[]): bool
 const MAX_CACHED_PEERS = 10_000;
 
 /** Parses an IP address. An IPv4-mapped IPv6 address is returned as IPv4. */
-export function parseAddress(text: string): Address | undefined {
+export function parseIpAddress(text: string): Address | undefined {
   return ipaddr.isValid(text) ? ipaddr.process(text) : undefined;
 }
 
 /** Returns the key for rate limits and blocks: the address for IPv4, its /64 for IPv6. */
-export function sourceOf(address: Address): string {
+export function rateLimitKeyOfAddress(address: Address): string {
   if (address.kind() === 'ipv4') return address.toString();
   const bytes = address.toByteArray();
   const network = bytes.map((byte, index) => (index < IPV6_PREFIX_BITS / 8 ? byte : 0));
@@ -56,7 +56,7 @@ export class ClientAddressResolver {
     if (cached !== undefined) return cached;
     const address = this.find(peer, forwardedFor);
     if (address === undefined) return undefined;
-    const source = sourceOf(address);
+    const source = rateLimitKeyOfAddress(address);
     if (this.#trusted.length === 0) {
       if (this.#sources.size >= MAX_CACHED_PEERS) this.#sources.clear();
       this.#sources.set(peer, source);
@@ -65,7 +65,7 @@ export class ClientAddressResolver {
   }
 
   isTrustedProxy(peer: string): boolean {
-    const address = this.#trusted.length === 0 ? undefined : parseAddress(peer);
+    const address = this.#trusted.length === 0 ? undefined : parseIpAddress(peer);
     return address !== undefined && isInNetworks(address, this.#trusted);
   }
 
@@ -73,7 +73,7 @@ export class ClientAddressResolver {
     const hops = [...forwardedFor.split(',').map((hop) => hop.trim()), peer];
     let nearest: Address | undefined;
     for (let index = hops.length - 1; index >= 0; index -= 1) {
-      const address = parseAddress(hops[index] ?? '');
+      const address = parseIpAddress(hops[index] ?? '');
       if (address === undefined) return nearest;
       nearest = address;
       if (!isInNetworks(address, this.#trusted)) return address;

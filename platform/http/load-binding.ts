@@ -29,10 +29,10 @@ export function logUwsFallback(log: Logger): void {
 /** Explains the fallback to node:http; undefined if the native binding loaded. */
 export function describeUwsFallback(binding: UwsBinding): string | undefined {
   if (binding.uws !== undefined) return undefined;
-  return `using node:http instead of uWebSockets.js, which cannot be loaded (${formatPlatform()}): ${binding.fault}`;
+  return `using node:http instead of uWebSockets.js, which cannot be loaded (${describeNodeRuntime()}): ${binding.fault}`;
 }
 
 /** Names the Node version, OS and architecture, which determine the binding to install. */
-export function formatPlatform(): string {
+export function describeNodeRuntime(): string {
   return `Node ${process.versions.node}, ${process.platform} ${process.arch}`;
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createServer, type Server } from 'node:tls';
-import { waitAtMost } from '../lifecycle/wait-at-most.ts';
+import { awaitWithTimeout } from '../lifecycle/await-with-timeout.ts';
 import { listen, type ListenAddress } from './listen.ts';
 import type { ServiceCertificate } from './service-certificate.ts';
 
@@ -32,7 +32,7 @@ export class MutualTlsProxy {
   async close(): Promise<void> {
     if (!this.#server.listening) return;
     const closed = once(this.#server.close(), 'close');
-    await waitAtMost(DRAIN_TIMEOUT_MS, closed);
+    await awaitWithTimeout(DRAIN_TIMEOUT_MS, closed);
     for (const client of this.#clients) client.destroy();
     await closed;
   }

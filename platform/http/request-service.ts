@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import type { ServiceCertificate } from './service-certificate.ts';
 
 /** Starts a request to another service. Over `https:` it uses our client certificate and CA, if configured. */
-export function requestService(
+export function startServiceRequest(
   url: URL,
   options: RequestOptions,
   certificate: Pick<ServiceCertificate, 'current'> | undefined,
@@ -22,7 +22,7 @@ export async function fetchServiceStatus(
   certificate: Pick<ServiceCertificate, 'current'> | undefined,
 ): Promise<number | undefined> {
   return await new Promise((resolve) => {
-    const request = requestService(url, { headers: { ...headers } }, certificate);
+    const request = startServiceRequest(url, { headers: { ...headers } }, certificate);
     const timer = setTimeout(() => request.destroy(), withinMs);
     request.on('response', (response) => {
       response.on('error', () => undefined).resume();

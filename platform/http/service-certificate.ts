@@ -5,7 +5,7 @@ import type { Logger } from '../log/logger.ts';
 import { validateTlsFiles, tlsFilesFingerprint } from './tls-files.ts';
 
 /** node:tls options for both client and server. */
-export interface ServiceTls {
+export interface ServiceTlsOptions {
   readonly cert: Buffer;
   readonly key: Buffer;
   readonly ca: Buffer;
@@ -19,9 +19,9 @@ export interface ServiceTls {
 export class ServiceCertificate {
   readonly #files: { readonly certPath: string; readonly keyPath: string; readonly clientCaPath: string };
   readonly #log: Logger;
-  readonly #watchers = new Set<(tls: ServiceTls) => void>();
+  readonly #watchers = new Set<(tls: ServiceTlsOptions) => void>();
   #fingerprint: string;
-  #current: ServiceTls;
+  #current: ServiceTlsOptions;
 
   constructor(folder: string, log: Logger) {
     this.#files = {
@@ -36,11 +36,11 @@ export class ServiceCertificate {
     this.#current = this.#read();
   }
 
-  get current(): ServiceTls {
+  get current(): ServiceTlsOptions {
     return this.#current;
   }
 
-  onRenewal(watcher: (tls: ServiceTls) => void): void {
+  onRenewal(watcher: (tls: ServiceTlsOptions) => void): void {
     this.#watchers.add(watcher);
   }
 
@@ -62,7 +62,7 @@ export class ServiceCertificate {
     this.#log.info('a renewed certificate for services is in use');
   }
 
-  #read(): ServiceTls {
+  #read(): ServiceTlsOptions {
     const { certPath, keyPath, clientCaPath } = this.#files;
     const [cert, key, ca] = [readFileSync(certPath), readFileSync(keyPath), readFileSync(clientCaPath)];
     return { cert, key, ca, minVersion: 'TLSv1.3' };

@@ -1,7 +1,7 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { ServiceName } from '../../contracts/services.ts';
-import type { ServiceKeys } from '../crypto/service-keys.ts';
+import type { ServiceHmacKeyStore } from '../crypto/service-keys.ts';
 import type { Redis } from '../redis/open-redis.ts';
 
 /** Header with which a service authenticates a request, including the client address it forwards. */
@@ -16,7 +16,7 @@ export interface ServiceRequest {
   readonly content?: Uint8Array;
 }
 
-export type ServiceVerdict =
+export type ServiceAuthResult =
   | { readonly ok: true; readonly sender: string }
   | { readonly ok: false; readonly reason: 'wrong' | 'old' | 'repeated' };
 
@@ -25,7 +25,7 @@ const MAX_AGE_MS = 30_000;
 const SIGNATURE = /^([a-z]{1,20});([\w.-]{1,32});(\d{1,15});([\w-]{22});([\w-]{43})$/;
 
 export function signServiceRequest(
-  keys: ServiceKeys,
+  keys: ServiceHmacKeyStore,
   sender: ServiceName,
   receiver: ServiceName,
   request: ServiceRequest,
@@ -39,11 +39,11 @@ export function signServiceRequest(
  * Verifies signed requests from other services. A nonce in Redis prevents replay across all processes of the receiver.
  */
 export class ServiceRequestVerifier {
-  readonly #keys: ServiceKeys;
+  readonly #keys: ServiceHmacKeyStore;
   readonly #redis: Redis;
   readonly #receiver: ServiceName;
 
-  constructor(keys: ServiceKeys, redis: Redis, receiver: ServiceName) {
+  constructor(keys: ServiceHmacKeyStore, redis: Redis, receiver: ServiceName) {
     this.#keys = keys;
     this.#redis = redis;
     this.#receiver = receiver;
@@ -53,7 +53,7 @@ export class ServiceRequestVerifier {
    * Rejects if Redis fails, because a replay cannot be ruled out then.
    * @param signature value of the signature header
    */
-  async verify(signature: string, request: ServiceRequest): Promise<ServiceVerdict> {
+  async verify(signature: string, request: ServiceRequest): Promise<ServiceAuthResult> {
     const [, sender = '', id = '', at = '', nonce = '', mac = ''] = SIGNATURE.exec(signature) ?? [];
     const key = this.#keys.find(id);
     if (key === undefined) return { ok: false, reason: 'wrong' };

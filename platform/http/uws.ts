@@ -1,6 +1,6 @@
 import { listenError } from './listen.ts';
 import { loadUwsBinding } from './load-binding.ts';
-import { PortableApp } from './portable/app.ts';
+import { FallbackHttpApp } from './portable/app.ts';
 import { PortRegistration } from './portable/shared-port.ts';
 import type { HttpResponse, TemplatedApp } from './server-types.ts';
 import type { TlsFiles } from './tls-files.ts';
@@ -17,14 +17,14 @@ const LISTEN_SHARED_PORT = 0;
 const { uws } = loadUwsBinding();
 
 /** Returns the `compression` option of a WebSocket route: one shared compressor, or none. */
-export function compressionOf(isOn: boolean): number {
+export function webSocketCompressionOption(isOn: boolean): number {
   if (uws === undefined) return 0;
   return isOn ? uws.SHARED_COMPRESSOR : uws.DISABLED;
 }
 
 /** @param tls undefined for plain HTTP and WebSocket */
-export function createApp(tls?: TlsFiles): TemplatedApp {
-  if (uws === undefined) return new PortableApp(tls);
+export function createHttpApp(tls?: TlsFiles): TemplatedApp {
+  if (uws === undefined) return new FallbackHttpApp(tls);
   if (tls === undefined) return uws.App();
   return uws.SSLApp({
     cert_file_name: tls.certPath,

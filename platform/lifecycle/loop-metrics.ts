@@ -1,5 +1,5 @@
 import type { Counter, Histogram, Registry } from 'prom-client';
-import { MetricSet } from '../metrics/metric-set.ts';
+import { MetricFactory } from '../metrics/metric-factory.ts';
 
 export class LoopMetrics {
   readonly failures: Counter<'loop'>;
@@ -7,7 +7,7 @@ export class LoopMetrics {
   readonly #healthy = new Map<string, () => boolean>();
 
   constructor(registry: Registry) {
-    const metrics = new MetricSet(registry);
+    const metrics = new MetricFactory(registry);
     this.failures = metrics.counter('loop_failures_total', 'Failed loop passes; each is retried.', ['loop']);
     this.passSeconds = metrics.histogram(
       'loop_pass_duration_seconds',

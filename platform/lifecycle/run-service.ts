@@ -1,7 +1,7 @@
 import type { ServiceName } from '../../contracts/services.ts';
 import { logSettings } from '../config/fragments.ts';
 import { ConfigError, loadConfig } from '../config/load-config.ts';
-import type { Environment } from '../config/read-values.ts';
+import type { EnvironmentVariables } from '../config/read-values.ts';
 import { explainIgnoredDotenv } from '../config/dotenv-warning.ts';
 import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import { ResourceStack } from './resource-stack.ts';
@@ -12,7 +12,7 @@ const DRAIN_DEADLINE_MS = 4500;
 
 export interface ServiceDefinition<Config> {
   readonly name: ServiceName;
-  readonly configuration: { readonly load: (environment: Environment) => Config };
+  readonly configuration: { readonly load: (environment: EnvironmentVariables) => Config };
   /** Opens the service's resources, registers their cleanup, and resolves once the service is running. */
   readonly start: (context: ServiceContext<Config>) => Promise<void>;
 }

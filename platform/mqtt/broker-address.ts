@@ -1,7 +1,7 @@
 import type { IClientOptions } from 'mqtt';
 
 /** Parses the broker URL, because the client's own parsing triggers a deprecation warning in Node 24 and later. */
-export function brokerAddress(
+export function parseBrokerUrl(
   url: string,
 ): Pick<IClientOptions, 'host' | 'password' | 'path' | 'port' | 'protocol' | 'username'> {
   const { protocol, hostname, port, username, password, pathname, search } = new URL(url);

@@ -1,6 +1,6 @@
 import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt';
 import type { Logger } from '../log/logger.ts';
-import { brokerAddress } from './broker-address.ts';
+import { parseBrokerUrl } from './broker-address.ts';
 
 export interface MqttMessage {
   readonly topic: string;
@@ -53,7 +53,7 @@ export class MqttConnection {
   constructor(options: MqttConnectionOptions) {
     this.#options = options;
     const clientOptions: IClientOptions = {
-      ...brokerAddress(options.url),
+      ...parseBrokerUrl(options.url),
       clientId: options.clientId,
       protocolVersion: 5,
       clean: false,

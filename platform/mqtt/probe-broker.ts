@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'mqtt';
-import { brokerAddress } from './broker-address.ts';
+import { parseBrokerUrl } from './broker-address.ts';
 
 export type BrokerProbeResult =
   | { readonly is: 'connected' }
@@ -14,7 +14,7 @@ const LOGIN_REJECTION_CODES = [0x86, 0x87, 0x8a];
 /** Tests the broker with a short-lived connection and a clean session. */
 export async function probeBroker(url: string, timeoutMs: number): Promise<BrokerProbeResult> {
   const client = connect({
-    ...brokerAddress(url),
+    ...parseBrokerUrl(url),
     clientId: `_telltale-try-${randomUUID()}`,
     protocolVersion: 5,
     clean: true,

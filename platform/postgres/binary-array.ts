@@ -93,7 +93,7 @@ function encodeFixed<T>(
   let bytes = HEADER_BYTES;
   for (const value of values) bytes += LENGTH_BYTES + (value === null ? 0 : width);
   const buffer = withHeader(oid, values, bytes);
-  const view = viewOf(buffer);
+  const view = dataViewOf(buffer);
   let at = HEADER_BYTES;
   for (const value of values) {
     view.setInt32(at, value === null ? NULL_LENGTH : width);
@@ -116,6 +116,6 @@ function withHeader(oid: number, values: readonly unknown[], bytes: number): Buf
   return buffer;
 }
 
-export function viewOf({ buffer, byteOffset, byteLength }: Buffer): DataView {
+export function dataViewOf({ buffer, byteOffset, byteLength }: Buffer): DataView {
   return new DataView(buffer, byteOffset, byteLength);
 }

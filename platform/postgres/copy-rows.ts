@@ -1,7 +1,7 @@
 import { finished } from 'node:stream/promises';
 import type { PoolClient } from 'pg';
 import { from } from 'pg-copy-streams';
-import { viewOf, writeTimestamptz } from './binary-array.ts';
+import { dataViewOf, writeTimestamptz } from './binary-array.ts';
 
 /**
  * Binary COPY header: signature, flags and an empty header extension. See "Binary Format" under COPY in the PostgreSQL
@@ -22,7 +22,7 @@ export class CopyRowEncoder {
   /** @param bytes estimated total size; the buffer grows if needed */
   constructor(bytes: number) {
     this.#bytes = Buffer.allocUnsafe(HEADER.length + bytes);
-    this.#view = viewOf(this.#bytes);
+    this.#view = dataViewOf(this.#bytes);
     this.#at = HEADER.copy(this.#bytes);
   }
 
@@ -86,7 +86,7 @@ export class CopyRowEncoder {
       const larger = Buffer.allocUnsafe(2 * this.#at);
       this.#bytes.copy(larger, 0, 0, at);
       this.#bytes = larger;
-      this.#view = viewOf(larger);
+      this.#view = dataViewOf(larger);
     }
     return at;
   }

@@ -1,6 +1,6 @@
 import { DatabaseError } from 'pg';
 
-export interface DataError {
+export interface PostgresDataError {
   readonly kind: 'data-exception' | 'integrity-violation';
   /** The error message followed by its SQLSTATE. */
   readonly message: string;
@@ -16,7 +16,7 @@ const CHECK_VIOLATION = '23514';
  * Classifies errors caused by the data (SQLSTATE classes 22 and 23), which no retry can fix. Returns undefined for
  * transient errors: connections, deadlocks, a full disk, a shutdown, a missing table or partition.
  */
-export function dataErrorOf(error: unknown): DataError | undefined {
+export function classifyDataError(error: unknown): PostgresDataError | undefined {
   if (!(error instanceof DatabaseError) || error.code === undefined) return undefined;
   const { code, constraint, severity } = error;
   // FATAL errors concern the connection, not the statement.
@@ -43,7 +43,7 @@ const QUERY_CANCELED = '57014';
 const READ_TIMEOUT = 'Query read timeout';
 
 /** Whether a statement timed out, on the server or the client. A smaller batch may succeed. */
-export function isTimeout(error: unknown): boolean {
+export function isQueryTimeout(error: unknown): boolean {
   return isReadTimeout(error) || (error instanceof DatabaseError && error.code === QUERY_CANCELED);
 }
 

@@ -2,7 +2,7 @@ import { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { Logger } from '../log/logger.ts';
-import { SessionPool } from './session-pool.ts';
+import { SessionOptionsPool } from './session-pool.ts';
 
 export interface PostgresOptions {
   readonly url: string;
@@ -27,12 +27,12 @@ const socketsOf = new WeakMap<Pool, Set<Socket>>();
  * Opens a connection pool whose sessions use UTC. Do not use named prepared statements: the embedded database shares
  * one session between all clients, so names would collide.
  */
-export function openPostgres(options: PostgresOptions, log: Logger): Pool {
+export function openPostgresPool(options: PostgresOptions, log: Logger): Pool {
   const statementTimeoutMs = options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS;
   const sockets = new Set<Socket>();
   // Index lookups across many partitions look expensive to the planner, and compiling them takes longer than running them.
   const sessionOptions = `-c TimeZone=UTC -c jit=off -c statement_timeout=${statementTimeoutMs}`;
-  const pool = new SessionPool(options.url, sessionOptions, {
+  const pool = new SessionOptionsPool(options.url, sessionOptions, {
     stream: () => {
       const socket = new Socket();
       sockets.add(socket);
@@ -55,7 +55,7 @@ export function openPostgres(options: PostgresOptions, log: Logger): Pool {
 }
 
 /** Closes a pool, destroying any sockets that an unresponsive server leaves open. */
-export async function endPostgres(pool: Pool): Promise<void> {
+export async function closePostgresPool(pool: Pool): Promise<void> {
   const ended = pool.end();
   await Promise.race([ended, delay(CLOSE_GRACE_MS, undefined, { ref: false })]);
   for (const socket of socketsOf.get(pool) ?? []) socket.destroy();

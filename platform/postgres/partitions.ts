@@ -17,7 +17,7 @@ const UPDATE_HEAVY_TABLES: ReadonlySet<PartitionedTable> = new Set([
 ]);
 
 /** SQL that creates the index of a partition of `chunks`, whose parent table has none to inherit. */
-export const indexChunkPartition = (partition: string): string =>
+export const chunkPartitionIndexSql = (partition: string): string =>
   `CREATE UNIQUE INDEX ON ${partition} (device_id, last_at, metrics)`;
 
 /** The range of one partition. Dates are UTC, such as `2026-11-21`. */
@@ -64,7 +64,7 @@ export class PartitionCreator {
       if (rows[0]?.made === true) return;
       const storageOptions = UPDATE_HEAVY_TABLES.has(table) ? ' WITH (fillfactor = 90)' : '';
       await client.query(`CREATE TABLE ${partition} (LIKE ${table} INCLUDING ALL)${storageOptions}`);
-      if (table === 'chunks') await client.query(indexChunkPartition(partition));
+      if (table === 'chunks') await client.query(chunkPartitionIndexSql(partition));
       await client.query(
         `ALTER TABLE ${table} ATTACH PARTITION ${partition}
          FOR VALUES FROM ('${from} 00:00:00+00') TO ('${to} 00:00:00+00')`,

@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
 import type { Pool } from 'pg';
-import { MetricSet } from '../metrics/metric-set.ts';
+import { MetricFactory } from '../metrics/metric-factory.ts';
 
 type PoolCounts = Pick<Pool, 'idleCount' | 'totalCount' | 'waitingCount'>;
 
@@ -8,7 +8,7 @@ export class PoolMetrics {
   readonly #pools = new Map<string, PoolCounts>();
 
   constructor(registry: Registry) {
-    const metrics = new MetricSet(registry);
+    const metrics = new MetricFactory(registry);
     metrics.labelledGauge(
       'postgres_pool_connections',
       'Database connections by pool and state (`idle` or `used`).',

@@ -4,7 +4,7 @@ import type { PoolClient } from 'pg';
  * Like `bumpRegistryVersion`, for changes to device permissions: messages authorised under an older trust version are
  * checked again.
  */
-export async function bumpTrustVersion(client: PoolClient): Promise<string> {
+export async function bumpPermissionsVersion(client: PoolClient): Promise<string> {
   const version = await bumpRegistryVersion(client);
   await client.query('UPDATE registry_state SET trust_version = version');
   return version;

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 
 /** An entry of the API request log. Request parameters and bodies are never logged. */
-export interface LoggedRequest {
+export interface RequestLogEntry {
   readonly atMs: number;
   /** Tie-breaker that orders requests with the same timestamp. */
   readonly id: number;
@@ -10,7 +10,7 @@ export interface LoggedRequest {
   readonly method: string;
   /** The matched route pattern, such as `/v1/devices/:id`; null if no route matched. */
   readonly route: string | null;
-  /** The kind of vulnerability scan that the path suggests; see core/access/scan-patterns.ts. */
+  /** The kind of vulnerability scan that the path suggests; see core/access/attack-patterns.ts. */
   readonly probe: string | null;
   readonly status: number;
   readonly refused: boolean;
@@ -28,9 +28,9 @@ export interface LoggedRequest {
  * Inserts requests and updates the hourly per-client counts in one statement. The caller must have created the
  * partitions.
  */
-export async function storeRequests(database: Pool, requests: readonly LoggedRequest[]): Promise<void> {
+export async function insertRequestLogEntries(database: Pool, requests: readonly RequestLogEntry[]): Promise<void> {
   if (requests.length === 0) return;
-  const column = <Name extends keyof LoggedRequest>(name: Name): LoggedRequest[Name][] =>
+  const column = <Name extends keyof RequestLogEntry>(name: Name): RequestLogEntry[Name][] =>
     requests.map((request) => request[name]);
   await database.query(
     `WITH given AS MATERIALIZED (

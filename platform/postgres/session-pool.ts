@@ -11,7 +11,7 @@ type OnConnected = (
  * startup options; after the first rejection the pool sets the time zone with SET instead, and only the client-side
  * statement timeout applies.
  */
-export class SessionPool extends Pool {
+export class SessionOptionsPool extends Pool {
   readonly #url: string;
 
   constructor(url: string, sessionOptions: string, config: PoolConfig) {

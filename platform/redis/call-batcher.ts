@@ -13,7 +13,7 @@ interface Slot<Item, Reply> {
   scheduled: boolean;
 }
 
-export interface CallBatcherOptions<Item, Reply> {
+export interface RedisCallBatcherOptions<Item, Reply> {
   readonly redis: Redis;
   readonly maxBatch: number;
   /**
@@ -27,11 +27,11 @@ export interface CallBatcherOptions<Item, Reply> {
  * Group commit: batches the items queued in one event-loop tick or while a call is in flight, because a call's system
  * calls and fsync cost several times as much as one item. In a cluster, each hash slot is batched separately.
  */
-export class CallBatcher<Item, Reply> {
-  readonly #options: CallBatcherOptions<Item, Reply>;
+export class RedisCallBatcher<Item, Reply> {
+  readonly #options: RedisCallBatcherOptions<Item, Reply>;
   readonly #slots = new Map<number, Slot<Item, Reply>>();
 
-  constructor(options: CallBatcherOptions<Item, Reply>) {
+  constructor(options: RedisCallBatcherOptions<Item, Reply>) {
     this.#options = options;
   }
 

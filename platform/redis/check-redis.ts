@@ -1,11 +1,11 @@
 import { Cluster } from 'ioredis';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { StartupError } from '../lifecycle/startup-error.ts';
-import { findMissingRights, type RedisAclScope } from './missing-rights.ts';
+import { findMissingAclPermissions, type RedisAclScope } from './acl-permissions.ts';
 import type { Redis } from './open-redis.ts';
 
 /** Throws if Redis lacks required permissions or could lose acknowledged data (key eviction, no append-only file). */
-export async function checkRedisIsSafe(redis: Redis, neededBy: RedisAclScope): Promise<void> {
+export async function assertSafeRedisConfig(redis: Redis, neededBy: RedisAclScope): Promise<void> {
   if (redis instanceof Cluster) {
     await checkNodesAreSafe(redis, neededBy);
     return;
@@ -30,9 +30,9 @@ async function checkNodesAreSafe(cluster: Cluster, neededBy: RedisAclScope): Pro
 }
 
 async function checkServerIsSafe(redis: Redis, neededBy: RedisAclScope): Promise<void> {
-  const missing = await findMissingRights(redis, neededBy);
+  const missing = await findMissingAclPermissions(redis, neededBy);
   if (missing.length > 0) throw new StartupError(`${describeMissingRights(missing)}. ${REDIS_ACL_HINT}.`);
-  const [unsafe] = await findUnsafeSettings(redis);
+  const [unsafe] = await findUnsafeRedisSettings(redis);
   if (unsafe !== undefined) throw new StartupError(`${unsafe.found}. ${unsafe.fix}.`);
 }
 
@@ -46,29 +46,29 @@ export function describeMissingRights(missing: readonly string[]): string {
 const MIN_VERSION = 7;
 
 /** A Redis setting that risks data loss, with its fix. Neither text ends in a full stop. */
-export interface UnsafeSetting {
+export interface UnsafeRedisSetting {
   readonly setting: 'version' | 'maxmemory-policy' | 'appendonly';
   readonly found: string;
   readonly fix: string;
 }
 
 /** @param redis a single server or cluster node */
-export async function findUnsafeSettings(redis: Redis): Promise<readonly UnsafeSetting[]> {
+export async function findUnsafeRedisSettings(redis: Redis): Promise<readonly UnsafeRedisSetting[]> {
   const version = parseInfo(await redis.info('server')).get('redis_version') ?? '';
   const isOld = Number.parseInt(version, 10) < MIN_VERSION;
-  const old: UnsafeSetting = {
+  const old: UnsafeRedisSetting = {
     setting: 'version',
     found: `Redis ${version} is too old`,
     fix: 'Upgrade to Redis 7.0 or newer, or to Valkey',
   };
   const policy = parseInfo(await redis.info('memory')).get('maxmemory_policy');
   const hasAof = parseInfo(await redis.info('persistence')).get('aof_enabled') === '1';
-  const evicts: UnsafeSetting = {
+  const evicts: UnsafeRedisSetting = {
     setting: 'maxmemory-policy',
     found: `Redis evicts keys (maxmemory-policy ${policy ?? 'unknown'}), so acknowledged readings could vanish`,
     fix: 'Set "maxmemory-policy noeviction"',
   };
-  const noAof: UnsafeSetting = {
+  const noAof: UnsafeRedisSetting = {
     setting: 'appendonly',
     found: 'Redis keeps no append-only file, so acknowledged readings would not survive its restart',
     fix: 'Set "appendonly yes" and "appendfsync always"',
@@ -81,7 +81,7 @@ export async function readServerInfo(redis: Redis, section: string): Promise<Rea
 }
 
 /** Throws if Redis does not support WAITAOF. */
-export async function checkWaitAof(redis: Redis): Promise<void> {
+export async function assertWaitAofSupported(redis: Redis): Promise<void> {
   const reply: unknown = await redis.call('command', 'info', 'waitaof');
   if (Array.isArray(reply) && reply[0] !== null) return;
   const version = parseInfo(await redis.info('server')).get('redis_version') ?? 'unknown';
@@ -91,15 +91,15 @@ export async function checkWaitAof(redis: Redis): Promise<void> {
 }
 
 /** Stored in place of the shard count, followed by the source folder, while `telltale move` fills this Redis. */
-export const UNFINISHED_MOVE = 'an unfinished move of ';
+export const UNFINISHED_MOVE_PREFIX = 'an unfinished move of ';
 
 /**
  * The first service to start records the shard count. A different count is rejected: it would split a device's history.
  */
-export async function claimShardCount(redis: Redis, shardCount: number): Promise<void> {
+export async function initOrVerifyShardCount(redis: Redis, shardCount: number): Promise<void> {
   await redis.setnx(redisKeys.shardCount, String(shardCount));
   const recorded = await redis.get(redisKeys.shardCount);
-  if (recorded?.startsWith(UNFINISHED_MOVE) === true) {
+  if (recorded?.startsWith(UNFINISHED_MOVE_PREFIX) === true) {
     throw new StartupError('"telltale move" has not finished copying into this Redis. Wait for it, or run it again.');
   }
   if (recorded !== String(shardCount)) {

@@ -4,7 +4,11 @@ import type { Redis } from './open-redis.ts';
 const groupsSchema = z.array(z.array(z.unknown()));
 
 /** Counts a consumer group's unread and unacknowledged entries; undefined if the stream or group does not exist. */
-export async function readGroupBacklog(redis: Redis, stream: string, group: string): Promise<number | undefined> {
+export async function readConsumerGroupBacklog(
+  redis: Redis,
+  stream: string,
+  group: string,
+): Promise<number | undefined> {
   let reply: unknown;
   try {
     reply = await redis.xinfo('GROUPS', stream);

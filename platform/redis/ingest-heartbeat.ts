@@ -1,20 +1,20 @@
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { OUTAGE_AFTER_US, type Outage } from '../../core/telemetry/downtime.ts';
+import { OUTAGE_THRESHOLD_US, type IngestOutage } from '../../core/telemetry/downtime.ts';
 import type { Redis } from './open-redis.ts';
-import { defineScript } from './script.ts';
+import { defineLuaScript } from './script.ts';
 
 export const HEARTBEAT_INTERVAL_MS = 1000;
 
 export function createIngestHeartbeat(redis: Redis): () => Promise<void> {
-  const beat = defineScript(redis, 'ttIngestHeartbeat', 'ingest-heartbeat.lua', import.meta.url);
+  const beat = defineLuaScript(redis, 'ttIngestHeartbeat', 'ingest-heartbeat.lua', import.meta.url);
   return async () => {
-    await beat([redisKeys.ingestHeartbeat], [OUTAGE_AFTER_US / 1000]);
+    await beat([redisKeys.ingestHeartbeat], [OUTAGE_THRESHOLD_US / 1000]);
   };
 }
 
 export interface IngestUptime {
   /** The last 100 finished outages, oldest first. */
-  readonly outages: readonly Outage[];
+  readonly outages: readonly IngestOutage[];
   /** Unix microseconds by the clock of Redis; undefined if no ingest process has written a heartbeat. */
   readonly lastBeatUs: number | undefined;
 }

@@ -1,17 +1,17 @@
-import type { AllowanceUsage } from '../../core/limits/allowance.ts';
+import type { QuotaUsage } from '../../core/limits/rate-limit-quota.ts';
 import type { Redis } from './open-redis.ts';
-import { defineScript, type RedisScript } from './script.ts';
+import { defineLuaScript, type RedisScript } from './script.ts';
 
 /** Runs limit.lua for the keys of one node. Rejects if Redis fails. */
-export class LimitScript {
+export class RateLimitScript {
   readonly #script: RedisScript;
 
   constructor(redis: Redis) {
-    this.#script = defineScript(redis, 'ttLimit', 'limit.lua', import.meta.url);
+    this.#script = defineLuaScript(redis, 'ttLimit', 'limit.lua', import.meta.url);
   }
 
   /** Returns the theoretical arrival time for each key and policy, in microseconds from now. */
-  async run(usage: readonly AllowanceUsage[]): Promise<readonly (readonly number[])[]> {
+  async run(usage: readonly QuotaUsage[]): Promise<readonly (readonly number[])[]> {
     const keys = usage.map(({ key }) => key);
     const values = usage.flatMap(({ usedUs }) => [usedUs.length, ...usedUs]);
     const reply = await this.#script(keys, values);

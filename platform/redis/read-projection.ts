@@ -5,7 +5,7 @@ import {
   parseRuleRecord,
   type DeviceRecord,
 } from '../../contracts/redis/registry.ts';
-import { joinRuleRecords } from '../../contracts/redis/rule-extensions.ts';
+import { mergeRuleExtensionsJson } from '../../contracts/redis/rule-extensions.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import type { Redis } from './open-redis.ts';
@@ -17,7 +17,7 @@ export async function readRules(redis: Redis, ids?: readonly string[]): Promise<
     readFields(redis, redisKeys.rules, ids),
     readFields(redis, redisKeys.ruleExtensions, ids),
   ]);
-  const records = rules.map((json, index) => json && joinRuleRecords(json, extensions[index]));
+  const records = rules.map((json, index) => json && mergeRuleExtensionsJson(json, extensions[index]));
   return indexById(records, parseRuleRecord);
 }
 
@@ -28,7 +28,9 @@ export async function readRuleRecords(redis: Redis): Promise<ReadonlyMap<string,
     redis.hgetall(redisKeys.ruleExtensions),
   ]);
   const extensionsById = new Map(Object.entries(extensions));
-  return new Map(Object.entries(rules).map(([id, json]) => [id, joinRuleRecords(json, extensionsById.get(id))]));
+  return new Map(
+    Object.entries(rules).map(([id, json]) => [id, mergeRuleExtensionsJson(json, extensionsById.get(id))]),
+  );
 }
 
 export async function readDevices(redis: Redis, ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {

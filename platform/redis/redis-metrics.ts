@@ -1,5 +1,5 @@
 import type { Counter, Registry } from 'prom-client';
-import { MetricSet } from '../metrics/metric-set.ts';
+import { MetricFactory } from '../metrics/metric-factory.ts';
 
 /** The minimal connection interface, so that a proxy for another thread's connection also fits. */
 interface WatchedConnection {
@@ -12,7 +12,7 @@ export class RedisMetrics {
   readonly #lost: Counter<'connection'>;
 
   constructor(registry: Registry) {
-    const metrics = new MetricSet(registry);
+    const metrics = new MetricFactory(registry);
     this.#lost = metrics.counter(
       'redis_connections_lost_total',
       'Connections to Redis that were lost, including failed attempts to reconnect.',

@@ -15,7 +15,7 @@ export async function reportRetention(redis: Redis, days: Report): Promise<void>
 }
 
 /** The latest report, or undefined if no worker has reported within the TTL. */
-export async function readRetention(redis: Redis): Promise<Report | undefined> {
+export async function readRetentionReport(redis: Redis): Promise<Report | undefined> {
   const json = await redis.get(redisKeys.retention);
   return json === null ? undefined : reportSchema.parse(JSON.parse(json));
 }

@@ -8,7 +8,7 @@ export type RedisScript = (keys: readonly string[], values: readonly ScriptValue
 type ScriptValue = string | number | readonly string[];
 
 /** @param file path relative to the calling module; the build copies the script there */
-export function readScript(file: string, moduleUrl: string): string {
+export function readLuaScript(file: string, moduleUrl: string): string {
   return readFileSync(new URL(file, moduleUrl), 'utf8');
 }
 
@@ -16,8 +16,8 @@ export function readScript(file: string, moduleUrl: string): string {
  * Registers a Lua script on a connection.
  * @param file path relative to `moduleUrl`
  */
-export function defineScript(redis: Redis, name: string, file: string, moduleUrl: string): RedisScript {
-  redis.defineCommand(name, { lua: readScript(file, moduleUrl) });
+export function defineLuaScript(redis: Redis, name: string, file: string, moduleUrl: string): RedisScript {
+  redis.defineCommand(name, { lua: readLuaScript(file, moduleUrl) });
   // ioredis adds a defined command as a method that no type declares.
   const method: unknown = Reflect.get(redis, name);
   if (typeof method !== 'function') throw new Error(`the command ${name} was not defined`);

@@ -1,18 +1,18 @@
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import {
-  BLOCK_CHANGE_FIELD,
+  SOURCE_BLOCK_CHANGE_FIELD,
   encodeBlockChange,
-  encodeBlockRecord,
+  encodeSourceBlockRecord,
   formatBlockedSource,
   parseBlockChange,
   parseBlockedSource,
-  parseBlockRecord,
-  type BlockChange,
+  parseSourceBlockRecord,
+  type SourceBlockChange,
   type BlockedSource,
 } from '../../contracts/redis/source-block.ts';
-import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../core/limits/block-term.ts';
+import { nextBlockPeriod, type BlockBackoffPolicy, type BlockPeriod } from '../../core/limits/block-period.ts';
 import type { Redis } from './open-redis.ts';
-import { defineScript, type RedisScript } from './script.ts';
+import { defineLuaScript, type RedisScript } from './script.ts';
 import { parseStreamReply } from './stream-reply.ts';
 
 /** Bounds Redis memory under a distributed attack (about 150 bytes per block). The earliest to expire is evicted. */
@@ -25,7 +25,7 @@ const MAX_KEYS_PER_CALL = 256;
 /** Compare-and-set retries; one of the competing processes wins each round. */
 const MAX_ATTEMPTS = 5;
 
-export type BlockVerdict = BlockTerm | 'admitted';
+export type BlockVerdict = BlockPeriod | 'admitted';
 
 export class SourceBlockStore {
   readonly #redis: Redis;
@@ -36,21 +36,21 @@ export class SourceBlockStore {
 
   constructor(redis: Redis) {
     this.#redis = redis;
-    this.#block = defineScript(redis, 'ttBlockSource', 'block-source.lua', import.meta.url);
-    this.#mark = defineScript(redis, 'ttMarkAdmitted', 'mark-admitted.lua', import.meta.url);
+    this.#block = defineLuaScript(redis, 'ttBlockSource', 'block-source.lua', import.meta.url);
+    this.#mark = defineLuaScript(redis, 'ttMarkAdmitted', 'mark-admitted.lua', import.meta.url);
   }
 
   /** Loads all active blocks and retained block history. `readChanges` continues from this point. */
-  async load(): Promise<readonly BlockChange[]> {
+  async load(): Promise<readonly SourceBlockChange[]> {
     const newest = await this.#redis.xrevrange(redisKeys.blockChanges, '+', '-', 'COUNT', 1);
     this.#cursor = newest[0]?.[0] ?? '0-0';
-    const blocks: BlockChange[] = [];
+    const blocks: SourceBlockChange[] = [];
     let cursor = '0';
     do {
       const [next, flat] = await this.#redis.hscan(redisKeys.blocks, cursor, 'COUNT', SCAN_COUNT);
       for (let i = 0; i + 1 < flat.length; i += 2) {
         const source = parseBlockedSource(flat[i] ?? '');
-        const record = parseBlockRecord(flat[i + 1] ?? '');
+        const record = parseSourceBlockRecord(flat[i + 1] ?? '');
         if (source !== undefined && record !== undefined) blocks.push({ ...source, ...record });
       }
       cursor = next;
@@ -59,7 +59,7 @@ export class SourceBlockStore {
   }
 
   /** Returns the changes since the last call. */
-  async readChanges(): Promise<readonly BlockChange[]> {
+  async readChanges(): Promise<readonly SourceBlockChange[]> {
     const reply: unknown = await this.#redis.xread(
       'COUNT',
       READ_COUNT,
@@ -67,19 +67,19 @@ export class SourceBlockStore {
       redisKeys.blockChanges,
       this.#cursor,
     );
-    const entries = parseStreamReply(reply, BLOCK_CHANGE_FIELD).get(redisKeys.blockChanges) ?? [];
+    const entries = parseStreamReply(reply, SOURCE_BLOCK_CHANGE_FIELD).get(redisKeys.blockChanges) ?? [];
     this.#cursor = entries.at(-1)?.id ?? this.#cursor;
     return entries.flatMap(({ value }) => parseBlockChange(value ?? '') ?? []);
   }
 
   /** Blocks a source for a duration based on its earlier offences, unless it was recently admitted. */
-  async block(source: BlockedSource, policy: BlockPolicy, nowMs: number): Promise<BlockVerdict> {
+  async block(source: BlockedSource, policy: BlockBackoffPolicy, nowMs: number): Promise<BlockVerdict> {
     const field = formatBlockedSource(source);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const before = (await this.#redis.hget(redisKeys.blocks, field)) ?? '';
-      const record = parseBlockRecord(before);
+      const record = parseSourceBlockRecord(before);
       const previous = record === undefined ? undefined : { offence: record.offence, untilMs: record.until_ms };
-      const term = nextBlockTerm(previous, policy, nowMs);
+      const term = nextBlockPeriod(previous, policy, nowMs);
       if (term === previous) return term;
       const next = { offence: term.offence, until_ms: Math.ceil(term.untilMs) };
       const reply = await this.#block(
@@ -87,7 +87,7 @@ export class SourceBlockStore {
         [
           field,
           before,
-          encodeBlockRecord(next),
+          encodeSourceBlockRecord(next),
           next.until_ms + policy.quietMs,
           nowMs,
           encodeBlockChange({ ...source, ...next }),
@@ -110,7 +110,7 @@ export class SourceBlockStore {
         .multi()
         .hdel(redisKeys.blocks, field)
         .zrem(redisKeys.blocksEnd, field)
-        .xadd(redisKeys.blockChanges, 'MAXLEN', '~', MAX_CHANGES, '*', BLOCK_CHANGE_FIELD, change)
+        .xadd(redisKeys.blockChanges, 'MAXLEN', '~', MAX_CHANGES, '*', SOURCE_BLOCK_CHANGE_FIELD, change)
         .exec();
       const failed = results?.find(([error]) => error !== null)?.[0];
       if (failed) throw failed;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Redis } from './open-redis.ts';
-import { defineScript } from './script.ts';
+import { defineLuaScript } from './script.ts';
 
 export interface StreamBacklog {
   readonly entries: number;
@@ -14,7 +14,7 @@ const replySchema = z.tuple([z.number(), z.number()]).nullable();
 export type BacklogReader = (stream: string, group: string) => Promise<StreamBacklog | undefined>;
 
 export function openBacklogReader(redis: Redis): BacklogReader {
-  const script = defineScript(redis, 'ttBacklog', 'backlog.lua', import.meta.url);
+  const script = defineLuaScript(redis, 'ttBacklog', 'backlog.lua', import.meta.url);
   return async (stream, group) => {
     const reply = replySchema.parse(await script([stream], [group]));
     return reply === null ? undefined : { entries: reply[0], ageS: reply[1] / 1000 };

@@ -3,7 +3,7 @@ import type { AddressResults } from '../../core/notifications/delivery.ts';
 import { sendFailure, type SendFailure, type Sent } from './sent.ts';
 
 /** Tracks one message to several addresses across attempts, so that none gets it twice and no rejection is lost. */
-export class AddressTracker {
+export class RecipientDeliveryTracker {
   readonly #messageId: string;
   readonly #accepted: string[];
   readonly #refused: Record<string, string>;

@@ -1,8 +1,8 @@
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP, isIPv6, type Socket } from 'node:net';
-import { isInNetworks, parseAddress, parseNetwork } from '../http/client-address.ts';
-import { basicAuthOf } from './basic-auth.ts';
+import { isInNetworks, parseIpAddress, parseCidr } from '../http/client-address.ts';
+import { basicAuthHeaderFromUrl } from './basic-auth.ts';
 
 const CONNECT_TIMEOUT_MS = 5000;
 
@@ -23,11 +23,11 @@ export class OutboundProxy {
   }
 
   appliesTo(host: string): boolean {
-    const address = isIP(host) === 0 ? undefined : parseAddress(host);
+    const address = isIP(host) === 0 ? undefined : parseIpAddress(host);
     return !this.#exceptions.some((exception) => {
       if (exception === '*') return true;
       if (address === undefined) return `.${host.toLowerCase()}`.endsWith(`.${exception.replace(/^\*?\./, '')}`);
-      const network = parseNetwork(exception);
+      const network = parseCidr(exception);
       return network !== undefined && isInNetworks(address, [network]);
     });
   }
@@ -35,7 +35,7 @@ export class OutboundProxy {
   async tunnel(host: string, port: number): Promise<Socket> {
     const { protocol, origin, host: proxy, hostname } = this.#url;
     const target = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
-    const authorization = basicAuthOf(this.#url);
+    const authorization = basicAuthHeaderFromUrl(this.#url);
     const request = (protocol === 'https:' ? httpsRequest : httpRequest)(origin, {
       method: 'CONNECT',
       path: target,

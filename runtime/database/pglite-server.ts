@@ -2,7 +2,7 @@ import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import { once } from 'node:events';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { CommandFailure, runMain } from '../process/failure.ts';
 import { maintainDatabase } from './database-maintenance.ts';
 import { openPgliteFolder } from './embedded-database.ts';
@@ -23,7 +23,7 @@ await runMain(async () => {
   await server.start();
   const log = createLogger('pglite', 'info');
   const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
-  const pool = openPostgres(
+  const pool = openPostgresPool(
     { url, name: 'maintenance', maxConnections: 1, statementTimeoutMs: MAINTENANCE_TIMEOUT_MS },
     log,
   );
@@ -32,7 +32,7 @@ await runMain(async () => {
   maintenance.start();
   await stop;
   await maintenance.close();
-  await endPostgres(pool);
+  await closePostgresPool(pool);
   await server.stop();
   await db.close();
   return 0;

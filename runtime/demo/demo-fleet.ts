@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { DEMO_STATUS_TTL_S, SHAKE_NOW, STOP_DEMO, type DemoStatus } from '../../contracts/redis/demo.ts';
+import { DEMO_STATUS_TTL_S, START_DEMO_QUAKE_COMMAND, STOP_DEMO, type DemoStatus } from '../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';
-import { scopedChannel } from '../../platform/redis/scoped-channel.ts';
+import { databaseScopedChannel } from '../../platform/redis/scoped-channel.ts';
 import { NO_READINGS, RollingAudit, type ReadingCounts } from '../audit/rolling-audit.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
@@ -28,12 +28,12 @@ class DemoControls implements AsyncDisposable {
     this.#redis = openRedis({ url: redisUrl, name: 'demo', mode: 'offline-queue' }, log);
     this.#subscriber = openSubscriber({ url: redisUrl, name: 'demo-requests' }, log);
     this.#subscriber.on('message', (_channel: string, message: string) => {
-      if (message === SHAKE_NOW) simulator.shake();
+      if (message === START_DEMO_QUAKE_COMMAND) simulator.shake();
       const close = (): Promise<void> => this[Symbol.asyncDispose]();
       if (message === STOP_DEMO) void simulator.stop().then(close, close);
     });
     // The client resubscribes automatically after a reconnect.
-    this.#subscriber.subscribe(scopedChannel(this.#subscriber, redisChannels.demo)).catch(() => undefined);
+    this.#subscriber.subscribe(databaseScopedChannel(this.#subscriber, redisChannels.demo)).catch(() => undefined);
     const heartbeat = (): void => {
       this.#redis.set(redisKeys.demo, JSON.stringify(demo), 'EX', DEMO_STATUS_TTL_S).catch(() => undefined);
     };

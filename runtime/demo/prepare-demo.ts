@@ -11,7 +11,7 @@ import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/
 import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { projectFilePath } from '../settings/compiled.ts';
 import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
 import type { StackConnections } from '../settings/environment.ts';
@@ -31,7 +31,7 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
   const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
   const manifestPath = join(fleetFolder, 'manifest.json');
   const log = createLogger('start', 'silent');
-  const database = openPostgres({ url: stores.databaseUrl, name: 'start', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: stores.databaseUrl, name: 'start', maxConnections: 1 }, log);
   try {
     await withRedis(stores.redisUrl, (redis) => removeLegacyDemoRule({ database, redis }, ACTOR));
     const adopted = unwrapOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
@@ -48,7 +48,7 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
     await waitForProjection(stores.redisUrl, installed.value.registryVersion);
     return { fleetFolder };
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }
 

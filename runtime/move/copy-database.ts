@@ -7,7 +7,7 @@ import type { Client } from 'pg';
 import { from } from 'pg-copy-streams';
 import { openProgressBar } from '../../cli/output/progress.ts';
 import { migrationsDirectory } from '../../platform/postgres/migrate.ts';
-import { indexChunkPartition } from '../../platform/postgres/partitions.ts';
+import { chunkPartitionIndexSql } from '../../platform/postgres/partitions.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { countRows, listTables, selectRows, type Table, type Queryable } from './catalog.ts';
 
@@ -103,7 +103,7 @@ async function createSchema(source: Queryable, target: Queryable, tables: readon
     }
     const storage = options === null ? '' : `WITH (${options})`;
     await target.query(`CREATE TABLE ${name} PARTITION OF ${partition.parent} ${partition.bounds} ${storage}`);
-    if (partition.parent === 'chunks') await target.query(indexChunkPartition(name));
+    if (partition.parent === 'chunks') await target.query(chunkPartitionIndexSql(name));
   }
 }
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { settingsFileIn } from '../../platform/config/settings-file.ts';
+import { settingsFilePath } from '../../platform/config/settings-file.ts';
 import type { MoveResult, MoveTargetUrls } from './move-installation.ts';
 
 /** Summarises what was copied and how to start on the new servers. */
@@ -24,7 +24,7 @@ export function describeMove({ rows, redis }: MoveResult, folder: string, target
     'Next, start on the new servers, adding your usual options and settings:',
     ...[...stores, assign('TELLTALE_DEV_DIR', folder)].map((setting) => `  ${setting} \\`),
     '  npm start',
-    `Save the URLs and your other settings in ${settingsFileIn(folder)}: without the URLs, npm start refuses to start.`,
+    `Save the URLs and your other settings in ${settingsFilePath(folder)}: without the URLs, npm start refuses to start.`,
     '',
     'Or run the services on their own, with the same URLs and these files (see docs/move-to-production.md):',
     `  api, jobs, notifier  ${assign('TELLTALE_API_KEY_RING_FILE', join(folder, 'key-ring'))}`,

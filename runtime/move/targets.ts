@@ -1,7 +1,7 @@
 import { Cluster } from 'ioredis';
 import pg from 'pg';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { checkRedisIsSafe, UNFINISHED_MOVE } from '../../platform/redis/check-redis.ts';
+import { assertSafeRedisConfig, UNFINISHED_MOVE_PREFIX } from '../../platform/redis/check-redis.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { listTables } from './catalog.ts';
@@ -52,8 +52,8 @@ const PATTERNS = ['tt:*', '{tt:jobs}:*'];
  * an interrupted move from the same folder. Throws if the target has any other Telltale data.
  */
 export async function reserveRedis(target: Redis, folder: string): Promise<void> {
-  await checkRedisIsSafe(target, 'all');
-  const marker = `${UNFINISHED_MOVE}${folder}`;
+  await assertSafeRedisConfig(target, 'all');
+  const marker = `${UNFINISHED_MOVE_PREFIX}${folder}`;
   const isRetry = (await target.get(redisKeys.shardCount)) === marker;
   for await (const keys of scanTelltaleKeys(target)) {
     if (!isRetry) throw notEmpty();

@@ -1,15 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { readSettingValues } from '../../platform/config/read-values.ts';
-import type { RunFile } from '../../platform/config/run-file.ts';
-import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
+import type { LocalRuntimeInfo } from '../../platform/config/run-file.ts';
+import { loadOrCreateSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { serviceSettings, type StackConnections } from './environment.ts';
 
 export interface AlertStreamAccess {
   /** What a subscriber without a token receives. */
   readonly anonymous: 'everything' | 'earthquakes' | 'nothing';
   /** Set if a token is needed and the broadcaster trusts this installation's signing key. */
-  readonly tokens?: RunFile['alert_tokens'];
+  readonly tokens?: LocalRuntimeInfo['alert_tokens'];
 }
 
 /** How local tools can subscribe to the broadcaster that was started with this environment. */
@@ -21,7 +21,7 @@ export async function findAlertAccess(env: NodeJS.ProcessEnv, stores: StackConne
   const anonymous = mode === 'earthquakes' ? mode : 'nothing';
   const [folder, jwksPath] = [stores.people?.tokensFolder, read('TELLTALE_BROADCASTER_JWKS_PATH')];
   if (folder === undefined || jwksPath === undefined) return { anonymous };
-  const { keyId } = await openSigningKeys(folder, false);
+  const { keyId } = await loadOrCreateSigningKeys(folder, false);
   if (!(await readFile(jwksPath, 'utf8')).includes(keyId)) return { anonymous };
   const audience = read('TELLTALE_BROADCASTER_TOKEN_AUDIENCE') ?? 'telltale-alerts';
   return { anonymous, tokens: { folder, audience, issuer: read('TELLTALE_BROADCASTER_TOKEN_ISSUER') } };

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { settingsFileIn } from '../../platform/config/settings-file.ts';
+import { settingsFilePath } from '../../platform/config/settings-file.ts';
 import { CommandFailure } from '../process/failure.ts';
 import type { StackSettings } from './settings.ts';
 
@@ -21,7 +21,7 @@ export function assertDataNotMoved(settings: StackSettings): void {
   throw new CommandFailure(
     [
       `This installation was moved to PostgreSQL and Redis, but ${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} not set. Its embedded data is out of date.`,
-      `Add ${missing.join(' and ')} to ${settingsFileIn(folder)}, along with your other settings, and start again.`,
+      `Add ${missing.join(' and ')} to ${settingsFilePath(folder)}, along with your other settings, and start again.`,
       `To go back to the embedded data, without anything stored since the move, delete ${markerIn(folder)}.`,
     ].join('\n'),
   );

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readSettingValues, type Environment } from '../../platform/config/read-values.ts';
+import { readSettingValues, type EnvironmentVariables } from '../../platform/config/read-values.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { CommandFailure } from '../process/failure.ts';
 
 /** Loads the key ring shared by all services: the configured one, or else one generated for this installation. */
-export async function loadKeyRing(folder: string, env: Environment): Promise<string> {
+export async function loadKeyRing(folder: string, env: EnvironmentVariables): Promise<string> {
   const { values, problems } = readSettingValues(['TELLTALE_API_KEY_RING'], env);
   if (problems.length > 0) throw new CommandFailure(problems.join('\n'));
   return values['TELLTALE_API_KEY_RING'] ?? (await loadSecret(folder, 'key-ring', () => KeyRing.createKey('first')));

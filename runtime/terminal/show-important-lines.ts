@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseJsonWith } from '../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /** Pino's numeric level for `warn`. */
 const WARNING = 40;
@@ -13,7 +13,7 @@ const logRecordSchema = z.object({
 /** Forwards a service's warnings, errors and non-JSON output to stderr. */
 export function showImportantLines(name: string): (line: string) => void {
   return (line) => {
-    const record = parseJsonWith(logRecordSchema, line);
+    const record = parseJsonWithSchema(logRecordSchema, line);
     if (record === undefined) console.error(`[${name}] ${line}`);
     else if (record.level >= WARNING) {
       console.error(`[${name}] ${[record.msg, record.err?.message].filter(Boolean).join(': ')}`);

@@ -2,12 +2,12 @@ import { createWelcomeLink } from '../../control/identity/accounts/welcome.ts';
 import { createLocalOperator } from '../../control/actor.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import type { StackConnections } from '../settings/environment.ts';
 
 /** Creates the first admin's one-time sign-in link. The code is in the URL fragment, which servers never log. */
 export async function makeWelcomeLink({ databaseUrl, people }: StackConnections, consoleUrl: string): Promise<string> {
-  const database = openPostgres(
+  const database = openPostgresPool(
     { url: databaseUrl, name: 'start', maxConnections: 1 },
     createLogger('start', 'silent'),
   );
@@ -17,6 +17,6 @@ export async function makeWelcomeLink({ databaseUrl, people }: StackConnections,
     if (!link.ok) throw new Error(link.error.detail);
     return `${consoleUrl}/#welcome=${link.value.code}`;
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }

@@ -1,5 +1,5 @@
 import { Command, CommanderError } from 'commander';
-import { printableLines } from '../../core/text/printable.ts';
+import { escapeControlCharsPerLine } from '../../core/text/printable.ts';
 import { runWithCommandIo, currentCommandIo, type CommandIo } from '../../cli/terminal.ts';
 
 /** Creates a legacy command-line program, whose commands now also exist in `telltale`. */
@@ -23,7 +23,7 @@ export function runLegacyProgram(program: Command, args: readonly string[], at: 
       // Commander has already printed the error.
       if (error instanceof CommanderError) return error.exitCode;
       const message = error instanceof Error ? error.message : String(error);
-      currentCommandIo().stderr.write(`${program.name()}: ${printableLines(message)}\n`);
+      currentCommandIo().stderr.write(`${program.name()}: ${escapeControlCharsPerLine(message)}\n`);
       return 1;
     }
   });

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import { DEFAULT_PROVIDER_SESSION_MAX_AGE_S } from '../../control/identity/sessions/open-session.ts';
-import { isCapSender } from '../../core/alerts/cap.ts';
+import { isValidCapSender } from '../../core/alerts/cap.ts';
 import {
-  foreignPrefixes,
+  otherServiceEnvPrefixes,
   integerSetting,
-  jobsSettings,
+  jobQueueSettings,
   keyRingSettings,
   logSettings,
   networksSetting,
@@ -13,10 +13,10 @@ import {
   postgresSettings,
   publicUrlSettings,
   redisSettings,
-  serviceTrustSettings,
+  serviceAuthSettings,
 } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
-import type { Environment } from '../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 
 /** Comma-separated country codes, such as `MX,GT`. */
 const countries = z.string().transform((text, context) => {
@@ -29,10 +29,10 @@ const countries = z.string().transform((text, context) => {
 export const apiSettings = {
   ...logSettings,
   ...redisSettings,
-  ...serviceTrustSettings,
+  ...serviceAuthSettings,
   ...postgresSettings,
   ...keyRingSettings,
-  ...jobsSettings,
+  ...jobQueueSettings,
   TELLTALE_API_HOST: z.string().default('127.0.0.1').describe('listen address of the console and the API'),
   TELLTALE_API_PORT: portSetting.default(SERVICES.api.port).describe('listen port of the console and the API'),
   TELLTALE_API_ADMIN_HOST: z.string().default('127.0.0.1').describe('address for metrics and health; keep it private'),
@@ -65,7 +65,7 @@ export const apiSettings = {
     .describe('`TELLTALE_BROADCASTER_TOKEN_AUDIENCE` of the broadcaster'),
   TELLTALE_API_CAP_SENDER: z
     .string()
-    .refine(isCapSender, 'a name without spaces, commas, < and &, such as alerts.example.org')
+    .refine(isValidCapSender, 'a name without spaces, commas, < and &, such as alerts.example.org')
     .default('telltale.invalid')
     .describe('same as `TELLTALE_BROADCASTER_CAP_SENDER`'),
   TELLTALE_API_CAP_SENDER_NAME: z
@@ -149,8 +149,8 @@ function isSafeIssuer(text: string): boolean {
 
 export type ApiConfig = z.infer<z.ZodObject<typeof apiSettings>>;
 
-export function loadApiConfig(environment: Environment): ApiConfig {
-  return loadConfig({ shape: apiSettings, foreignPrefixes: foreignPrefixes('api') }, environment);
+export function loadApiConfig(environment: EnvironmentVariables): ApiConfig {
+  return loadConfig({ shape: apiSettings, foreignPrefixes: otherServiceEnvPrefixes('api') }, environment);
 }
 
 export const configuration = { settings: apiSettings, load: loadApiConfig };

@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Pool, PoolClient } from 'pg';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
-import { MetricSet } from '../../platform/metrics/metric-set.ts';
+import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
 
 export interface ApiMetrics {
   readonly requests: Histogram<'method' | 'route' | 'status'>;
@@ -16,7 +16,7 @@ export interface ApiGauges {
 const DURATION_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
 
 export function createApiMetrics(registry: Registry): ApiMetrics {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   return {
     requests: metrics.histogram(
       'api_request_seconds',
@@ -38,7 +38,7 @@ export interface TrafficMetrics {
 
 export function createTrafficMetrics(registry: Registry): TrafficMetrics {
   return {
-    unlogged: new MetricSet(registry).counter(
+    unlogged: new MetricFactory(registry).counter(
       'api_requests_unlogged_total',
       'Requests dropped from the request log because its buffer was full.',
     ),
@@ -46,7 +46,7 @@ export function createTrafficMetrics(registry: Registry): TrafficMetrics {
 }
 
 export function registerTrafficGauges(registry: Registry, sizes: { readonly blocks: () => number }): void {
-  new MetricSet(registry).gauge(
+  new MetricFactory(registry).gauge(
     'api_visitor_blocks',
     'Addresses, accounts and countries that the API blocks.',
     sizes.blocks,
@@ -54,7 +54,11 @@ export function registerTrafficGauges(registry: Registry, sizes: { readonly bloc
 }
 
 export function registerApiGauges(registry: Registry, sizes: ApiGauges): void {
-  new MetricSet(registry).gauge('api_alert_sockets', 'Open console connections to the alert stream.', sizes.sockets);
+  new MetricFactory(registry).gauge(
+    'api_alert_sockets',
+    'Open console connections to the alert stream.',
+    sizes.sockets,
+  );
 }
 
 /** Records request durations. Unrouted paths share the label `none` to bound cardinality. */

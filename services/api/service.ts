@@ -7,19 +7,19 @@ import { type JobData, JobPayloadStore } from '../../control/system/jobs/job-pay
 import { JOB_OPTIONS, JobService } from '../../control/system/jobs/job-service.ts';
 import { findSessionPermissions } from '../../control/identity/sessions/find-permissions.ts';
 import { PasswordHasher } from '../../platform/crypto/password-hashes.ts';
-import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
-import { openSigningKeys } from '../../platform/crypto/signing-keys.ts';
+import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-setting.ts';
+import { loadOrCreateSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { ClientAddressResolver } from '../../platform/http/client-address.ts';
 import { listenError } from '../../platform/http/listen.ts';
 import { signServiceRequest } from '../../platform/http/service-signature.ts';
 import { openJobQueue } from '../../platform/jobs/job-queues.ts';
-import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
+import { loadServiceCredentials } from '../../platform/lifecycle/service-credentials.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
-import { reportExposure } from '../../platform/redis/exposure.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { reportAnonymousAccess } from '../../platform/redis/anonymous-access.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { AccessTokens } from './access/access-tokens.ts';
 import { AuthAttemptLimiter } from './access/auth-attempt-limiter.ts';
@@ -67,7 +67,7 @@ const REDIS_CONNECT_MS = 2000;
 export async function startApi({ config, log, resources, pausesMs }: ServiceContext<ApiConfig>): Promise<void> {
   const registry = createMetricsRegistry('api');
   const metrics = createApiMetrics(registry);
-  const database = openPostgres(
+  const database = openPostgresPool(
     {
       url: config.DATABASE_URL,
       name: 'api',
@@ -77,13 +77,13 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     log,
   );
   observeDatabase(database, metrics);
-  resources.defer('database', () => endPostgres(database));
+  resources.defer('database', () => closePostgresPool(database));
   const redis = openRedis({ url: config.REDIS_URL, name: 'api', mode: 'fail-fast' }, log);
   resources.defer('Redis', () => redis.disconnect());
   const stores = {
     database,
     redis,
-    keyRing: readKeyRing(config.TELLTALE_API_KEY_RING),
+    keyRing: parseKeyRingSetting(config.TELLTALE_API_KEY_RING),
     passwords: new PasswordHasher(),
   };
 
@@ -95,7 +95,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   const jobService = new JobService(jobs.queue, new JobPayloadStore(jobs.redis, stores.keyRing));
 
   const tokens = new AccessTokens(
-    await openSigningKeys(config.TELLTALE_API_TOKENS_DIR, false),
+    await loadOrCreateSigningKeys(config.TELLTALE_API_TOKENS_DIR, false),
     config.TELLTALE_API_ALERTS_AUDIENCE,
   );
   const permissions = new PermissionsCache();
@@ -172,7 +172,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     addPublicRoutes(operations, { ...stores, cache }, addressOfRequest);
   }
   const broadcaster = new URL(config.TELLTALE_API_ALERTS_URL);
-  const { keys, certificate } = openServiceTrust({ config, log, resources });
+  const { keys, certificate } = loadServiceCredentials({ config, log, resources });
   addResourceRoutes(operations, { ...stores, jobs: jobService }, new BroadcasterAuthCheck(broadcaster, certificate));
   const ingestUrl = config.TELLTALE_API_INGEST_URL;
   addPackRoutes(operations, {
@@ -201,7 +201,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   registerApiGauges(registry, { sockets: () => relay.size });
 
   const exposure = { host, port, public_page: config.TELLTALE_API_PUBLIC_PAGE };
-  await reportExposure(redis, { service: 'api', ...exposure }, { log, resources });
+  await reportAnonymousAccess(redis, { service: 'api', ...exposure }, { log, resources });
 
   const admin = new AdminServer({
     host: config.TELLTALE_API_ADMIN_HOST,

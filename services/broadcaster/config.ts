@@ -1,18 +1,18 @@
 import { z } from 'zod';
-import { isCapSender } from '../../core/alerts/cap.ts';
+import { isValidCapSender } from '../../core/alerts/cap.ts';
 import { SERVICES } from '../../contracts/services.ts';
 import {
-  foreignPrefixes,
+  otherServiceEnvPrefixes,
   integerSetting,
   logSettings,
   networksSetting,
   portSetting,
   redisSettings,
-  serviceTrustSettings,
+  serviceAuthSettings,
 } from '../../platform/config/fragments.ts';
 import { parseOrigin } from '../../platform/http/origin.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
-import type { Environment } from '../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 
 const origins = z.string().transform((text, context) =>
   text.split(',').map((part) => {
@@ -29,7 +29,7 @@ const origins = z.string().transform((text, context) =>
 export const broadcasterSettings = {
   ...logSettings,
   ...redisSettings,
-  ...serviceTrustSettings,
+  ...serviceAuthSettings,
   TELLTALE_BROADCASTER_HOST: z.string().default('127.0.0.1').describe('listen address for subscribers'),
   TELLTALE_BROADCASTER_PORT: portSetting.default(SERVICES.broadcaster.port).describe('listen port for subscribers'),
   TELLTALE_BROADCASTER_SERVICE_PORT: portSetting
@@ -103,7 +103,7 @@ export const broadcasterSettings = {
     ),
   TELLTALE_BROADCASTER_CAP_SENDER: z
     .string()
-    .refine(isCapSender, 'a name without spaces, commas, < and &, such as alerts.example.org')
+    .refine(isValidCapSender, 'a name without spaces, commas, < and &, such as alerts.example.org')
     .default('telltale.invalid')
     .describe('sender of CAP messages: a name without spaces, commas, `<` and `&`'),
   TELLTALE_BROADCASTER_CAP_SENDER_NAME: z
@@ -123,9 +123,9 @@ export const broadcasterSettings = {
 
 export type BroadcasterConfig = z.infer<z.ZodObject<typeof broadcasterSettings>>;
 
-export function loadBroadcasterConfig(environment: Environment): BroadcasterConfig {
+export function loadBroadcasterConfig(environment: EnvironmentVariables): BroadcasterConfig {
   const config = loadConfig(
-    { shape: broadcasterSettings, foreignPrefixes: foreignPrefixes('broadcaster') },
+    { shape: broadcasterSettings, foreignPrefixes: otherServiceEnvPrefixes('broadcaster') },
     environment,
   );
   if (config.TELLTALE_BROADCASTER_SERVICE_PORT !== undefined && config.TELLTALE_API_SERVICE_TLS_DIR === undefined) {

@@ -1,7 +1,7 @@
 import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { gapReasonSchema } from '../../contracts/alerts/alert-stream.ts';
-import { MetricSet } from '../../platform/metrics/metric-set.ts';
+import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
 
 export interface BroadcasterMetrics {
   readonly published: Counter;
@@ -32,7 +32,7 @@ export interface BroadcasterGauges {
 const DELIVERY_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 30];
 
 export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   return {
     published: metrics.counter('ws_alerts_published_total', 'Alert transitions published to subscribers.'),
     caughtUp: metrics.counter(
@@ -78,7 +78,7 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
 }
 
 export function registerBroadcasterGauges(registry: Registry, gauges: BroadcasterGauges): void {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   metrics.gauge('ws_connections', 'WebSocket subscribers connected.', gauges.sockets);
   metrics.gauge('sse_connections', 'Subscribers of server-sent events connected.', gauges.eventStreams);
   metrics.gauge('ws_waiting_connections', 'Connections queued for admission.', gauges.waiting);
@@ -91,7 +91,7 @@ export function registerBroadcasterGauges(registry: Registry, gauges: Broadcaste
 }
 
 /** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
-export function registerUnread(registry: Registry): void {
+export function registerMetricsForDocs(registry: Registry): void {
   createBroadcasterMetrics(registry);
   registerBroadcasterGauges(registry, PLACEHOLDER_GAUGES);
 }

@@ -1,32 +1,32 @@
-import type { ServerMessage } from '../../contracts/alerts/alert-stream.ts';
+import type { StreamServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { ClientAddressResolver } from '../../platform/http/client-address.ts';
 import { logUwsFallback } from '../../platform/http/load-binding.ts';
 import { MutualTlsProxy } from '../../platform/http/mutual-tls-proxy.ts';
 import { ServiceRequestVerifier } from '../../platform/http/service-signature.ts';
-import { createApp, listenExclusively, stopListening } from '../../platform/http/uws.ts';
-import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
+import { createHttpApp, listenExclusively, stopListening } from '../../platform/http/uws.ts';
+import { loadServiceCredentials } from '../../platform/lifecycle/service-credentials.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
-import { reportExposure } from '../../platform/redis/exposure.ts';
+import { reportAnonymousAccess } from '../../platform/redis/anonymous-access.ts';
 import { openRedis, openSubscriber, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { ConnectQueue } from './access/connect-queue.ts';
 import { ConnectionLimits } from './access/connection-limits.ts';
-import { ConnectionPolicy } from './access/connection-policy.ts';
-import { TokenVerifier } from './access/token-verifier.ts';
+import { ConnectionAdmission } from './access/connection-admission.ts';
+import { JwtVerifier } from './access/jwt-verifier.ts';
 import type { BroadcasterConfig } from './config.ts';
-import { fanOut } from './delivery/fan-out.ts';
-import { FilterSets, type FilterSet } from './delivery/filter-sets.ts';
-import { AlertDocuments } from './documents/alert-documents.ts';
-import { addDocumentRoutes } from './documents/document-routes.ts';
+import { createFanOut } from './delivery/fan-out.ts';
+import { FilterSetIndex, type FilterSet } from './delivery/filter-sets.ts';
+import { CapFeedRenderer } from './documents/cap-feed-renderer.ts';
+import { addCapFeedRoutes } from './documents/cap-feed-routes.ts';
 import { addActiveAlertsRoute } from './http/active-route.ts';
-import { EventStreams } from './http/event-streams.ts';
+import { SseEndpoint } from './http/sse-endpoint.ts';
 import { addCorsPreflight } from './http/preflight.ts';
 import { addProbeRoute } from './http/probe-route.ts';
 import { createBroadcasterMetrics, registerBroadcasterGauges } from './metrics.ts';
-import { AlertSockets } from './sockets/alert-sockets.ts';
+import { AlertWebSocketEndpoint } from './sockets/alert-websocket-endpoint.ts';
 import { AlertStream } from './stream/alert-stream.ts';
 import { ReceivedProbes } from './stream/received-probes.ts';
 import { AlertStreamReader } from './stream/stream-reader.ts';
@@ -40,9 +40,9 @@ interface Connections {
 
 interface SubscriberLoopOptions {
   readonly stream: Pick<AlertStream, 'window' | 'alive'>;
-  readonly sets: FilterSets;
+  readonly sets: FilterSetIndex;
   readonly targets: readonly Connections[];
-  readonly policy: ConnectionPolicy;
+  readonly policy: ConnectionAdmission;
   readonly heartbeatS: number;
 }
 
@@ -55,7 +55,7 @@ function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS }: Sub
   let wasAlive = stream.alive;
   const sendHeartbeats = (sets: Iterable<FilterSet>): void => {
     const { epoch, end } = stream.window;
-    const message: ServerMessage = {
+    const message: StreamServerMessage = {
       type: 'heartbeat',
       epoch,
       cursor: `${end.ms}-${end.seq}`,
@@ -113,8 +113,8 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     TELLTALE_BROADCASTER_PORT: port,
     TELLTALE_BROADCASTER_PUBLIC: publicMode,
   } = config;
-  const app = createApp();
-  const sets = new FilterSets();
+  const app = createHttpApp();
+  const sets = new FilterSetIndex();
   const perS = config.TELLTALE_BROADCASTER_CONNECTS_PER_S;
   const limits = new ConnectionLimits({
     max: config.TELLTALE_BROADCASTER_MAX_CONNECTIONS,
@@ -125,8 +125,8 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const queue = new ConnectQueue({ perS, maxWaitS: MAX_QUEUE_WAIT_S });
   resources.defer('connections that wait', () => queue.close());
   const metrics = createBroadcasterMetrics(registry);
-  const { keys, certificate } = openServiceTrust({ config, log, resources });
-  const policy = new ConnectionPolicy({
+  const { keys, certificate } = loadServiceCredentials({ config, log, resources });
+  const policy = new ConnectionAdmission({
     publicMode,
     tokens: openTokens(config, log),
     limits,
@@ -157,13 +157,13 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     log,
   });
   const heartbeatS = config.TELLTALE_BROADCASTER_HEARTBEAT_S;
-  const sockets = new AlertSockets({
+  const sockets = new AlertWebSocketEndpoint({
     app,
     isCompressed: config.TELLTALE_BROADCASTER_COMPRESSION,
     session: { log, stream, sets, policy, heartbeatS, reconnect: RECONNECT, metrics },
     metrics,
   });
-  const streams = new EventStreams({ app, log, stream, sets, policy, reconnect: RECONNECT, metrics });
+  const streams = new SseEndpoint({ app, log, stream, sets, policy, reconnect: RECONNECT, metrics });
   registerBroadcasterGauges(registry, {
     sockets: () => sockets.size,
     eventStreams: () => streams.size,
@@ -173,14 +173,14 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     waiting: () => queue.size,
     isAlive: () => stream.alive,
   });
-  const publish = fanOut(sets, [sockets, streams], metrics);
+  const publish = createFanOut(sets, [sockets, streams], metrics);
   resources.defer('alert stream', () => stream.close());
   await stream.start();
   const probes = new ReceivedProbes();
   await probes.start(subscriber, log);
 
   const exposure = { host, port, mode: publicMode, verifies_tokens: policy.tokens !== undefined };
-  await reportExposure(redis, { service: 'broadcaster', ...exposure }, { log, resources });
+  await reportAnonymousAccess(redis, { service: 'broadcaster', ...exposure }, { log, resources });
 
   const admin = new AdminServer({
     host: config.TELLTALE_BROADCASTER_ADMIN_HOST,
@@ -192,14 +192,14 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   resources.defer('admin server', () => admin.close());
   await admin.listen();
 
-  const documents = new AlertDocuments({
+  const documents = new CapFeedRenderer({
     lookup,
     redis,
     sender: config.TELLTALE_BROADCASTER_CAP_SENDER,
     senderName: config.TELLTALE_BROADCASTER_CAP_SENDER_NAME,
     publicUrl: (config.TELLTALE_BROADCASTER_PUBLIC_URL ?? `http://${host}:${port}`).replace(/\/+$/, ''),
   });
-  addDocumentRoutes(app, documents, policy, log);
+  addCapFeedRoutes(app, documents, policy, log);
   addActiveAlertsRoute(app, stream, policy);
   addProbeRoute(app, probes, policy);
   addCorsPreflight(app, policy);
@@ -229,11 +229,11 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   log.info({ host, port }, 'listening');
 }
 
-function openTokens(config: BroadcasterConfig, log: Logger): TokenVerifier | undefined {
+function openTokens(config: BroadcasterConfig, log: Logger): JwtVerifier | undefined {
   const {
     TELLTALE_BROADCASTER_JWKS_PATH: jwksPath,
     TELLTALE_BROADCASTER_TOKEN_AUDIENCE: audience,
     TELLTALE_BROADCASTER_TOKEN_ISSUER: issuer,
   } = config;
-  return jwksPath === undefined ? undefined : new TokenVerifier({ jwksPath, audience, issuer }, log);
+  return jwksPath === undefined ? undefined : new JwtVerifier({ jwksPath, audience, issuer }, log);
 }

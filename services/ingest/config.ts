@@ -1,6 +1,6 @@
-import { foreignPrefixes } from '../../platform/config/fragments.ts';
+import { otherServiceEnvPrefixes } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
-import type { Environment } from '../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 import type { TlsFiles } from '../../platform/http/tls-files.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
 import type { DurabilityRequirement } from '../../platform/redis/wait-for-durability.ts';
@@ -8,9 +8,9 @@ import type { AdmitOptions } from './admit/admit-script.ts';
 import type { SourceBlockerOptions } from './blocking/source-blocker.ts';
 import type { FreshnessWindow } from './identify/check-claim.ts';
 import type { RequestRatesPerS } from './limit/create-rate-limits.ts';
-import type { MqttIntakeOptions } from './mqtt/mqtt-intake.ts';
+import type { MqttConsumerOptions } from './mqtt/mqtt-consumer.ts';
 import { ingestSettings, type IngestSettings } from './settings.ts';
-import type { VerifyPoolOptions } from './verify/verify-pool.ts';
+import type { VerifierThreadPoolOptions } from './verify/verify-pool.ts';
 
 /** Decay time of a failure score at the limit, and the time after a block until the offence count resets. */
 const FAILURE_DECAY_MS = 120_000;
@@ -23,7 +23,7 @@ export interface IngestConfig {
   readonly public: { readonly host: string; readonly port: number; readonly tls: PartialTlsFiles };
   readonly admin: { readonly host: string; readonly port: number };
   readonly trustedProxies: IngestSettings['TELLTALE_INGEST_TRUSTED_PROXIES'];
-  readonly verify: VerifyPoolOptions;
+  readonly verify: VerifierThreadPoolOptions;
   readonly freshness: FreshnessWindow;
   readonly admission: AdmitOptions;
   readonly ratesPerS: RequestRatesPerS;
@@ -32,7 +32,7 @@ export interface IngestConfig {
   /** How long an enrolment or key request waits for the registry update before it gets 202. */
   readonly registryWaitMs: number;
   /** Undefined if MQTT is not configured. */
-  readonly broker: Pick<MqttIntakeOptions, 'url' | 'clientId' | 'group' | 'connections'> | undefined;
+  readonly broker: Pick<MqttConsumerOptions, 'url' | 'clientId' | 'group' | 'connections'> | undefined;
 }
 
 type PartialTlsFiles = { readonly [Name in keyof TlsFiles]: string | undefined };
@@ -59,8 +59,8 @@ export function requireCompleteTls({ certPath, keyPath, clientCaPath }: PartialT
   );
 }
 
-export function loadIngestConfig(environment: Environment): IngestConfig {
-  const source = { shape: ingestSettings, foreignPrefixes: foreignPrefixes('ingest') };
+export function loadIngestConfig(environment: EnvironmentVariables): IngestConfig {
+  const source = { shape: ingestSettings, foreignPrefixes: otherServiceEnvPrefixes('ingest') };
   return configOf(loadConfig(source, environment));
 }
 

@@ -1,6 +1,10 @@
 import type { Registry } from 'prom-client';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
-import { checkRedisIsSafe, checkWaitAof, claimShardCount } from '../../platform/redis/check-redis.ts';
+import {
+  assertSafeRedisConfig,
+  assertWaitAofSupported,
+  initOrVerifyShardCount,
+} from '../../platform/redis/check-redis.ts';
 import {
   openRedis,
   openSubscriber,
@@ -36,11 +40,11 @@ export async function openRedisConnections(
   const subscriber = metrics.watch(name, openSubscriber({ url: config.redisUrl, name }, log));
   resources.defer('Redis subscriber', () => subscriber.disconnect());
   await waitForRedis(redis, START_TIMEOUT_MS);
-  await checkRedisIsSafe(redis, 'ingest');
-  await claimShardCount(redis, config.shardCount);
+  await assertSafeRedisConfig(redis, 'ingest');
+  await initOrVerifyShardCount(redis, config.shardCount);
   await waitForRedis(subscriber, START_TIMEOUT_MS);
   const { safety } = config.admission;
-  if (safety?.onDisk === true) await checkWaitAof(redis);
+  if (safety?.onDisk === true) await assertWaitAofSupported(redis);
   const admitting = safety === undefined ? redis : open('ingest-admit');
   await waitForRedis(admitting, START_TIMEOUT_MS);
   return { redis, subscriber, admitting };

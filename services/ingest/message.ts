@@ -1,4 +1,8 @@
-import type { EnvelopeClaim, EnvelopeRejection, StatedOrigin } from '../../contracts/protocol/envelope-claim.ts';
+import type {
+  UnverifiedEnvelope,
+  EnvelopeRejection,
+  ClaimedKeyAndTime,
+} from '../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceId } from '../../core/identity/ids.ts';
 import type { Result } from '../../core/mqtt-closed-loop-load.ts';
 
@@ -10,7 +14,7 @@ export type ClaimedSender =
   | { readonly kind: 'topic'; readonly deviceId: DeviceId };
 
 /** A complete but unverified signed message from any transport. */
-export interface SignedMessage<Claim extends StatedOrigin = EnvelopeClaim> {
+export interface SignedMessage<Claim extends ClaimedKeyAndTime = UnverifiedEnvelope> {
   readonly sender: ClaimedSender;
   /** Client address for rate limits and blocks; undefined if the transport hides it (MQTT). */
   readonly source: string | undefined;

@@ -1,7 +1,7 @@
 import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
-import { MetricSet } from '../../platform/metrics/metric-set.ts';
+import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
 import { CAPACITY_CAUSES } from './outcome.ts';
 
 export interface IngestMetrics {
@@ -41,7 +41,7 @@ const STEP_BUCKETS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.
 const SKEW_BUCKETS_S = [-300, -30, -10, -3, -1, -0.3, 0, 0.3, 1, 3, 10, 30, 60, 300, 3600];
 
 export function createIngestMetrics(registry: Registry): IngestMetrics {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   return {
     requests: metrics.counter(
       'ingest_requests_total',
@@ -93,7 +93,7 @@ export function createIngestMetrics(registry: Registry): IngestMetrics {
 
 /** Registers the gauges, which are evaluated at scrape time. */
 export function registerIngestGauges(registry: Registry, gauges: IngestGauges): void {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   metrics.gauge('ingest_connections', 'Open device connections.', gauges.connections);
   metrics.gauge('ingest_in_flight_requests', 'Requests awaiting a response.', gauges.inFlight);
   metrics.gauge('ingest_full_shards', 'Shards rejecting messages due to a full backlog.', gauges.fullShards);
@@ -136,7 +136,7 @@ export function registerIngestGauges(registry: Registry, gauges: IngestGauges): 
  * Registers all of the service's metrics without values, to generate docs/metrics.md.
  * @public
  */
-export function registerUnread(registry: Registry): void {
+export function registerMetricsForDocs(registry: Registry): void {
   createIngestMetrics(registry);
   createBlockingMetrics(registry);
   registerIngestGauges(registry, PLACEHOLDER_GAUGES);

@@ -1,4 +1,4 @@
-import type { ProblemCode, ProblemExtras } from '../../contracts/protocol/problem.ts';
+import type { ProblemCode, ProblemExtensions } from '../../contracts/protocol/problem.ts';
 import type { RateLimitStatus } from '../../core/limits/rate-limit-status.ts';
 
 interface OutcomeBase {
@@ -12,10 +12,10 @@ export type IngestOutcome =
   | (OutcomeBase & {
       readonly kind: 'rejected';
       readonly code: ProblemCode;
-      readonly extras?: ProblemExtras;
+      readonly extras?: ProblemExtensions;
       readonly retryAfterS?: number;
       /** Set for `temporary-reduced-capacity`. */
-      readonly cause?: CapacityCause;
+      readonly cause?: UnavailableReason;
       /** Value of the Allow header, for `method-not-allowed`. */
       readonly allow?: string;
       /** Set if the API key is valid and the message was rejected before signature verification. */
@@ -35,7 +35,7 @@ export type HttpOutcome = IngestOutcome | RegistryResponse;
 
 export type Rejected = Extract<IngestOutcome, { kind: 'rejected' }>;
 
-export function rejected(code: ProblemCode, extras?: ProblemExtras): Rejected {
+export function rejectedOutcome(code: ProblemCode, extras?: ProblemExtensions): Rejected {
   return { kind: 'rejected', code, ...(extras !== undefined && { extras }) };
 }
 
@@ -57,11 +57,11 @@ const CAPACITY_DETAILS = {
   'requests-unreadable': 'the state of the request cannot be read',
   fault: 'internal error while processing the message',
 } as const;
-export type CapacityCause = keyof typeof CAPACITY_DETAILS;
+export type UnavailableReason = keyof typeof CAPACITY_DETAILS;
 export const CAPACITY_CAUSES: readonly string[] = Object.keys(CAPACITY_DETAILS);
 
 /** Builds a 503 rejection. Retry-After is jittered, so that devices rejected together do not retry together. */
-export function reducedCapacity(cause: CapacityCause): Rejected {
+export function serviceUnavailable(cause: UnavailableReason): Rejected {
   const retryAfterS = MIN_RETRY_AFTER_S + Math.floor(Math.random() * (RETRY_AFTER_JITTER_S + 1));
   const extras = { detail: CAPACITY_DETAILS[cause] };
   return { kind: 'rejected', code: 'temporary-reduced-capacity', cause, extras, retryAfterS };

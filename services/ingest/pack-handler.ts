@@ -1,20 +1,20 @@
-import type { EnvelopeClaim } from '../../contracts/protocol/envelope-claim.ts';
+import type { UnverifiedEnvelope } from '../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
-import { MAX_PACK_ERRORS, type PackError } from '../../core/telemetry/senml/resolver.ts';
+import { MAX_PACK_ERRORS, type PackValidationError } from '../../core/telemetry/senml/resolver.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
-import type { SenderChecks, StaleRegistry } from './sender-checks.ts';
-import { claimedKey } from './identify/check-claim.ts';
+import type { SenderValidator, StaleRegistryResult } from './sender-validator.ts';
+import { findClaimedKey } from './identify/check-claim.ts';
 import type { SignedMessage } from './message.ts';
-import { reducedCapacity, rejected, type IngestOutcome, type Rejected } from './outcome.ts';
+import { serviceUnavailable, rejectedOutcome, type IngestOutcome, type Rejected } from './outcome.ts';
 import type { LoadShedder } from './overload/load-shedder.ts';
 import type { Envelope, MetricWarning, PackMetric } from './verify/envelope.ts';
-import type { VerifyPool } from './verify/verify-pool.ts';
+import type { VerifierThreadPool } from './verify/verify-pool.ts';
 
-export interface PackHandlerParts {
-  readonly senderChecks: SenderChecks;
-  readonly pool: VerifyPool;
+export interface PackHandlerDependencies {
+  readonly senderChecks: SenderValidator;
+  readonly pool: VerifierThreadPool;
   readonly admissions: AdmissionQueue;
   /** Receives the metrics that devices send in secondary units, as `<metric>|<unit>`. */
   readonly onSentUnits: (sent: readonly string[]) => void;
@@ -26,32 +26,33 @@ export interface PackHandlerParts {
  * codes.
  */
 export class PackHandler {
-  readonly #parts: PackHandlerParts;
+  readonly #parts: PackHandlerDependencies;
   readonly #log: Logger;
 
-  constructor(parts: PackHandlerParts, log: Logger) {
+  constructor(parts: PackHandlerDependencies, log: Logger) {
     this.#parts = parts;
     this.#log = log;
   }
 
   handle(message: SignedMessage): Promise<IngestOutcome> {
-    return this.#parts.senderChecks.run<EnvelopeClaim, IngestOutcome>(message, (claim, device, registryVersion) =>
+    return this.#parts.senderChecks.run<UnverifiedEnvelope, IngestOutcome>(message, (claim, device, registryVersion) =>
       this.#verifyAndAdmit(message, claim, device, registryVersion),
     );
   }
 
   async #verifyAndAdmit(
     message: SignedMessage,
-    claim: EnvelopeClaim,
+    claim: UnverifiedEnvelope,
     device: DeviceRecord,
     registryVersion: number,
-  ): Promise<IngestOutcome | StaleRegistry> {
+  ): Promise<IngestOutcome | StaleRegistryResult> {
     const envelope = envelopeOf(message, device, claim);
-    if (envelope === undefined) return rejected('signature-invalid', { detail: 'keyid names no key of this device' });
-    if (!this.#parts.overload.admits(device.id, claim.content.length)) return reducedCapacity('detection-behind');
+    if (envelope === undefined)
+      return rejectedOutcome('signature-invalid', { detail: 'keyid names no key of this device' });
+    if (!this.#parts.overload.admits(device.id, claim.content.length)) return serviceUnavailable('detection-behind');
     const verification = await this.#parts.pool.verify(envelope);
-    if (verification === undefined) return reducedCapacity('verify-queue-full');
-    if (verification.kind === 'refused') return rejected(verification.code, verification.extras);
+    if (verification === undefined) return serviceUnavailable('verify-queue-full');
+    if (verification.kind === 'refused') return rejectedOutcome(verification.code, verification.extras);
     const errors = verification.warnings.filter((warning) => !matchesRegisteredMetric(device, warning));
     if (errors.length > 0)
       return schemaInvalid(errors.slice(0, MAX_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
@@ -72,13 +73,13 @@ export class PackHandler {
       return typeof admission === 'object' ? admission : outcomeOf(admission, verification.readings);
     } catch (error) {
       this.#log.debug({ err: error }, 'the log cannot be written');
-      return reducedCapacity('log-unwritable');
+      return serviceUnavailable('log-unwritable');
     }
   }
 }
 
-function envelopeOf(message: SignedMessage, device: DeviceRecord, claim: EnvelopeClaim): Envelope | undefined {
-  const key = claimedKey(device, claim);
+function envelopeOf(message: SignedMessage, device: DeviceRecord, claim: UnverifiedEnvelope): Envelope | undefined {
+  const key = findClaimedKey(device, claim);
   if (key === undefined) return undefined;
   return {
     deviceId: claim.keyName.deviceId,
@@ -122,8 +123,8 @@ function invalidPack(detail: string): Rejected {
   return schemaInvalid([{ pointer: '', detail }]);
 }
 
-function schemaInvalid(errors: readonly PackError[]): Rejected {
-  return rejected('schema-invalid', { errors });
+function schemaInvalid(errors: readonly PackValidationError[]): Rejected {
+  return rejectedOutcome('schema-invalid', { errors });
 }
 
 function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: number): IngestOutcome {
@@ -132,14 +133,14 @@ function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: numbe
       return { kind: 'accepted', readings };
     case 'replay-detected':
     case 'nonce-too-old':
-      return rejected(admission);
+      return rejectedOutcome(admission);
     case 'unit-conflict':
       return invalidPack('a metric was just registered with another unit');
     case 'too-many-metrics':
       return invalidPack(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics`);
     case 'backlog-full':
-      return reducedCapacity('backlog-full');
+      return serviceUnavailable('backlog-full');
     case 'no-log':
-      return reducedCapacity('no-log');
+      return serviceUnavailable('no-log');
   }
 }

@@ -1,7 +1,7 @@
 import type { Registry } from 'prom-client';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
-import { createVerifier } from '../../platform/crypto/create-verifier.ts';
+import { createSignatureVerifier } from '../../platform/crypto/create-verifier.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { logUwsFallback } from '../../platform/http/load-binding.ts';
 import { ClientAddressResolver } from '../../platform/http/client-address.ts';
@@ -11,38 +11,38 @@ import { appendSecurityEvents } from '../../platform/redis/append-security-event
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createIngestHeartbeat, HEARTBEAT_INTERVAL_MS } from '../../platform/redis/ingest-heartbeat.ts';
-import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
+import { RegistryVersionWatcher } from '../../platform/redis/registry-version-watcher.ts';
 import { SourceBlockStore } from '../../platform/redis/source-blocks.ts';
 import { AdmissionQueue } from './admit/admission-queue.ts';
 import { requireCompleteTls, type IngestConfig } from './config.ts';
-import { watchChunkSwitch } from './chunk-switch.ts';
+import { watchChunkFeatureFlag } from './chunk-feature-flag.ts';
 import { openRedisConnections, type RedisConnections } from './connections.ts';
 import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
 import { SourceBlocker } from './blocking/source-blocker.ts';
-import { NetworkBlocks } from './blocking/network-blocks.ts';
-import { SecurityReporter } from './blocking/security-reporter.ts';
+import { NetworkBlocklist } from './blocking/network-blocks.ts';
+import { SecurityEventReporter } from './blocking/security-reporter.ts';
 import { HttpEndpoint } from './http/endpoint.ts';
-import { createFindResource } from './http/find-resource.ts';
+import { createResourceRouter } from './http/find-resource.ts';
 import { Tarpit } from './http/tarpit.ts';
 import { HttpServer } from './http/http-server.ts';
 import { createEnrolmentsResource, createKeysResource } from './http/registry-resources.ts';
-import type { FindResource } from './http/resource.ts';
+import type { ResourceRouter } from './http/resource.ts';
 import { createTelemetryResource } from './http/telemetry-resource.ts';
-import { IdentityCache } from './identify/identity-cache.ts';
+import { DeviceIdentityCache } from './identify/identity-cache.ts';
 import { createRateLimits } from './limit/create-rate-limits.ts';
 import { RateLimiter } from './limit/rate-limiter.ts';
 import { createIngestMetrics, registerIngestGauges, type IngestMetrics } from './metrics.ts';
-import type { MqttIntake } from './mqtt/mqtt-intake.ts';
-import { OutcomeObserver } from './outcome-observer.ts';
-import { DetectionLags } from './overload/detection-lags.ts';
+import type { MqttConsumer } from './mqtt/mqtt-consumer.ts';
+import { IngestOutcomeRecorder } from './outcome-recorder.ts';
+import { DetectionLagReader } from './overload/detection-lags.ts';
 import { LoadShedder } from './overload/load-shedder.ts';
 import { PackHandler } from './pack-handler.ts';
 import { RejectionLog } from './rejections/rejection-log.ts';
 import { EnrolmentHandler } from './registry-requests/enrolment-handler.ts';
-import { NewKeyHandler } from './registry-requests/new-key-handler.ts';
-import { RegistryRequests } from './registry-requests/registry-requests.ts';
-import { SenderChecks } from './sender-checks.ts';
-import { VerifyPool } from './verify/verify-pool.ts';
+import { KeyRotationHandler } from './registry-requests/key-rotation-handler.ts';
+import { RegistryRequestQueue } from './registry-requests/registry-request-queue.ts';
+import { SenderValidator } from './sender-validator.ts';
+import { VerifierThreadPool } from './verify/verify-pool.ts';
 
 /** Identity cache size. A device takes 4.4 kB, including its allowance and its parsed key in a verification thread. */
 const MAX_IDENTITIES = 100_000;
@@ -60,7 +60,7 @@ export async function startIngest(context: Context): Promise<void> {
   const { redis } = connections;
   const caches = await watchRegistry(context, connections);
   const pool = await openVerifyPool(context, metrics);
-  const chunkSwitch = watchChunkSwitch(redis, pool, log);
+  const chunkSwitch = watchChunkFeatureFlag(redis, pool, log);
   // Not awaited: an unresponsive Redis must not delay the shutdown.
   resources.defer('chunk switch', () => void chunkSwitch.close());
   const admissions = new AdmissionQueue(connections.admitting, config.shardCount, config.admission, (seconds) =>
@@ -71,27 +71,27 @@ export async function startIngest(context: Context): Promise<void> {
   resources.defer('rate limits', () => limiter.close());
   limiter.start();
   const blocker = await startSourceBlocker(context, redis, caches.networks, registry);
-  const overload = new LoadShedder(new DetectionLags(redis, config.shardCount), config.shardCount, log);
+  const overload = new LoadShedder(new DetectionLagReader(redis, config.shardCount), config.shardCount, log);
   resources.defer('overload', () => overload.close());
   overload.start();
 
-  const senderChecks = new SenderChecks(
+  const senderChecks = new SenderValidator(
     { registry: caches.watch, identities: caches.identities, limiter, blocker },
     { freshness: config.freshness, observeSkew: (seconds) => metrics.clockSkewSeconds.observe(seconds), log },
   );
   const onSentUnits = createSentUnitsRecorder(context, redis);
   const packHandler = new PackHandler({ senderChecks, pool, admissions, overload, onSentUnits }, log);
-  const requests = new RegistryRequests(
+  const requests = new RegistryRequestQueue(
     { redis, limiter, blocker, registry: caches.watch },
     { waitMs: config.registryWaitMs, log },
   );
-  const verifier = createVerifier(config.verify.verifier, MAX_REQUEST_KEYS);
+  const verifier = createSignatureVerifier(config.verify.verifier, MAX_REQUEST_KEYS);
   const enrolments = new EnrolmentHandler(
     { redis, limiter, blocker, verifier, requests },
     { freshness: config.freshness, log },
   );
-  const newKeys = new NewKeyHandler({ senderChecks, verifier, admissions, requests }, log);
-  const findResource = createFindResource({
+  const newKeys = new KeyRotationHandler({ senderChecks, verifier, admissions, requests }, log);
+  const findResource = createResourceRouter({
     telemetry: createTelemetryResource(packHandler),
     enrolments: createEnrolmentsResource(enrolments),
     keys: createKeysResource(newKeys),
@@ -110,7 +110,7 @@ export async function startIngest(context: Context): Promise<void> {
   const server = createServer(
     context,
     findResource,
-    new OutcomeObserver('http', metrics, log, rejections),
+    new IngestOutcomeRecorder('http', metrics, log, rejections),
     metrics,
     unready,
   );
@@ -163,9 +163,9 @@ export async function startIngest(context: Context): Promise<void> {
 }
 
 interface RegistryCaches {
-  readonly watch: RegistryWatch;
-  readonly identities: IdentityCache;
-  readonly networks: NetworkBlocks;
+  readonly watch: RegistryVersionWatcher;
+  readonly identities: DeviceIdentityCache;
+  readonly networks: NetworkBlocklist;
 }
 
 /** Creates the registry caches and invalidates them whenever the projection changes. */
@@ -173,21 +173,21 @@ async function watchRegistry(
   { log, resources }: Context,
   { redis, subscriber }: RedisConnections,
 ): Promise<RegistryCaches> {
-  const identities = new IdentityCache(redis, MAX_IDENTITIES);
-  const networks = new NetworkBlocks(redis);
+  const identities = new DeviceIdentityCache(redis, MAX_IDENTITIES);
+  const networks = new NetworkBlocklist(redis);
   const onChange = (): void => {
     identities.clear();
     networks.invalidate();
   };
-  const watch = new RegistryWatch({ redis, subscriber, onChange, log });
+  const watch = new RegistryVersionWatcher({ redis, subscriber, onChange, log });
   resources.defer('registry watch', () => watch.close());
   await watch.start();
   return { watch, identities, networks };
 }
 
 /** Waits for the verification threads to start, so that the first request does not have to. */
-async function openVerifyPool({ config, resources }: Context, metrics: IngestMetrics): Promise<VerifyPool> {
-  const pool = new VerifyPool(config.verify, (seconds) => metrics.verifySeconds.observe(seconds));
+async function openVerifyPool({ config, resources }: Context, metrics: IngestMetrics): Promise<VerifierThreadPool> {
+  const pool = new VerifierThreadPool(config.verify, (seconds) => metrics.verifySeconds.observe(seconds));
   resources.defer('verify threads', () => pool.close());
   await pool.ready;
   return pool;
@@ -196,12 +196,12 @@ async function openVerifyPool({ config, resources }: Context, metrics: IngestMet
 async function startSourceBlocker(
   { config, log, resources }: Context,
   redis: Redis,
-  networks: NetworkBlocks,
+  networks: NetworkBlocklist,
   registry: Registry,
 ): Promise<SourceBlocker> {
   const metrics = createBlockingMetrics(registry);
   const append = (events: readonly SecurityEvent[]): Promise<void> => appendSecurityEvents(redis, events);
-  const reporter = new SecurityReporter({ append, metrics, log });
+  const reporter = new SecurityEventReporter({ append, metrics, log });
   const parts = { blocks: new SourceBlockStore(redis), networks, reporter, metrics };
   const blocker = new SourceBlocker(parts, { ...config.blocking, log });
   resources.defer('source blocker', () => blocker.close());
@@ -219,8 +219,8 @@ function createSentUnitsRecorder({ log }: Context, redis: Redis): (sent: readonl
 
 function createServer(
   { config, log }: Context,
-  findResource: FindResource,
-  observer: OutcomeObserver,
+  findResource: ResourceRouter,
+  observer: IngestOutcomeRecorder,
   { floodRejections }: IngestMetrics,
   unready: () => readonly string[],
 ): HttpServer {
@@ -240,7 +240,7 @@ function createServer(
 async function createIntake(
   { broker }: IngestConfig,
   dependencies: { packHandler: PackHandler; metrics: IngestMetrics; log: Context['log']; rejections: RejectionLog },
-): Promise<MqttIntake | undefined> {
+): Promise<MqttConsumer | undefined> {
   if (broker === undefined) return undefined;
-  return (await import('./mqtt/create-intake.ts')).createMqttIntake(broker, dependencies);
+  return (await import('./mqtt/create-intake.ts')).createMqttConsumer(broker, dependencies);
 }

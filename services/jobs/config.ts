@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import {
-  foreignPrefixes,
+  otherServiceEnvPrefixes,
   integerSetting,
-  jobsSettings,
+  jobQueueSettings,
   keyRingSettings,
   logSettings,
   portSetting,
@@ -11,14 +11,14 @@ import {
   redisSettings,
 } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
-import type { Environment } from '../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 
 const ownSettings = {
   ...logSettings,
   ...redisSettings,
   ...postgresSettings,
   ...keyRingSettings,
-  ...jobsSettings,
+  ...jobQueueSettings,
   TELLTALE_JOBS_HOST: z.string().default('127.0.0.1').describe('address for metrics and health'),
   TELLTALE_JOBS_ADMIN_PORT: portSetting.default(SERVICES.jobs.adminPort).describe('port for metrics and health'),
   TELLTALE_JOBS_AT_ONCE: integerSetting(1, 16).default(1).describe('number of concurrent jobs; each can use a core'),
@@ -30,8 +30,8 @@ const ownSettings = {
 
 export type JobsConfig = z.infer<z.ZodObject<typeof ownSettings>>;
 
-export function loadJobsConfig(environment: Environment): JobsConfig {
-  return loadConfig({ shape: ownSettings, foreignPrefixes: foreignPrefixes('jobs') }, environment);
+export function loadJobsConfig(environment: EnvironmentVariables): JobsConfig {
+  return loadConfig({ shape: ownSettings, foreignPrefixes: otherServiceEnvPrefixes('jobs') }, environment);
 }
 
 export const configuration = { settings: ownSettings, load: loadJobsConfig };

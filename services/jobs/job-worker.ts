@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { UnrecoverableError, WaitingError } from 'bullmq';
 import { z } from 'zod';
 import { type JobResult, startBacktestSchema, type JobKind } from '../../contracts/api/jobs.ts';
-import { joinRule, ruleFieldsSchema } from '../../contracts/redis/rule-extensions.ts';
+import { mergeRuleExtensions, ruleFieldsSchema } from '../../contracts/redis/rule-extensions.ts';
 import type { Actor } from '../../control/actor.ts';
 import { backtestRule } from '../../control/alerting/backtest/backtest-rule.ts';
 import type { DatabaseBudget } from '../../control/alerting/backtest/database-budget.ts';
@@ -46,7 +46,7 @@ const backtestSchema = z
     period: startBacktestSchema.shape.period,
   })
   .transform(({ rule, rule_extensions: extensions, period }) => ({
-    rule: ruleSchema.parse(joinRule(rule, extensions)),
+    rule: ruleSchema.parse(mergeRuleExtensions(rule, extensions)),
     period,
   }));
 

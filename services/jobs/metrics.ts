@@ -1,5 +1,5 @@
 import type { Histogram, Registry } from 'prom-client';
-import { MetricSet } from '../../platform/metrics/metric-set.ts';
+import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
 
 export type JobOutcome = 'done' | 'refused' | 'stopped' | 'failed';
 
@@ -16,7 +16,7 @@ const DURATION_BUCKETS = [0.1, 0.5, 1, 5, 15, 60, 300, 900, 3600];
 
 export function createJobsMetrics(registry: Registry): JobsMetrics {
   return {
-    seconds: new MetricSet(registry).histogram(
+    seconds: new MetricFactory(registry).histogram(
       'jobs_run_seconds',
       'Duration of jobs, by kind and outcome.',
       DURATION_BUCKETS,
@@ -26,7 +26,7 @@ export function createJobsMetrics(registry: Registry): JobsMetrics {
 }
 
 export function registerJobsGauges(registry: Registry, { running, waiting }: JobsGauges): void {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   metrics.gauge('jobs_running', 'Jobs running in this process.', running);
   metrics.gauge('jobs_waiting', 'Jobs waiting to run.', waiting);
 }

@@ -1,13 +1,13 @@
 import { EMBEDDED_BUDGET, POSTGRES_SERVER_BUDGET } from '../../control/alerting/backtest/database-budget.ts';
 import { jobDataSchema, type JobData, JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS } from '../../control/system/jobs/job-service.ts';
-import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
+import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-setting.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openJobQueue, openJobWorker } from '../../platform/jobs/job-queues.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import type { JobsConfig } from './config.ts';
 import { createJobsMetrics, registerJobsGauges } from './metrics.ts';
@@ -20,12 +20,12 @@ const MAX_STALLED_COUNT = 2;
 
 export async function startJobs({ config, log, resources }: ServiceContext<JobsConfig>): Promise<void> {
   const registry = createMetricsRegistry('jobs');
-  const keyRing = readKeyRing(config.TELLTALE_API_KEY_RING);
-  const database = openPostgres(
+  const keyRing = parseKeyRingSetting(config.TELLTALE_API_KEY_RING);
+  const database = openPostgresPool(
     { url: config.DATABASE_URL, name: 'jobs', maxConnections: config.TELLTALE_JOBS_DATABASE_CONNECTIONS },
     log,
   );
-  resources.defer('database', () => endPostgres(database));
+  resources.defer('database', () => closePostgresPool(database));
   const redis = openRedis({ url: config.REDIS_URL, name: 'jobs', mode: 'offline-queue' }, log);
   resources.defer('Redis', () => redis.disconnect());
   await waitForRedis(redis, REDIS_START_TIMEOUT_MS);

@@ -1,10 +1,10 @@
 import type { DatabaseStore } from '../../control/stores.ts';
 import { parseCursor } from '../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import type { GaugeSamples } from '../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { NotifierGauges } from './metrics.ts';
-import { logFields } from './store/notifier-store.ts';
+import { notificationLogFields } from './store/notifier-store.ts';
 
 interface ChannelBacklog {
   readonly id: string;
@@ -34,7 +34,7 @@ export class BacklogMetrics implements NotifierGauges {
   readonly historyLagSeconds = (): number => this.#historyLagS;
 
   async refresh(): Promise<void> {
-    const cursor = await this.#redis.hget(redisKeys.notifyLog, logFields.cursor);
+    const cursor = await this.#redis.hget(redisKeys.notifyLog, notificationLogFields.cursor);
     this.#streamLagS = await this.#ageOfFirst(
       redisKeys.alerts,
       cursor === null ? '-' : `(${String(JSON.parse(cursor))}`,

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import {
-  foreignPrefixes,
+  otherServiceEnvPrefixes,
   integerSetting,
-  jobsSettings,
+  jobQueueSettings,
   keyRingSettings,
   logSettings,
   networksSetting,
@@ -11,19 +11,19 @@ import {
   postgresSettings,
   publicUrlSettings,
   redisSettings,
-  serviceTrustSettings,
+  serviceAuthSettings,
 } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
-import type { Environment } from '../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 
 const httpUrl = z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' });
 
 export const notifierSettings = {
   ...logSettings,
   ...redisSettings,
-  ...serviceTrustSettings,
+  ...serviceAuthSettings,
   ...postgresSettings,
-  ...jobsSettings,
+  ...jobQueueSettings,
   ...keyRingSettings,
   ...publicUrlSettings,
   TELLTALE_NOTIFIER_HOST: z.string().default('127.0.0.1').describe('address for metrics and health'),
@@ -83,13 +83,13 @@ export const notifierSettings = {
 
 export type NotifierConfig = z.infer<z.ZodObject<typeof notifierSettings>>;
 
-export function loadNotifierConfig(environment: Environment): NotifierConfig {
-  const source = { shape: notifierSettings, foreignPrefixes: foreignPrefixes('notifier') };
+export function loadNotifierConfig(environment: EnvironmentVariables): NotifierConfig {
+  const source = { shape: notifierSettings, foreignPrefixes: otherServiceEnvPrefixes('notifier') };
   return loadConfig(source, { ...standardProxySettings(environment), ...environment });
 }
 
 /** The standard variables are opt-in, as in Node itself: a shell's proxy must not silently reroute alerts. */
-function standardProxySettings(environment: Environment): Environment {
+function standardProxySettings(environment: EnvironmentVariables): EnvironmentVariables {
   if (environment['NODE_USE_ENV_PROXY'] !== '1') return {};
   const read = (name: string) => environment[name.toLowerCase()] || environment[name] || undefined;
   const defaults = {

@@ -1,6 +1,6 @@
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
-import { MetricSet, type GaugeSamples } from '../../platform/metrics/metric-set.ts';
+import { MetricFactory, type GaugeSamples } from '../../platform/metrics/metric-factory.ts';
 import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 
 export interface NotifierMetrics {
@@ -25,7 +25,7 @@ export interface HealthGauges {
 const DELIVERY_BUCKETS_S = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600];
 
 export function createNotifierMetrics(registry: Registry): NotifierMetrics {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   return {
     planned: metrics.counter('notify_deliveries_total', 'Alert notifications planned.'),
     attempts: metrics.initialisedCounter('notify_attempts_total', 'Attempts to deliver a message.', 'outcome', [
@@ -41,7 +41,7 @@ export function createNotifierMetrics(registry: Registry): NotifierMetrics {
 }
 
 export function registerNotifierGauges(registry: Registry, readings: NotifierGauges): void {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   metrics.labelledGauge(
     'notify_waiting_deliveries',
     'Messages that are due and not delivered.',
@@ -73,7 +73,7 @@ export function registerNotifierGauges(registry: Registry, readings: NotifierGau
 }
 
 export function registerHealthGauges(registry: Registry, readings: HealthGauges): void {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   metrics.labelledGauge(
     'notify_health_status',
     '1 for the current health status (ok, warning, setup, unknown or problem), else 0.',
@@ -89,7 +89,7 @@ export function registerHealthGauges(registry: Registry, readings: HealthGauges)
 }
 
 /** Registers all of the service's metrics without values, to generate docs/metrics.md. @public */
-export function registerUnread(registry: Registry): void {
+export function registerMetricsForDocs(registry: Registry): void {
   createNotifierMetrics(registry);
   registerNotifierGauges(registry, PLACEHOLDER_GAUGES);
   registerHealthGauges(registry, PLACEHOLDER_GAUGES);

@@ -4,7 +4,7 @@ import type { TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { OutgoingMessage } from './messages/message.ts';
 
 /** One alert in a message, at one version. */
-export interface JobItem extends Pick<Delivery, 'alert' | 'kind' | 'reason'> {
+export interface SendJobAlertItem extends Pick<Delivery, 'alert' | 'kind' | 'reason'> {
   readonly version: number;
   /** Zones of the route's author; null for all. */
   readonly reach: readonly string[] | null;
@@ -16,7 +16,7 @@ export interface AlertJobMessage extends Pick<
   Delivery,
   'id' | 'channel' | 'recipient' | 'route' | 'purpose' | 'dueMs' | 'addresses'
 > {
-  readonly items: readonly JobItem[];
+  readonly items: readonly SendJobAlertItem[];
 }
 
 /** A batch of messages released by the coordinator, all sent concurrently. Contains no secrets or addresses. */

@@ -2,29 +2,29 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICES } from '../../contracts/services.ts';
 import { HealthMonitor } from '../../control/system/health/monitor.ts';
-import { readKeyRing } from '../../platform/crypto/read-key-ring.ts';
+import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-setting.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
-import { openServiceTrust } from '../../platform/lifecycle/open-service-trust.ts';
+import { loadServiceCredentials } from '../../platform/lifecycle/service-credentials.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop, type LoopOptions } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
-import { waitAtMost } from '../../platform/lifecycle/wait-at-most.ts';
+import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
 import { BacklogMetrics } from './backlog.ts';
-import { openSenders } from './channels/open-senders.ts';
+import { createChannelSenders } from './channels/open-senders.ts';
 import type { NotifierConfig } from './config.ts';
-import { NotifierDirectory } from './directory/directory.ts';
-import { RegistryView } from './directory/registry-view.ts';
+import { RoutingDirectory } from './directory/directory.ts';
+import { NotifierRegistryCache } from './directory/registry-cache.ts';
 import { Coordinator } from './dispatch/coordinator.ts';
-import { AdminNotices } from './health/admin-notices.ts';
+import { AdminHealthNotifier } from './health/admin-health-notifier.ts';
 import { HealthReporter } from './health/health-watch.ts';
 import { HeartbeatPinger } from './health/heartbeat.ts';
-import { openMaps } from './map/open-maps.ts';
+import { createAlertMapCache } from './map/create-map-cache.ts';
 import { createNotifierMetrics, registerHealthGauges, registerNotifierGauges } from './metrics.ts';
 import { HealthProbe } from './probe/health-probe.ts';
-import { JobRunner } from './send/job-runner.ts';
+import { SendJobRunner } from './send/job-runner.ts';
 import { SendQueue } from './send/send-queue.ts';
 import { NotifierStore } from './store/notifier-store.ts';
 
@@ -50,20 +50,20 @@ export async function startNotifier({
   const registry = createMetricsRegistry('notifier');
   const metrics = createNotifierMetrics(registry);
   const loopMetrics = new LoopMetrics(registry);
-  const keyRing = readKeyRing(config.TELLTALE_API_KEY_RING);
+  const keyRing = parseKeyRingSetting(config.TELLTALE_API_KEY_RING);
   const publicUrl = (config.TELLTALE_API_PUBLIC_URL ?? `http://127.0.0.1:${SERVICES.api.port}`).replace(/\/+$/, '');
-  const database = openPostgres(
+  const database = openPostgresPool(
     { url: config.DATABASE_URL, name: 'notifier', maxConnections: config.TELLTALE_NOTIFIER_DATABASE_CONNECTIONS },
     log,
   );
-  resources.defer('database', () => endPostgres(database));
+  resources.defer('database', () => closePostgresPool(database));
   const redis = openRedis({ url: config.REDIS_URL, name: 'notifier', mode: 'offline-queue' }, log);
   resources.defer('Redis', () => redis.disconnect());
   const reader = openRedis({ url: config.REDIS_URL, name: 'notifier alerts', mode: 'offline-queue' }, log);
   resources.defer('Redis of alerts', () => reader.disconnect());
 
   const stores = { database, keyRing };
-  const sender = openSenders({
+  const sender = createChannelSenders({
     config,
     resources,
     publicUrl,
@@ -74,11 +74,11 @@ export async function startNotifier({
   const shared = {
     log,
     store: new NotifierStore(redis, randomUUID()),
-    directory: new NotifierDirectory(redis, keyRing, log),
-    registry: new RegistryView(redis, log),
+    directory: new RoutingDirectory(redis, keyRing, log),
+    registry: new NotifierRegistryCache(redis, log),
   };
-  const maps = openMaps({ ...shared, config, resources });
-  const runner = new JobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps });
+  const maps = createAlertMapCache({ ...shared, config, resources });
+  const runner = new SendJobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps });
   const queue = new SendQueue(
     { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' },
     runner,
@@ -98,8 +98,8 @@ export async function startNotifier({
     queue.pause();
     // Without a standby, keep coordinating to record the results of the last sends.
     if (coordinator.hasStandby) void coordinator.close();
-    await waitAtMost(STOP_TIMEOUT_MS, runner.drain());
-    await waitAtMost(
+    await awaitWithTimeout(STOP_TIMEOUT_MS, runner.drain());
+    await awaitWithTimeout(
       STOP_TIMEOUT_MS,
       runner.abandon().then(async () => await Promise.all([coordinator.close(), queue.close()])),
     );
@@ -110,7 +110,7 @@ export async function startNotifier({
     ...{ stores, redis: healthRedis },
     ingestUrl: config.TELLTALE_NOTIFIER_INGEST_URL,
     broadcasterUrl: config.TELLTALE_NOTIFIER_BROADCASTER_URL,
-    trust: openServiceTrust({ config, log, resources }),
+    trust: loadServiceCredentials({ config, log, resources }),
     pingQueue: async () => await queue.ping(),
     gracePeriodMs: PROBE_GRACE_PERIOD_MS,
     findOwnFault: () => (shared.directory.hasUnreadableChannel ? UNREADABLE_CHANNEL : undefined),
@@ -120,7 +120,7 @@ export async function startNotifier({
   const heartbeat = heartbeatUrl === undefined ? undefined : new HeartbeatPinger(heartbeatUrl, config, log);
   resources.defer('heartbeat', () => heartbeat?.close());
   const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES
-    ? new AdminNotices({
+    ? new AdminHealthNotifier({
         ...shared,
         sender,
         keyRing,
@@ -154,7 +154,7 @@ export async function startNotifier({
   registerNotifierGauges(registry, backlog);
   registerHealthGauges(registry, health);
   resources.defer('loops', async () => {
-    await waitAtMost(STOP_TIMEOUT_MS, Promise.all(loops.map((loop) => loop.close())));
+    await awaitWithTimeout(STOP_TIMEOUT_MS, Promise.all(loops.map((loop) => loop.close())));
   });
   const admin = new AdminServer({
     host: config.TELLTALE_NOTIFIER_HOST,

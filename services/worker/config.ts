@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
 import {
-  foreignPrefixes,
+  otherServiceEnvPrefixes,
   integerSetting,
   retentionSettings,
   logSettings,
@@ -10,7 +10,7 @@ import {
   redisSettings,
 } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
-import type { Environment } from '../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 
 export const workerSettings = {
   ...logSettings,
@@ -50,8 +50,8 @@ export const workerSettings = {
 
 export type WorkerConfig = z.infer<z.ZodObject<typeof workerSettings>>;
 
-export function loadWorkerConfig(environment: Environment): WorkerConfig {
-  return loadConfig({ shape: workerSettings, foreignPrefixes: foreignPrefixes('worker') }, environment);
+export function loadWorkerConfig(environment: EnvironmentVariables): WorkerConfig {
+  return loadConfig({ shape: workerSettings, foreignPrefixes: otherServiceEnvPrefixes('worker') }, environment);
 }
 
 export const configuration = { settings: workerSettings, load: loadWorkerConfig };

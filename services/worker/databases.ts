@@ -2,10 +2,10 @@ import type { Pool } from 'pg';
 import type { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 
 /** Separate connection pools to the same database, so that one workload cannot starve another. */
-export interface WorkerDatabases {
+export interface WorkerDatabasePools {
   /** For all writes except readings, which have a dedicated pool in the storage thread. */
   readonly write: Pool;
   /** For potentially large reads, such as loading the registry. */
@@ -18,18 +18,21 @@ interface DatabaseDependencies {
   readonly metrics: PoolMetrics;
 }
 
-export const WRITE_CONNECTIONS = 3;
+export const WRITE_POOL_SIZE = 3;
 export const READ_CONNECTIONS = 2;
 
-export function openWorkerDatabases(url: string, { log, resources, metrics }: DatabaseDependencies): WorkerDatabases {
+export function openWorkerDatabasePools(
+  url: string,
+  { log, resources, metrics }: DatabaseDependencies,
+): WorkerDatabasePools {
   const open = (kind: string, maxConnections: number): Pool => {
-    const pool = openPostgres({ url, name: `telltale-worker-${kind}`, maxConnections }, log);
+    const pool = openPostgresPool({ url, name: `telltale-worker-${kind}`, maxConnections }, log);
     metrics.watch(kind, pool);
-    resources.defer(`database, ${kind}`, () => endPostgres(pool));
+    resources.defer(`database, ${kind}`, () => closePostgresPool(pool));
     return pool;
   };
   return {
-    write: open('write', WRITE_CONNECTIONS),
+    write: open('write', WRITE_POOL_SIZE),
     read: open('read', READ_CONNECTIONS),
   };
 }

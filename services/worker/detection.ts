@@ -1,20 +1,20 @@
 import { Cluster } from 'ioredis';
-import type { GaugeSamples } from '../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../platform/metrics/metric-factory.ts';
 import type { DurabilityRequirement } from '../../platform/redis/wait-for-durability.ts';
 import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';
 import type { WorkerConfig } from './config.ts';
-import { AssociateLoop } from './associate/associate-loop.ts';
-import { passOverShards, passUnderLease } from './lease/leased-pass.ts';
+import { TriggerAssociationLoop } from './associate/associate-loop.ts';
+import { withHeldShards, whileLeaseHeld } from './lease/leased-pass.ts';
 import { TriggerLog } from './triggers/trigger-log.ts';
 import type { WorkerContext, WorkerLoop } from './worker-context.ts';
-import { DetectLoop } from './detect/detect-loop.ts';
-import { LagReports } from './detect/lag-reports.ts';
-import { RuleTimes } from './detect/rule-times.ts';
-import type { RegistryView } from './detect/registry-view.ts';
+import { DetectionLoop } from './detect/detect-loop.ts';
+import { DetectionLagReporter } from './detect/lag-reporter.ts';
+import { RuleCostTracker } from './detect/rule-cost-tracker.ts';
+import type { DetectionRegistryCache } from './detect/registry-cache.ts';
 
 const LAG_REPORT_INTERVAL_MS = 100;
 
-export interface Detection {
+export interface DetectionLoops {
   readonly loops: readonly WorkerLoop[];
   /** Saves detection state for the shards' next owner. Call after the loops have stopped. */
   readonly checkpoint: () => Promise<void>;
@@ -29,21 +29,21 @@ export interface Detection {
  * Creates the loops that evaluate device rules and quorums: one detection loop for all shards, or one per shard on
  * Redis Cluster.
  */
-export function createDetection(context: WorkerContext, registry: RegistryView): Detection {
+export function createDetectionLoops(context: WorkerContext, registry: DetectionRegistryCache): DetectionLoops {
   const { config, log, metrics, redis, openRedis, leases, shards } = context;
   const connections = { reader: openRedis('worker-detect'), redis };
   const wait = safetyWaitOf(config);
   const alerts = new AlertLog(redis, wait && { redis: openRedis('worker-confirm'), wait });
   const triggers = new TriggerLog(redis);
-  const times = new RuleTimes();
+  const times = new RuleCostTracker();
   // On a cluster, an unresponsive node must not stall the shards on other nodes.
   const isCluster = redis instanceof Cluster;
   const parts = (isCluster ? shards.map((shard) => [shard]) : [shards]).map((among) => ({
     among,
-    loop: new DetectLoop(connections, shards.length, { registry, alerts, triggers, times, metrics, log }),
+    loop: new DetectionLoop(connections, shards.length, { registry, alerts, triggers, times, metrics, log }),
   }));
-  const reports = new LagReports(redis, () => parts.flatMap(({ loop }) => loop.positions), times);
-  const associate = new AssociateLoop({
+  const reports = new DetectionLagReporter(redis, () => parts.flatMap(({ loop }) => loop.positions), times);
+  const associate = new TriggerAssociationLoop({
     reader: openRedis('worker-associate'),
     redis,
     shardCount: shards.length,
@@ -56,10 +56,10 @@ export function createDetection(context: WorkerContext, registry: RegistryView):
     loops: [
       ...parts.map(({ among, loop }) => ({
         name: isCluster ? `detect ${among.join()}` : 'detect',
-        pass: passOverShards(leases, among, (owned, stop) => loop.pass(owned, stop)),
+        pass: withHeldShards(leases, among, (owned, stop) => loop.pass(owned, stop)),
       })),
       { name: 'report lag', pauseMs: LAG_REPORT_INTERVAL_MS, pass: () => reports.send() },
-      { name: 'associate', pass: passUnderLease(leases, 'triggers', (token, stop) => associate.pass(token, stop)) },
+      { name: 'associate', pass: whileLeaseHeld(leases, 'triggers', (token, stop) => associate.pass(token, stop)) },
     ],
     checkpoint: async () => {
       await Promise.all([...parts.map(({ loop }) => loop.checkpoint()), associate.checkpoint()]);

@@ -4,7 +4,7 @@ import { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { DEAD_LETTER_REASONS } from '../../contracts/redis/dead-letter.ts';
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
-import { MetricSet, type GaugeSamples } from '../../platform/metrics/metric-set.ts';
+import { MetricFactory, type GaugeSamples } from '../../platform/metrics/metric-factory.ts';
 
 export interface WorkerMetrics {
   readonly readingsStored: Counter;
@@ -48,7 +48,7 @@ const PERSIST_ROWS = [1, 10, 100, 1000, 5000, 10_000, 20_000, 40_000];
 const DECISION_S = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
 export function createWorkerMetrics(registry: Registry): WorkerMetrics {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   return {
     readingsStored: metrics.counter('persist_rows_total', 'Readings stored.'),
     readingsKnown: metrics.counter('persist_known_rows_total', 'Readings that were already stored.'),
@@ -94,7 +94,7 @@ export function createWorkerMetrics(registry: Registry): WorkerMetrics {
 }
 
 export function registerWorkerGauges(registry: Registry, gauges: WorkerGauges): void {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   metrics.labelledGauge(
     'leases_held',
     'Leases held by this worker: shards (`shard`) and global streams.',
@@ -159,7 +159,7 @@ export function observeTransition(
 }
 
 /** Registers all of the worker's metrics without values, for generating docs/metrics.md. @public */
-export function registerUnread(registry: Registry): void {
+export function registerMetricsForDocs(registry: Registry): void {
   createWorkerMetrics(registry);
   registerWorkerGauges(registry, PLACEHOLDER_GAUGES);
   new LoopMetrics(registry);

@@ -5,36 +5,36 @@ import { AdminServer } from '../../platform/http/admin-server.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
-import { waitAtMost } from '../../platform/lifecycle/wait-at-most.ts';
+import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import { SecurityEventStore } from '../../platform/postgres/security-event-store.ts';
-import { checkRedisIsSafe, claimShardCount } from '../../platform/redis/check-redis.ts';
+import { assertSafeRedisConfig, initOrVerifyShardCount } from '../../platform/redis/check-redis.ts';
 import { openRedis, openSubscriber, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
-import { RegistryWatch } from '../../platform/redis/registry-watch.ts';
+import { RegistryVersionWatcher } from '../../platform/redis/registry-version-watcher.ts';
 import { AlertStore } from './alerts/alert-store.ts';
-import { AlertPruner } from './alerts/alert-pruner.ts';
+import { AlertStatePruner } from './alerts/alert-state-pruner.ts';
 import { StoreAlertsLoop } from './alerts/store-alerts-loop.ts';
 import { storePastAlerts } from './alerts/store-past-alerts.ts';
 import { createAuditLoops } from './audit/audit-loops.ts';
-import { ClocksWatch } from './clocks/clocks-watch.ts';
+import { ClockSkewMonitor } from './clocks/clock-skew-monitor.ts';
 import type { WorkerConfig } from './config.ts';
-import { openWorkerDatabases } from './databases.ts';
-import { createDetection } from './detection.ts';
-import { RegistryView } from './detect/registry-view.ts';
+import { openWorkerDatabasePools } from './databases.ts';
+import { createDetectionLoops } from './detection.ts';
+import { DetectionRegistryCache } from './detect/registry-cache.ts';
 import { StatisticsLoop } from './statistics/statistics-loop.ts';
 import { StatisticsStore } from './statistics/statistics-store.ts';
 import { EvidenceLoop } from './evidence/evidence-loop.ts';
-import { passUnderLease } from './lease/leased-pass.ts';
+import { whileLeaseHeld } from './lease/leased-pass.ts';
 import { Leases } from './lease/leases.ts';
 import { BacklogMonitor } from './log/backlog-monitor.ts';
-import { startLogLoops } from './log/log-loops.ts';
+import { startShardLogMaintenance } from './log/log-loops.ts';
 import { createWorkerMetrics, registerWorkerGauges } from './metrics.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
 import { StorageThread } from './persist/storage-thread.ts';
-import { CHUNK_SWITCH_INTERVAL_MS, ChunkSwitch } from './project/chunk-switch.ts';
+import { CHUNK_FLAG_REFRESH_INTERVAL_MS, ChunkFeatureFlag } from './project/chunk-feature-flag.ts';
 import { MobilePositionUpdater } from './project/position-follower.ts';
 import { RegistryProjector } from './project/projector.ts';
 import { RegistryRequestLoop } from './requests/registry-request-loop.ts';
@@ -70,16 +70,16 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const registry = createMetricsRegistry('worker');
   const context = await openContext(service, registry);
   const { leases } = context;
-  const detection = createDetection(context, await openRegistryView(service, context));
+  const detection = createDetectionLoops(context, await openRegistryView(service, context));
   const { redis, shards, metrics, connections, pools } = context;
   const storage = new StorageThread({ metrics, connections, pools, fail });
   resources.defer('storing', () => storage.close());
   const projector = new RegistryProjector(redis, context.databases.read, shards.length, context);
   const backlogs = new BacklogMonitor(redis, leases, shards);
-  const clocks = new ClocksWatch(context.databases.read);
+  const clocks = new ClockSkewMonitor(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
   const loops = [
-    ...(await startLogLoops(context)),
+    ...(await startShardLogMaintenance(context)),
     ...createRegistryLoops(context, projector),
     ...createAuditLoops(context),
     { name: 'measure backlogs', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlogs.refresh() },
@@ -118,7 +118,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     }
   };
   const end = async (): Promise<void> => {
-    await waitAtMost(LOOP_SHUTDOWN_TIMEOUT_MS, finish());
+    await awaitWithTimeout(LOOP_SHUTDOWN_TIMEOUT_MS, finish());
     if (open.size > 0) log.warn({ loops: [...open] }, 'stopped with unfinished work, which will be retried');
   };
   resources.defer('loops', end, () => [...open]);
@@ -150,10 +150,10 @@ async function openContext(
   };
   const redis = open('worker');
   await waitForRedis(redis, REDIS_START_TIMEOUT_MS);
-  await checkRedisIsSafe(redis, 'worker');
-  await claimShardCount(redis, config.TELLTALE_SHARDS);
+  await assertSafeRedisConfig(redis, 'worker');
+  await initOrVerifyShardCount(redis, config.TELLTALE_SHARDS);
   const pools = new PoolMetrics(registry);
-  const databases = openWorkerDatabases(config.DATABASE_URL, { log, resources, metrics: pools });
+  const databases = openWorkerDatabasePools(config.DATABASE_URL, { log, resources, metrics: pools });
   const shards = Array.from({ length: config.TELLTALE_SHARDS }, (_, shard) => shard);
   const leases = new Leases(
     redis,
@@ -170,13 +170,13 @@ async function openContext(
 async function openRegistryView(
   { config, log, resources }: ServiceContext<WorkerConfig>,
   { redis, connections }: WorkerContext,
-): Promise<RegistryView> {
-  const view = new RegistryView(redis, log);
+): Promise<DetectionRegistryCache> {
+  const view = new DetectionRegistryCache(redis, log);
   const name = 'worker-subscriber';
   const subscriber = connections.watch(name, openSubscriber({ url: config.REDIS_URL, name }, log));
   resources.defer('Redis subscriber', () => subscriber.disconnect());
   await waitForRedis(subscriber, REDIS_START_TIMEOUT_MS);
-  const watch = new RegistryWatch({
+  const watch = new RegistryVersionWatcher({
     redis,
     subscriber,
     onChange: () => view.clear(),
@@ -193,12 +193,12 @@ function createRegistryLoops(
   { databases, redis, log }: WorkerContext,
   projector: RegistryProjector,
 ): readonly WorkerLoop[] {
-  const chunkSwitch = new ChunkSwitch(redis, databases.read, log);
+  const chunkSwitch = new ChunkFeatureFlag(redis, databases.read, log);
   const positions = new MobilePositionUpdater(databases.write);
   return [
     { name: 'project', pauseMs: PROJECTION_INTERVAL_MS, pass: () => projector.check() },
-    { name: 'read chunk setting', pauseMs: CHUNK_SWITCH_INTERVAL_MS, pass: () => chunkSwitch.readSetting() },
-    { name: 'publish chunk setting', pauseMs: CHUNK_SWITCH_INTERVAL_MS, pass: () => chunkSwitch.publish() },
+    { name: 'read chunk setting', pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS, pass: () => chunkSwitch.readSetting() },
+    { name: 'publish chunk setting', pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS, pass: () => chunkSwitch.publish() },
     { name: 'follow positions', pauseMs: MOBILE_POSITIONS_INTERVAL_MS, pass: () => positions.check() },
   ];
 }
@@ -215,35 +215,35 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     new SecurityEventStore(write),
     context,
   );
-  const prune = new AlertPruner(redis);
+  const prune = new AlertStatePruner(redis);
   const statistics = new StatisticsLoop(redis, context.shards, new StatisticsStore(write), new PartitionCreator(write));
   const evidence = new EvidenceLoop({ redis, ...databases }, context.shards);
   return [
     {
       name: 'prune alerts',
       pauseMs: PRUNE_ALERTS_INTERVAL_MS,
-      pass: passUnderLease(leases, 'alerts', () => prune.pass()),
+      pass: whileLeaseHeld(leases, 'alerts', () => prune.pass()),
     },
-    { name: 'store alerts', pass: passUnderLease(leases, 'alerts', (token) => alerts.pass(token)) },
+    { name: 'store alerts', pass: whileLeaseHeld(leases, 'alerts', (token) => alerts.pass(token)) },
     {
       name: 'store past alerts',
       pauseMs: PAST_ALERTS_INTERVAL_MS,
-      pass: passUnderLease(leases, 'alerts', () => storePastAlerts(redis, alertStore, context.log)),
+      pass: whileLeaseHeld(leases, 'alerts', () => storePastAlerts(redis, alertStore, context.log)),
     },
     {
       name: 'keep evidence',
       pauseMs: EVIDENCE_INTERVAL_MS,
-      pass: passUnderLease(leases, 'alerts', (_token, stop) => evidence.pass(stop)),
+      pass: whileLeaseHeld(leases, 'alerts', (_token, stop) => evidence.pass(stop)),
     },
     {
       name: 'carry out requests',
-      pass: passUnderLease(leases, 'registry', (token, stop) => requests.pass(token, stop)),
+      pass: whileLeaseHeld(leases, 'registry', (token, stop) => requests.pass(token, stop)),
     },
-    { name: 'store security events', pass: passUnderLease(leases, 'security', (token) => events.pass(token)) },
+    { name: 'store security events', pass: whileLeaseHeld(leases, 'security', (token) => events.pass(token)) },
     {
       name: 'store figures',
       pauseMs: STATISTICS_INTERVAL_MS,
-      pass: passUnderLease(leases, 'registry', () => statistics.pass()),
+      pass: whileLeaseHeld(leases, 'registry', () => statistics.pass()),
     },
   ];
 }

@@ -4,7 +4,7 @@ import type { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import type { WorkerConfig } from './config.ts';
-import type { WorkerDatabases } from './databases.ts';
+import type { WorkerDatabasePools } from './databases.ts';
 import type { Leases } from './lease/leases.ts';
 import type { WorkerMetrics } from './metrics.ts';
 
@@ -21,7 +21,7 @@ export interface WorkerContext {
   readonly redis: Redis;
   /** Opens a dedicated connection for blocking commands. It is closed when the worker stops. */
   readonly openRedis: (name: string) => Redis;
-  readonly databases: WorkerDatabases;
+  readonly databases: WorkerDatabasePools;
   readonly leases: Leases;
   /** All shard numbers, including those held by other workers. */
   readonly shards: readonly number[];

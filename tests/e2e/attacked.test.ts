@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SignJWT } from 'jose';
 import pg from 'pg';
-import { DATA_PLANE, SERVICE_NAMES } from '../../contracts/services.ts';
+import { DATA_PLANE_SERVICES, SERVICE_NAMES } from '../../contracts/services.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../contracts/operations/routes.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
@@ -15,8 +15,8 @@ import { createEnrolmentToken } from '../../core/identity/enrolment-token.ts';
 import { describeMetrics } from '../../generate/docs/metrics-page.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { grantReader } from '../../platform/postgres/grant-reader.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { grantReadOnlyRole } from '../../platform/postgres/grant-reader.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { ALL, openSubscriber } from '../support/alert-subscriber.ts';
 import { AskedDashboards } from '../support/asked-dashboards.ts';
 import { ADMIN, valueOf } from '../support/control.ts';
@@ -31,7 +31,7 @@ import { startFleet } from '../support/simulated-fleet.ts';
 
 const FOLDER = 'deploy/grafana/dashboards';
 const LOAD_S = 14;
-const PEOPLE_PLANE = SERVICE_NAMES.filter((name) => !DATA_PLANE.includes(name));
+const PEOPLE_PLANE = SERVICE_NAMES.filter((name) => !DATA_PLANE_SERVICES.includes(name));
 const READER = 'telltale_reader';
 /** All the world but a strip, so that some devices are in it. */
 const WORLD = 'MULTIPOLYGON(((-179 -89, 179 -89, 179 89, -179 89, -179 -89)))';
@@ -53,7 +53,7 @@ async function connectAsReader(platform: TestPlatform): Promise<pg.Client> {
   const { rows } = await client.query('SELECT FROM pg_roles WHERE rolname = $1', [READER]);
   // Of the whole cluster: another run may have made it.
   if (rows.length === 0) await client.query(`CREATE ROLE ${READER}`);
-  await grantReader(client);
+  await grantReadOnlyRole(client);
   await client.query(
     `WITH changed AS (UPDATE registry_state SET version = version + 1 RETURNING version)
      INSERT INTO zones (id, name, area, registry_version)
@@ -86,7 +86,7 @@ async function subscribe(platform: TestPlatform): Promise<AsyncDisposable> {
 
 /** Who is told of what happens. */
 async function tellSomebody(platform: TestPlatform, url: string): Promise<void> {
-  const database = openPostgres(
+  const database = openPostgresPool(
     { url: platform.stores.databaseUrl, name: 'test', maxConnections: 1 },
     createLogger('test', 'silent'),
   );
@@ -98,7 +98,7 @@ async function tellSomebody(platform: TestPlatform, url: string): Promise<void> 
       await addRoute({ database }, ADMIN, newRouteSchema.parse({ name: 'All', status: ['Test'], channels: ['siren'] })),
     );
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }
 
@@ -246,7 +246,7 @@ test('no log has a key, a token, a payload, a signature or a password, whatever 
   await delay(500);
   await platform.redis.restart();
   await fleet.accepts(30);
-  for (const service of DATA_PLANE) {
+  for (const service of DATA_PLANE_SERVICES) {
     const started = platform.service(service);
     assert.match(started.running.lastLines(Infinity).join(''), /"level":(10|20|40|50)/);
     // Fails when any line that it ever wrote has a secret.

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import pg from 'pg';
-import { DATA_PLANE } from '../../contracts/services.ts';
+import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import { MAX_CLOCK_AHEAD_MS } from '../../contracts/redis/shard-epoch.ts';
@@ -80,7 +80,7 @@ test('a platform that was backed up while it ran comes back from nothing, by the
   const restoredAtMs = Date.now();
   await carryOut(restore, environment);
   await platform.redis.restart();
-  await Promise.all(DATA_PLANE.map((service) => platform.start(service)));
+  await Promise.all(DATA_PLANE_SERVICES.map((service) => platform.start(service)));
 
   await fleet.assertStoredOnce();
   await assertRefusesOlder(platform.stores.redisUrl, restoredAtMs);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Alert } from '../../contracts/api/alerts.ts';
-import { destination, distanceM, type Position } from '../../core/geo/position.ts';
+import { pointAtBearing, distanceM, type Position } from '../../core/geo/position.ts';
 import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
@@ -19,8 +19,8 @@ const CITY = { lat: 19, lon: -99 };
 const DISTANCE_KM = 300;
 const S_WAVE_MS = (DISTANCE_KM / S_SPEED_KM_S) * 1000;
 /** On opposite sides of the city, so that both earthquakes can happen at once. */
-const LARGE_AT = destination(CITY, 180, DISTANCE_KM * 1000);
-const SMALL_AT = destination(CITY, 0, DISTANCE_KM * 1000);
+const LARGE_AT = pointAtBearing(CITY, 180, DISTANCE_KM * 1000);
+const SMALL_AT = pointAtBearing(CITY, 0, DISTANCE_KM * 1000);
 const STATIONS = 6;
 const SAMPLE_US = 40_000;
 /** About that of an ADXL355, which resolves the P wave of the M5 at every station. */
@@ -40,7 +40,7 @@ async function registerNetwork(admin: ApiClient, name: string, centre: Position)
   const stations: Station[] = [];
   for (let index = 0; index < STATIONS; index += 1) {
     const device = new SignedDevice(`${name}-${index}`);
-    const position = destination(centre, (360 * index) / STATIONS, 10_000 + 3000 * index);
+    const position = pointAtBearing(centre, (360 * index) / STATIONS, 10_000 + 3000 * index);
     const { api_key: apiKey } = await admin.call<{ api_key: string }>('POST', '/devices', {
       id: device.id,
       position: { type: 'Point', coordinates: [position.lon, position.lat] },

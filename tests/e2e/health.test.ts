@@ -1,8 +1,8 @@
 /** The status is green only when an alert would be raised and delivered. The tests share one platform, and build on each other. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { Health } from '../../contracts/api/health.ts';
-import type { PublicPage } from '../../contracts/api/public.ts';
+import type { HealthResponse } from '../../contracts/api/health.ts';
+import type { PublicStatusPage } from '../../contracts/api/public.ts';
 import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
@@ -12,7 +12,7 @@ import { HealthMonitor } from '../../control/system/health/monitor.ts';
 import { toHealthResponse } from '../../control/system/health/present.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadApiConfig } from '../../services/api/config.ts';
@@ -45,7 +45,7 @@ const log = createLogger('test', 'silent');
 const resources = new ResourceStack(log);
 let postgres: RestartablePostgres;
 let platform: TestPlatform;
-let stores: { database: ReturnType<typeof openPostgres>; redis: ReturnType<typeof openRedis> };
+let stores: { database: ReturnType<typeof openPostgresPool>; redis: ReturnType<typeof openRedis> };
 let stage: Stage;
 let monitor: HealthMonitor;
 let api: ApiClient;
@@ -81,10 +81,10 @@ before(async () => {
   const database = { url: postgres.url, wipe: () => Promise.resolve(), [Symbol.asyncDispose]: () => Promise.resolve() };
   platform = own('platform', await startPlatform({}, undefined, { database }));
   stores = {
-    database: openPostgres({ url: postgres.url, name: 'test', maxConnections: 2 }, log),
+    database: openPostgresPool({ url: postgres.url, name: 'test', maxConnections: 2 }, log),
     redis: openRedis({ url: platform.stores.redisUrl, name: 'test', mode: 'offline-queue' }, log),
   };
-  resources.defer('database', () => endPostgres(stores.database));
+  resources.defer('database', () => closePostgresPool(stores.database));
   resources.defer('Redis', () => stores.redis.disconnect());
   monitor = new HealthMonitor(stores);
   stage = own('devices', new Stage(platform, stores));
@@ -102,8 +102,8 @@ before(async () => {
 after(async () => await resources.close());
 
 /** Without the API, which needs PostgreSQL to authenticate and limits polling. */
-const readHealth = async (): Promise<Health> => toHealthResponse(await monitor.report(), 'en');
-const codesOf = ({ findings }: Health, id?: string): string[] =>
+const readHealth = async (): Promise<HealthResponse> => toHealthResponse(await monitor.report(), 'en');
+const codesOf = ({ findings }: HealthResponse, id?: string): string[] =>
   findings.filter(({ subject }) => subject?.id === id).map(({ code }) => code);
 const doctor = () => diagnose({ REDIS_URL: platform.stores.redisUrl, DATABASE_URL: postgres.url });
 const mailsTo = (handle: string) => mail.mails.filter(({ recipients }) => recipients.includes(`${handle}@example.org`));
@@ -112,15 +112,15 @@ const isNotified = ({ id }: SetUp): boolean =>
 const isRaised = async ({ id }: SetUp): Promise<boolean> =>
   (await stores.redis.hkeys(redisKeys.alertState)).some((field) => field.startsWith(`${id}|`));
 
-const untilHealth = (holds: (health: Health) => boolean): Promise<Health> =>
+const untilHealth = (holds: (health: HealthResponse) => boolean): Promise<HealthResponse> =>
   eventually(async () => {
     const health = await readHealth();
     assert.ok(holds(health), JSON.stringify(health.findings, null, 1));
     return health;
   }, SHOWN_WITHIN_MS);
 
-const untilDetection = (expected: PublicPage['detection']): Promise<void> =>
-  eventually(async () => assert.equal((await api.call<PublicPage>('GET', '/public')).detection, expected));
+const untilDetection = (expected: PublicStatusPage['detection']): Promise<void> =>
+  eventually(async () => assert.equal((await api.call<PublicStatusPage>('GET', '/public')).detection, expected));
 
 const untilAdminReads = (text: RegExp): Promise<void> =>
   eventually(() =>
@@ -169,7 +169,7 @@ test('healthy set-ups are green everywhere', async () => {
   await stage.route(ALL_HEALTHY);
   await untilHealth(({ status }) => status === 'ok');
   const { rules } = await eventually(async () => {
-    const health = await api.call<Health>('GET', '/health');
+    const health = await api.call<HealthResponse>('GET', '/health');
     assert.equal(health.status, 'ok');
     return health;
   });
@@ -183,7 +183,9 @@ test('healthy set-ups are green everywhere', async () => {
   assert.equal((await api.call('GET', '/proof'))['broken'], null);
   await untilDetection('available');
   const stations = 6 * HEALTHY.filter(({ kind }) => kind === 'earthquake').length;
-  await eventually(async () => assert.equal((await api.call<PublicPage>('GET', '/public')).stations_online, stations));
+  await eventually(async () =>
+    assert.equal((await api.call<PublicStatusPage>('GET', '/public')).stations_online, stations),
+  );
   await eventually(async () =>
     assert.match(await (await fetch(metricsUrl)).text(), /notify_health_status\{status="ok"[^}]*\} 1/),
   );
@@ -201,7 +203,7 @@ test('a frozen worker stops the heartbeat, and admins are notified of it and of 
     const beats = heartbeat.posts.length;
     assert.ok((await readHealth()).rules.every(({ can_fire: canFire }) => canFire === 'no'));
     await untilDetection('unavailable');
-    assert.equal((await api.call<PublicPage>('GET', '/public')).stations_online, null);
+    assert.equal((await api.call<PublicStatusPage>('GET', '/public')).stations_online, null);
     await untilHealth(({ findings }) => findings.filter(({ title }) => title === 'nothing is detected').length === 1);
     assert.equal(heartbeat.posts.length, beats);
     assert.equal(isNotified(FROZEN), false);
@@ -245,7 +247,8 @@ test('side by side, the status of each set-up foretells whether its event notifi
   });
   await stage.build(BROKEN);
   await stage.route(BROKEN);
-  const isExplained = (health: Health, { id, finding = '' }: SetUp): boolean => codesOf(health, id).includes(finding);
+  const isExplained = (health: HealthResponse, { id, finding = '' }: SetUp): boolean =>
+    codesOf(health, id).includes(finding);
   await untilHealth((health) => BROKEN.every((setUp) => isExplained(health, setUp))).catch(() => undefined);
   const health = await readHealth();
 

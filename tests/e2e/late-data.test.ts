@@ -11,7 +11,7 @@ import { addChannel } from '../../control/notifications/channels/change-channels
 import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { ADMIN, valueOf } from '../support/control.ts';
@@ -41,7 +41,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
   await using siren = await new HookReceiver().start();
   const { databaseUrl, redisUrl } = platform.stores;
   const log = createLogger('test', 'silent');
-  const database = openPostgres({ url: databaseUrl, name: 'test', maxConnections: 2 }, log);
+  const database = openPostgresPool({ url: databaseUrl, name: 'test', maxConnections: 2 }, log);
   const redis = openRedis({ url: redisUrl, name: 'test', mode: 'offline-queue' }, log);
   const telltale = async (...args: string[]): Promise<string> => {
     const run = await runTelltale(args, { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl });
@@ -115,6 +115,6 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     await eventually(async () => assert.equal(await cellarState(), 'silent'), 20_000);
   } finally {
     redis.disconnect();
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
-import { claimShardCount } from '../../platform/redis/check-redis.ts';
+import { initOrVerifyShardCount } from '../../platform/redis/check-redis.ts';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { openSourceRedis } from '../../runtime/move/embedded-source.ts';
@@ -77,7 +77,7 @@ test('an embedded installation moves to PostgreSQL and Redis, also after an inte
   const interrupted = await runMove().finally(() => stores.redis.acl('SETUSER', 'default', '+@all'));
   assert.equal(interrupted.code, 1);
   assert.match(interrupted.stderr, /xsetid[^]*run the same command again/);
-  await assert.rejects(claimShardCount(stores.redis, 16), /"telltale move" has not finished/);
+  await assert.rejects(initOrVerifyShardCount(stores.redis, 16), /"telltale move" has not finished/);
 
   const moved = await runMove();
   assert.equal(moved.code, 0, moved.stderr);

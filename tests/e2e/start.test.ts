@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { z } from 'zod';
-import { SHAKE_NOW } from '../../contracts/redis/demo.ts';
+import { START_DEMO_QUAKE_COMMAND } from '../../contracts/redis/demo.ts';
 import { redisChannels } from '../../contracts/redis/redis-keys.ts';
-import { loadRunFile } from '../../platform/config/run-file.ts';
+import { loadLocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { isPortFree } from '../../runtime/process/free-port.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { eventually } from '../support/eventually.ts';
@@ -34,8 +34,8 @@ const summarySchema = z.strictObject({
 
 /** As somebody in the console who does not wait for the next one. */
 async function shakeNow(folder: string): Promise<void> {
-  const redis = new Redis((await loadRunFile(folder))?.redis_url ?? '');
-  await redis.publish(redisChannels.demo, SHAKE_NOW);
+  const redis = new Redis((await loadLocalRuntimeInfo(folder))?.redis_url ?? '');
+  await redis.publish(redisChannels.demo, START_DEMO_QUAKE_COMMAND);
   redis.disconnect();
 }
 

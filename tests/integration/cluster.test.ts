@@ -5,7 +5,7 @@ import { shardOf } from '../../contracts/redis/shard.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { Registry } from '../support/registry.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { thresholdRule } from '../support/detecting.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { eventually } from '../support/eventually.ts';
@@ -36,7 +36,7 @@ test('on a Redis Cluster readings are stored and alerts raised, also after a mas
   await using cluster = await startRedisCluster();
   await using made = await createTestDatabase();
   const log = createLogger('test', 'silent');
-  const database = openPostgres({ url: made.url, name: 'test', maxConnections: 2 }, log);
+  const database = openPostgresPool({ url: made.url, name: 'test', maxConnections: 2 }, log);
   const redis = openRedis({ url: cluster.url, name: 'test', mode: 'offline-queue' }, log);
   try {
     const devices = onePerShard();

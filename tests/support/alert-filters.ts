@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import {
   alertFiltersSchema,
-  limitToZones,
+  restrictFiltersToZones,
   type AlertFilters,
-  type FilteredAlert,
+  type FilterableAlert,
 } from '../../core/alerts/alert-filter.ts';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 
@@ -65,9 +65,9 @@ export const ownZones = fc.option(
 /** As they are once it is known who asks. */
 export const limitedSets: fc.Arbitrary<AlertFilters> = fc
   .tuple(filterSets, ownZones)
-  .map(([filters, zones]) => limitToZones(filters, zones));
+  .map(([filters, zones]) => restrictFiltersToZones(filters, zones));
 
-export const alerts: fc.Arbitrary<FilteredAlert> = fc.record({
+export const alerts: fc.Arbitrary<FilterableAlert> = fc.record({
   severity: fc.constantFrom(...severitySchema.options),
   status: fc.constantFrom(...capStatusSchema.options),
   rule_kind: fc.constantFrom(...KINDS),
@@ -76,7 +76,7 @@ export const alerts: fc.Arbitrary<FilteredAlert> = fc.record({
 });
 
 /** With a warned area of up to a continent, so that it often reaches a filter. */
-export const earthquakes: fc.Arbitrary<FilteredAlert> = fc
+export const earthquakes: fc.Arbitrary<FilterableAlert> = fc
   .tuple(alerts, fc.record({ lat, lon }), fc.integer({ min: 1, max: 5_000_000 }), fc.subarray(ZONES))
   .map(([alert, centre, radiusM, zones]) => {
     const rings = [

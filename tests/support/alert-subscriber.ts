@@ -3,10 +3,10 @@ import { WebSocket } from 'ws';
 import {
   alertMessageSchema,
   serverMessageSchema,
-  SUBPROTOCOL,
+  ALERT_STREAM_SUBPROTOCOL,
   type AlertMessage,
-  type ClientMessage,
-  type ServerMessage,
+  type StreamClientMessage,
+  type StreamServerMessage,
 } from '../../contracts/alerts/alert-stream.ts';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { eventually } from './eventually.ts';
@@ -22,7 +22,7 @@ export class AlertSubscriber {
   /** The alerts, as text. */
   readonly frames: string[] = [];
   /** All that is no alert. */
-  readonly others: ServerMessage[] = [];
+  readonly others: StreamServerMessage[] = [];
   /** Resolves with the close code, 1006 for a connection that broke. */
   readonly closed: Promise<number>;
 
@@ -45,16 +45,18 @@ export class AlertSubscriber {
     return this.alerts.map(({ cursor }) => cursor);
   }
 
-  say(message: ClientMessage | Readonly<Record<string, unknown>>): void {
+  say(message: StreamClientMessage | Readonly<Record<string, unknown>>): void {
     this.socket.send(JSON.stringify(message));
   }
 
   /** The last message of this type, once there is one. */
-  async told<Type extends ServerMessage['type']>(type: Type): Promise<Extract<ServerMessage, { type: Type }>> {
+  async told<Type extends StreamServerMessage['type']>(
+    type: Type,
+  ): Promise<Extract<StreamServerMessage, { type: Type }>> {
     return await eventually(() => {
       const message = this.others.findLast((other) => other.type === type);
       if (message === undefined) throw new Error(`no ${type}, only ${this.others.map((other) => other.type).join()}`);
-      return message as Extract<ServerMessage, { type: Type }>;
+      return message as Extract<StreamServerMessage, { type: Type }>;
     });
   }
 
@@ -66,7 +68,7 @@ export class AlertSubscriber {
 /** Connected, and nothing more. */
 export async function openSubscriber(
   url: string,
-  protocols: readonly string[] = [SUBPROTOCOL],
+  protocols: readonly string[] = [ALERT_STREAM_SUBPROTOCOL],
   headers: Readonly<Record<string, string>> = {},
 ): Promise<AlertSubscriber> {
   const subscriber = new AlertSubscriber(new WebSocket(url, [...protocols], { headers }));

@@ -4,19 +4,22 @@ import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';
-import { AssociateLoop } from '../../services/worker/associate/associate-loop.ts';
-import { RegistryView } from '../../services/worker/detect/registry-view.ts';
+import { TriggerAssociationLoop } from '../../services/worker/associate/associate-loop.ts';
+import { DetectionRegistryCache } from '../../services/worker/detect/registry-cache.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { projectDevice, projectRule, thresholdRule } from './detecting.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 /** The associator of a worker of its own. */
-export function createAssociating(connections: { readonly reader: Redis; readonly redis: Redis }): AssociateLoop {
+export function createAssociating(connections: {
+  readonly reader: Redis;
+  readonly redis: Redis;
+}): TriggerAssociationLoop {
   const log = createLogger('test', 'silent');
-  return new AssociateLoop({
+  return new TriggerAssociationLoop({
     ...connections,
     shardCount: SHARD_COUNT,
-    registry: new RegistryView(connections.redis, log),
+    registry: new DetectionRegistryCache(connections.redis, log),
     alerts: new AlertLog(connections.redis),
     metrics: createWorkerMetrics(new Registry()),
     log,

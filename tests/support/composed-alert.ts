@@ -3,14 +3,14 @@ import type { StoredChannel } from '../../control/notifications/channels/stored-
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';
 import type { Position } from '../../core/geo/position.ts';
-import type { SendReason } from '../../core/notifications/delivery.ts';
+import type { NotificationReason } from '../../core/notifications/delivery.ts';
 import { applyAlertChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { subscriberSealContext } from '../../control/notifications/subscribers/subscriptions.ts';
 import { renderAlertEmail } from '../../services/notifier/messages/alert-email.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
-import { JobComposer, type ComposerContext } from '../../services/notifier/send/job-composer.ts';
+import { MessageComposer, type MessageComposerContext } from '../../services/notifier/send/message-composer.ts';
 import type { AlertJobMessage } from '../../services/notifier/send-job.ts';
 import { PUEBLA_ZONE, SOUTH } from './earthquakes.ts';
 
@@ -39,7 +39,7 @@ export function track(...changes: readonly (Partial<AlertChange> & { readonly ag
 export interface Setting {
   /** Left out for a deleted rule. */
   readonly rule?: object | undefined;
-  readonly reason?: SendReason;
+  readonly reason?: NotificationReason;
   readonly language?: Language;
   readonly zones?: readonly string[];
   readonly isDeviceDisabled?: boolean;
@@ -82,7 +82,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
       readDevices: () => new Map([device('meter', 'Mains meter', [['v', 'V']]), device('south-family', 'Pier', [])]),
       readZoneNames: () => new Map([['south', 'South']]),
     },
-  } as unknown as ComposerContext;
+  } as unknown as MessageComposerContext;
   const { version, kind, decidedMs } = alert.latest;
   const isRequest = reason === 'escalation' || reason === 'reminder';
   const planned: AlertJobMessage = {
@@ -91,7 +91,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
-  const message = (await JobComposer.open(context, job)).compose(planned, channel);
+  const message = (await MessageComposer.open(context, job)).compose(planned, channel);
   const [content] = message.contents;
   assert.ok(content);
   const frame = {

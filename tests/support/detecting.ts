@@ -7,27 +7,27 @@ import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';
-import { DetectLoop } from '../../services/worker/detect/detect-loop.ts';
-import { RuleTimes } from '../../services/worker/detect/rule-times.ts';
-import { RegistryView } from '../../services/worker/detect/registry-view.ts';
+import { DetectionLoop } from '../../services/worker/detect/detect-loop.ts';
+import { RuleCostTracker } from '../../services/worker/detect/rule-cost-tracker.ts';
+import { DetectionRegistryCache } from '../../services/worker/detect/registry-cache.ts';
 import { TriggerLog } from '../../services/worker/triggers/trigger-log.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 export interface Detecting {
-  readonly loop: DetectLoop;
-  readonly view: RegistryView;
+  readonly loop: DetectionLoop;
+  readonly view: DetectionRegistryCache;
 }
 
 /** The detect loop of a worker of its own. */
 export function createDetecting(connections: { readonly reader: Redis; readonly redis: Redis }): Detecting {
   const log = createLogger('test', 'silent');
-  const view = new RegistryView(connections.redis, log);
-  const loop = new DetectLoop(connections, SHARD_COUNT, {
+  const view = new DetectionRegistryCache(connections.redis, log);
+  const loop = new DetectionLoop(connections, SHARD_COUNT, {
     registry: view,
     alerts: new AlertLog(connections.redis),
     triggers: new TriggerLog(connections.redis),
-    times: new RuleTimes(),
+    times: new RuleCostTracker(),
     metrics: createWorkerMetrics(new Registry()),
     log,
   });

@@ -1,19 +1,23 @@
 import * as oracle from 'structured-headers';
-import type { BareItem, DictionaryMember, ItemParameters } from '../../contracts/protocol/structured-fields.ts';
+import type {
+  StructuredFieldBareItem,
+  StructuredDictionaryMember,
+  StructuredFieldParameters,
+} from '../../contracts/protocol/structured-fields.ts';
 
 /** Dictionaries in one plain form, in which ours and an independent implementation's can be compared. */
 export type Plain = unknown;
 
-function plainBare(bare: BareItem): Plain {
+function plainBare(bare: StructuredFieldBareItem): Plain {
   return bare.type === 'bytes' ? `:${Buffer.from(bare.base64, 'base64').toString('hex')}` : bare.value;
 }
 
-function plainParameters(parameters: ItemParameters): Plain {
+function plainParameters(parameters: StructuredFieldParameters): Plain {
   return [...new Map(parameters.map(([name, bare]) => [name, plainBare(bare)]))];
 }
 
 /** Of duplicates the last one wins, in the place of the first. */
-export function plainOurs(members: readonly DictionaryMember[]): Plain {
+export function plainOurs(members: readonly StructuredDictionaryMember[]): Plain {
   const plain = members.map(({ key, value, parameters }): [string, Plain] => {
     const inner =
       value.kind === 'item'

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { createLogger } from '../../platform/log/logger.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import { openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openPgliteFolder } from '../../runtime/database/embedded-database.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 
@@ -33,7 +33,7 @@ export async function openEmbeddedDatabase(): Promise<TestEmbeddedDatabase> {
   const folder = join(parent, 'pglite');
   const { url, close } = await serve(folder);
   await migrate(url, () => undefined);
-  const database = openPostgres({ url, name: 'test', maxConnections: 2 }, createLogger('test', 'silent'));
+  const database = openPostgresPool({ url, name: 'test', maxConnections: 2 }, createLogger('test', 'silent'));
   return {
     database,
     [Symbol.asyncDispose]: async () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { serverMessageSchema, type ServerMessage } from '../../contracts/alerts/alert-stream.ts';
+import { serverMessageSchema, type StreamServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import { eventually } from './eventually.ts';
 
 interface Event {
   readonly id: string | undefined;
   readonly type: string;
-  readonly data: ServerMessage;
+  readonly data: StreamServerMessage;
 }
 
 /** Reads events as the HTML Standard says, section 9.2.6. */
@@ -50,7 +50,7 @@ export class EventReader implements Disposable {
     }
   }
 
-  async told(type: string): Promise<ServerMessage> {
+  async told(type: string): Promise<StreamServerMessage> {
     return await eventually(() => {
       const event = this.events.findLast((each) => each.type === type);
       assert.ok(event, `no ${type}`);

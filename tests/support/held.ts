@@ -1,4 +1,4 @@
-import type { Fence } from '../../platform/redis/alert-log/alert-log.ts';
+import type { LeaseFence } from '../../platform/redis/alert-log/alert-log.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 /** The fencing token of a worker that nobody contends with. */
@@ -9,4 +9,4 @@ export const EVERY_SHARD: ReadonlyMap<number, number> = new Map(
   Array.from({ length: SHARD_COUNT }, (_, shard) => [shard, TOKEN]),
 );
 
-export const FENCE: Fence = { lease: 0, token: TOKEN };
+export const FENCE: LeaseFence = { lease: 0, token: TOKEN };

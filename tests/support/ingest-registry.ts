@@ -1,10 +1,10 @@
 import { formatShardEpoch, type ShardEpoch } from '../../contracts/redis/shard-epoch.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../contracts/redis/shard.ts';
-import { bumpTrustVersion } from '../../platform/postgres/registry-version.ts';
+import { bumpPermissionsVersion } from '../../platform/postgres/registry-version.ts';
 import { Registry } from './registry.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
-import { LogInitialiser } from '../../services/worker/log/log-initialiser.ts';
+import { ShardLogInitialiser } from '../../services/worker/log/log-initialiser.ts';
 import { RegistryProjector } from '../../services/worker/project/projector.ts';
 import { projectNow } from './projecting.ts';
 import type { SignedDevice } from './signed-device.ts';
@@ -25,7 +25,7 @@ export class IngestRegistry {
 
   async beginLogs(): Promise<void> {
     const { redis, database, log } = this.#stores;
-    await new LogInitialiser(redis, database, SHARD_COUNT, log).check();
+    await new ShardLogInitialiser(redis, database, SHARD_COUNT, log).check();
   }
 
   async register(...devices: readonly Pick<SignedDevice, 'registration'>[]): Promise<void> {
@@ -49,7 +49,7 @@ export class IngestRegistry {
 
   async #change(device: SignedDevice, sql: string, values: readonly unknown[]): Promise<void> {
     await inTransaction(this.#stores.database, async (client) => {
-      const version = await bumpTrustVersion(client);
+      const version = await bumpPermissionsVersion(client);
       await client.query(sql, [device.id, ...values]);
       await client.query('UPDATE devices SET registry_version = $2 WHERE id = $1', [device.id, version]);
       await client.query('UPDATE api_keys SET registry_version = $2 WHERE device_id = $1', [device.id, version]);

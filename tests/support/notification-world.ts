@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { Registry } from 'prom-client';
-import { routeSchema } from '../../contracts/operations/routes.ts';
+import { notificationRouteSchema } from '../../contracts/operations/routes.ts';
 import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import type { StoredRoute } from '../../control/notifications/routes/stored-route.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
-import type { Mute } from '../../core/detection/rules/active-hours.ts';
+import type { MuteWindow } from '../../core/detection/rules/active-hours.ts';
 import type { SendResult } from '../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../core/notifications/route-match.ts';
-import type { RoutingAccount, Subscriber } from '../../core/notifications/routing.ts';
-import { snapshotAt, type AlertChange, type AlertSnapshot } from '../../core/notifications/tracked-alert.ts';
+import type { RoutingAccount, PublicSubscriber } from '../../core/notifications/routing.ts';
+import { snapshotAt, type AlertChange, type TrackedAlertVersion } from '../../core/notifications/tracked-alert.ts';
 import { partOfSubscriber } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
-import type { HistoryEntry } from '../../services/notifier/history/history-entry.ts';
+import type { DeliveryHistoryEntry } from '../../services/notifier/history/history-entry.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
-import type { AlertJobMessage, JobItem } from '../../services/notifier/send-job.ts';
+import type { AlertJobMessage, SendJobAlertItem } from '../../services/notifier/send-job.ts';
 
 const MAIL = {
   kind: 'email',
@@ -40,8 +40,8 @@ export const ORIGIN = { lat: 17, lon: -98 };
 const metrics = createNotifierMetrics(new Registry());
 
 /** One alert in one attempt. */
-export interface Attempted extends Omit<AlertJobMessage, 'items'>, JobItem {
-  readonly snapshot: AlertSnapshot;
+export interface Attempted extends Omit<AlertJobMessage, 'items'>, SendJobAlertItem {
+  readonly snapshot: TrackedAlertVersion;
   readonly atMs: number;
   outcome: 'in flight' | 'delivered' | 'failed' | 'lost';
 }
@@ -59,7 +59,7 @@ export class NotificationWorld {
   nowMs: number;
   readonly attempts: Attempted[] = [];
   /** The rows that PostgreSQL would have. */
-  readonly history = new Map<string, HistoryEntry['deliveries'][number]>();
+  readonly history = new Map<string, DeliveryHistoryEntry['deliveries'][number]>();
   /** The last transition of each alert, oldest alert first. */
   readonly alerts = new Map<string, AlertChange>();
   readonly routes = new Map<string, StoredRoute>();
@@ -69,8 +69,8 @@ export class NotificationWorld {
   readonly replies = new Map<string, SendResult | ((message: AlertJobMessage) => SendResult)>();
   readonly delays = new Map<string, number>();
   onAttempt = (_attempted: Attempted): void => undefined;
-  readonly #subscribers = new Map<string, Subscriber[]>();
-  readonly #registry = { mutes: new Map<string, readonly Mute[]>() };
+  readonly #subscribers = new Map<string, PublicSubscriber[]>();
+  readonly #registry = { mutes: new Map<string, readonly MuteWindow[]>() };
   readonly #directory;
   readonly #transitions: AlertChange[] = [];
   readonly #committed = new Map<string, string>();
@@ -97,12 +97,12 @@ export class NotificationWorld {
     this.#dispatcher = this.#open();
   }
 
-  get mutes(): readonly Mute[] {
+  get mutes(): readonly MuteWindow[] {
     return this.#registry.mutes.get('warm') ?? [];
   }
 
   /** Of the rule `warm`. */
-  set mutes(mutes: readonly Mute[]) {
+  set mutes(mutes: readonly MuteWindow[]) {
     this.#registry.mutes = new Map([['warm', mutes]]);
   }
 
@@ -111,7 +111,7 @@ export class NotificationWorld {
     this.#directory.revision += 1;
   }
 
-  addSubscribers(count: number, more: Partial<Subscriber> = {}, name = ''): void {
+  addSubscribers(count: number, more: Partial<PublicSubscriber> = {}, name = ''): void {
     for (let index = 0; index < count; index += 1) {
       const id = `${(index % 256).toString(16).padStart(2, '0')}-${name}${index}`;
       const part = partOfSubscriber(id);
@@ -125,7 +125,7 @@ export class NotificationWorld {
 
   /** Undefined removes it. */
   setRoute(id: string, fields: object | undefined, more: Partial<StoredRoute> = {}): void {
-    const route = fields && routeSchema.parse({ to: { people: ['ana'] }, channels: ['mail'], ...fields });
+    const route = fields && notificationRouteSchema.parse({ to: { people: ['ana'] }, channels: ['mail'], ...fields });
     if (route === undefined) this.routes.delete(id);
     else
       this.routes.set(id, {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
-import { newRouteSchema, routeSchema } from '../../contracts/operations/routes.ts';
+import { newRouteSchema, notificationRouteSchema } from '../../contracts/operations/routes.ts';
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { addAccount } from '../../control/identity/accounts/register-account.ts';
@@ -127,7 +127,11 @@ export class Notifying implements AsyncDisposable {
 
   async changeRoute(id: string, fields: object): Promise<void> {
     const [stored] = await loadRoutes(this.stores.database, { id });
-    valueOf(await changeRoute(this.stores, ADMIN, id, { route: routeSchema.parse({ ...stored?.route, ...fields }) }));
+    valueOf(
+      await changeRoute(this.stores, ADMIN, id, {
+        route: notificationRouteSchema.parse({ ...stored?.route, ...fields }),
+      }),
+    );
   }
 
   /** Copies devices, rules, zones and named places to Redis, as the worker does. Tests also insert them without a new registry version. */

@@ -1,7 +1,7 @@
 import type { Result } from '../../core/mqtt-closed-loop-load.ts';
 import type { Reading, ReadingWarning } from '../../core/telemetry/reading.ts';
-import { resolvePack } from '../../core/telemetry/senml/resolve-pack.ts';
-import type { PackContext, PackError, ResolvedPack } from '../../core/telemetry/senml/resolver.ts';
+import { resolveSenmlPack } from '../../core/telemetry/senml/resolve-pack.ts';
+import type { PackContext, PackValidationError, ResolvedSenmlPack } from '../../core/telemetry/senml/resolver.ts';
 
 export interface ResolvedReading extends Reading {
   readonly isRelative: boolean;
@@ -10,7 +10,7 @@ export interface ResolvedReading extends Reading {
 }
 
 /** A resolved pack as one object per reading, which is easier to assert on than columns. */
-export function readingsOf({ columns, relative, warnings, secondaryUnits }: ResolvedPack): ResolvedReading[] {
+export function readingsOf({ columns, relative, warnings, secondaryUnits }: ResolvedSenmlPack): ResolvedReading[] {
   return columns.metric.map((metricIndex, index) => {
     const metric = columns.metrics[metricIndex]!;
     const [sentIn, warning] = [secondaryUnits.get(metric), warnings.get(index)];
@@ -30,7 +30,7 @@ export function readingsOf({ columns, relative, warnings, secondaryUnits }: Reso
 export function parsePack(
   input: unknown,
   context: PackContext,
-): Result<readonly ResolvedReading[], readonly PackError[]> {
-  const pack = resolvePack(input, context);
+): Result<readonly ResolvedReading[], readonly PackValidationError[]> {
+  const pack = resolveSenmlPack(input, context);
   return pack.ok ? { ok: true, value: readingsOf(pack.value) } : pack;
 }

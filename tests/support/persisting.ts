@@ -3,7 +3,7 @@ import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { parseDeadLetter } from '../../contracts/redis/dead-letter.ts';
 import { consumerGroups, redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { DeviceClocks } from '../../services/worker/clocks/device-clocks.ts';
+import { ClockOffsetTracker } from '../../services/worker/clocks/clock-offset-tracker.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { PackStore } from '../../services/worker/persist/pack-store.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
@@ -21,7 +21,7 @@ export function createReadingsStore(database: Pool): ReadingsStore {
 
 export interface Persisting {
   readonly loop: PersistLoop;
-  readonly clocks: DeviceClocks;
+  readonly clocks: ClockOffsetTracker;
   readonly metrics: Registry;
 }
 
@@ -32,7 +32,7 @@ export function createPersisting(
   database = stores.database,
 ): Persisting {
   const metrics = new Registry();
-  const clocks = new DeviceClocks(database);
+  const clocks = new ClockOffsetTracker(database);
   const loop = new PersistLoop(
     stores.openRedis('test-persist'),
     new PackStore({

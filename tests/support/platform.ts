@@ -4,10 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
-import { DATA_PLANE, mapServices, SERVICE_NAMES, SERVICES, type ServiceName } from '../../contracts/services.ts';
+import {
+  DATA_PLANE_SERVICES,
+  mapServices,
+  SERVICE_NAMES,
+  SERVICES,
+  type ServiceName,
+} from '../../contracts/services.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { serviceSettings, type IdentityResources, type StackConnections } from '../../runtime/settings/environment.ts';
 import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
 import { makeWelcomeLink } from '../../runtime/terminal/welcome-link.ts';
@@ -148,11 +154,11 @@ export class TestPlatform {
   /** Answers when the services know what was written, whose version is the answer. */
   async register(write: (registry: Registry) => Promise<string>): Promise<void> {
     const { databaseUrl: url, redisUrl } = this.stores;
-    const database = openPostgres({ url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
+    const database = openPostgresPool({ url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
     try {
       await waitForProjection(redisUrl, await write(new Registry(database)));
     } finally {
-      await endPostgres(database);
+      await closePostgresPool(database);
     }
   }
 
@@ -162,14 +168,14 @@ export class TestPlatform {
   }
 
   async #assertRequestsHaveNoSecrets(): Promise<void> {
-    const database = openPostgres(
+    const database = openPostgresPool(
       { url: this.stores.databaseUrl, name: 'test', maxConnections: 1 },
       createLogger('test', 'silent'),
     );
     try {
       assertNoSecrets('requests', await readRequestLog(database));
     } finally {
-      await endPostgres(database);
+      await closePostgresPool(database);
     }
   }
 
@@ -206,7 +212,7 @@ export async function startPlatform(
   const platform = new TestPlatform(folder, database, redis, ports, common, tree);
   try {
     if (tree !== THIS_BUILD) await runProgram('scripts/migrate.js', [], { DATABASE_URL: database.url }, tree);
-    await Promise.all(DATA_PLANE.map((service) => platform.start(service)));
+    await Promise.all(DATA_PLANE_SERVICES.map((service) => platform.start(service)));
     return platform;
   } catch (error) {
     await platform[Symbol.asyncDispose]();

@@ -2,7 +2,7 @@ import { ReadingColumns } from '../../core/detection/engine/reading-columns.ts';
 import type { NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';
 import type { RuleState } from '../../core/detection/engine/state.ts';
-import { evaluateRange } from '../../core/detection/engine/evaluate.ts';
+import { evaluateReadingRange } from '../../core/detection/engine/evaluate.ts';
 
 /** Readings in the form that rules and monitors take. The device defaults to `dev-1`. */
 export function columnsOf(readings: readonly (Omit<NumericReading, 'device'> & { device?: string })[]): ReadingColumns {
@@ -13,5 +13,5 @@ export function columnsOf(readings: readonly (Omit<NumericReading, 'device'> & {
 export function firstRangeLength(rule: DeviceRule, state: RuleState, readings: readonly NumericReading[]): number {
   const given = columnsOf(readings);
   const context = { arrivedUs: 0, areaOf: () => undefined };
-  return evaluateRange(rule, state, { given, converted: given }, 0, given.length, context)?.next ?? 0;
+  return evaluateReadingRange(rule, state, { given, converted: given }, 0, given.length, context)?.next ?? 0;
 }

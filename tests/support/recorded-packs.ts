@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { RunPack } from '../../core/detection/engine/detection-run.ts';
+import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
 import { readRecording } from '../../firmware-sim/replay/recording.ts';
 import { ReplayClock } from '../../firmware-sim/replay/replay-clock.ts';
 
@@ -8,7 +8,7 @@ export const RECORDINGS = join('..', 'shared', 'data');
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
 
 /** The messages of a recording in the order of their arrival, with the three axes of each sample together. */
-export async function* recordedPacks(path: string): AsyncGenerator<RunPack> {
+export async function* recordedPacks(path: string): AsyncGenerator<ReplayPack> {
   const asRecorded = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
   for await (const second of readRecording(path)) {
     const device = second.device_id;

@@ -1,13 +1,17 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { clientMessageSchema, type ClientMessage, type ServerMessage } from '../../contracts/alerts/alert-stream.ts';
+import {
+  streamClientMessageSchema,
+  type StreamClientMessage,
+  type StreamServerMessage,
+} from '../../contracts/alerts/alert-stream.ts';
 import { createTransition } from './alert-requests.ts';
 import { eventually } from './eventually.ts';
 
 /** One connection of a client. */
 export class ScriptedConnection {
-  readonly said: ClientMessage[] = [];
+  readonly said: StreamClientMessage[] = [];
   readonly socket: WebSocket;
   /** Resolves with the close code. */
   readonly closed: Promise<number>;
@@ -15,12 +19,12 @@ export class ScriptedConnection {
   constructor(socket: WebSocket) {
     this.socket = socket;
     socket.on('message', (data: Buffer) =>
-      this.said.push(clientMessageSchema.parse(JSON.parse(data.toString('utf8')))),
+      this.said.push(streamClientMessageSchema.parse(JSON.parse(data.toString('utf8')))),
     );
     this.closed = new Promise((resolve) => socket.once('close', resolve));
   }
 
-  tell(message: ServerMessage | Readonly<Record<string, unknown>>): void {
+  tell(message: StreamServerMessage | Readonly<Record<string, unknown>>): void {
     this.socket.send(JSON.stringify(message));
   }
 

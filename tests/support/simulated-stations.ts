@@ -1,9 +1,9 @@
 /** Small simulated networks at 25 Hz, for running the earthquake rules in virtual time. */
 import { readRules } from '../../cli/rules-file.ts';
-import { DetectionRun, type RunDevice, type RunPack } from '../../core/detection/engine/detection-run.ts';
+import { DetectionReplay, type ReplayDevice, type ReplayPack } from '../../core/detection/engine/detection-replay.ts';
 import type { QuorumTransition } from '../../core/detection/quorum/quorum-event.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
-import { LocalPlane } from '../../core/geo/local-plane.ts';
+import { LocalPlaneProjection } from '../../core/geo/local-plane.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import { shakingAt } from '../../firmware-sim/ground-motion/shaking.ts';
@@ -13,13 +13,13 @@ import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
 export const START_US = 1_700_000_000e6;
 const SAMPLE_US = 40_000;
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
-const PLANE = new LocalPlane({ lat: 16.5, lon: -99 });
+const PLANE = new LocalPlaneProjection({ lat: 16.5, lon: -99 });
 
 export const atKm = (east: number, north: number): Position => PLANE.toPosition({ x: east * 1000, y: north * 1000 });
 
 export const earthquakeRules = (): readonly Rule[] => readRules('deploy/rules/earthquake.json');
 
-export type Station = RunDevice & { readonly position: Position; readonly index: number };
+export type Station = ReplayDevice & { readonly position: Position; readonly index: number };
 
 /** Acceleration at a station, seconds after the start. */
 export type Motion = (station: Station, elapsedS: number) => Vector3;
@@ -61,8 +61,8 @@ export interface Recording {
 }
 
 /** One message a second from each station, with gravity and the noise of a good MEMS sensor. */
-export function packsOf({ stations, motions, fromS = 0, untilS, startUs = START_US, gainOf }: Recording): RunPack[] {
-  const packs: RunPack[] = [];
+export function packsOf({ stations, motions, fromS = 0, untilS, startUs = START_US, gainOf }: Recording): ReplayPack[] {
+  const packs: ReplayPack[] = [];
   for (let second = fromS; second < untilS; second += 1) {
     for (const station of stations) {
       const firstUs = second * 1e6 + Math.floor((25 * station.index) / stations.length) * SAMPLE_US;
@@ -84,7 +84,7 @@ export type Version = QuorumTransition & { readonly publishedS: number };
 
 /** The versions of each alert, up to its end. */
 export function alertsOf(recording: Recording, rules = earthquakeRules(), packs = packsOf(recording)): Version[][] {
-  const run = new DetectionRun(rules, recording.stations);
+  const run = new DetectionReplay(rules, recording.stations);
   const startUs = recording.startUs ?? START_US;
   const alerts = new Map<string, Version[]>();
   for (const decided of [...packs.flatMap((pack) => run.receive(pack)), ...run.advanceTo(startUs + 900e6)]) {

@@ -1,16 +1,16 @@
-import type { FilteredAlert } from '../../core/alerts/alert-filter.ts';
+import type { FilterableAlert } from '../../core/alerts/alert-filter.ts';
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
-import { AlertEntry } from '../../services/broadcaster/stream/alert-entry.ts';
+import { AlertStreamEntry } from '../../services/broadcaster/stream/alert-entry.ts';
 import { ActiveAlerts } from '../../services/broadcaster/stream/active-alerts.ts';
-import { AlertWindow } from '../../services/broadcaster/stream/alert-window.ts';
-import { AlertViews } from '../../services/broadcaster/views/alert-views.ts';
-import { EMPTY_EXCERPT } from '../../services/broadcaster/views/registry-lookup.ts';
+import { AlertReplayBuffer } from '../../services/broadcaster/stream/alert-replay-buffer.ts';
+import { AlertViewsByAudience } from '../../services/broadcaster/views/alert-views.ts';
+import { EMPTY_REGISTRY_SUBSET } from '../../services/broadcaster/views/registry-lookup.ts';
 import { transitionRequest } from './alert-requests.ts';
 
 const START = { ms: 0, seq: 0 };
 
 /** What of a transition a test is about. */
-export interface EntryChanges extends Partial<FilteredAlert> {
+export interface EntryChanges extends Partial<FilterableAlert> {
   readonly subject?: string;
   readonly version?: number;
   readonly kind?: Transition['kind'];
@@ -19,8 +19,8 @@ export interface EntryChanges extends Partial<FilteredAlert> {
 
 /** A stream in memory, as the broadcaster has it. */
 export class EntryStream {
-  window: AlertWindow;
-  readonly all: AlertEntry[] = [];
+  window: AlertReplayBuffer;
+  readonly all: AlertStreamEntry[] = [];
   #active = new ActiveAlerts();
   readonly #count: number;
   #epochs = 1;
@@ -30,11 +30,11 @@ export class EntryStream {
     this.window = this.#createWindow();
   }
 
-  #createWindow(): AlertWindow {
-    return new AlertWindow(`epoch-${this.#epochs}`, { count: this.#count, ageMs: Infinity }, START, START);
+  #createWindow(): AlertReplayBuffer {
+    return new AlertReplayBuffer(`epoch-${this.#epochs}`, { count: this.#count, ageMs: Infinity }, START, START);
   }
 
-  append({ life = 1, zones, shaking, ...changes }: EntryChanges = {}): AlertEntry {
+  append({ life = 1, zones, shaking, ...changes }: EntryChanges = {}): AlertStreamEntry {
     const { transition } = transitionRequest('raised', 0, { status: 'Actual' });
     const complete: Transition = {
       ...transition,
@@ -46,9 +46,9 @@ export class EntryStream {
       evidence: { ...transition.evidence, ...(shaking && { shaking }) },
       ...(zones !== undefined && { zones: [...zones] }),
     };
-    const views = new AlertViews(complete, JSON.stringify(complete), EMPTY_EXCERPT);
+    const views = new AlertViewsByAudience(complete, JSON.stringify(complete), EMPTY_REGISTRY_SUBSET);
     const at = { ms: this.all.length + 1, seq: 0 };
-    const entry = new AlertEntry(this.window.epoch, at, views, this.#active.before(views.full.facts));
+    const entry = new AlertStreamEntry(this.window.epoch, at, views, this.#active.before(views.full.facts));
     this.#active.apply(views);
     this.window.append(entry);
     this.all.push(entry);

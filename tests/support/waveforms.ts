@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
 import { extractChunks } from '../../core/telemetry/chunk/pack-columns.ts';
 import { listSeries, readSeries } from '../../platform/postgres/readings/read-series.ts';
-import { formatTimestamp, microsecondsOf } from '../../platform/postgres/readings/series-query.ts';
+import { formatTimestamptz, unixMicrosecondsSql } from '../../platform/postgres/readings/series-query.ts';
 import { metricName } from './admitted-packs.ts';
 import { createReadingsStore } from './persisting.ts';
 import { assertRollupsAgree } from './rollups.ts';
@@ -75,7 +75,7 @@ export async function assertChunksReadBackExactly(database: Pool): Promise<void>
       [await countTableRows(database, 'chunks', device), await countTableRows(database, 'readings', device)],
       [1, 0],
     );
-    const columns = `${microsecondsOf('time')} AS "timeUs", value, ${microsecondsOf('received_at')} AS "receivedUs", late, held`;
+    const columns = `${unixMicrosecondsSql('time')} AS "timeUs", value, ${unixMicrosecondsSql('received_at')} AS "receivedUs", late, held`;
     for (const series of await listSeries(database, [device])) {
       const expected = timesUs.map((timeUs, index) => {
         return {
@@ -96,7 +96,7 @@ export async function assertChunksReadBackExactly(database: Pool): Promise<void>
         [device, series.metricId],
       );
       assert.deepEqual(view.rows, expected);
-      const range = [timesUs[1] ?? 0, timesUs[5] ?? 0].map(formatTimestamp);
+      const range = [timesUs[1] ?? 0, timesUs[5] ?? 0].map(formatTimestamptz);
       const between = await database.query(`SELECT ${columns} FROM readings_between($1, $2, $3, $4)`, [
         device,
         series.name,

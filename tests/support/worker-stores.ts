@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { createLogger, type Logger } from '../../platform/log/logger.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
-import { openPostgres } from '../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';
 import { createTestDatabase } from './postgres.ts';
 import { startRedis, type TestRedis } from './redis.ts';
@@ -44,7 +44,7 @@ export class WorkerStores {
   /** A pool of its own, as another worker has one. */
   openDatabase(url: string, statementTimeoutMs = STATEMENT_TIMEOUT_MS): Pool {
     const options = { url, name: 'test', maxConnections: MAX_DATABASE_CONNECTIONS, statementTimeoutMs };
-    const database = openPostgres(options, this.log);
+    const database = openPostgresPool(options, this.log);
     this.#resources.defer('database', () => database.end());
     return database;
   }

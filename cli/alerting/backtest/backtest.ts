@@ -6,7 +6,7 @@ import {
 } from '../../../control/alerting/backtest/stream-stored-packs.ts';
 import { type DryRunResult, dryRunRules } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { localOperator } from '../../operator.ts';
 import { createInterruptSignal } from '../../options/interrupt.ts';
@@ -74,7 +74,7 @@ export async function backtestStoredReadings(
     const { devices, areas, withoutPosition } = await loadBacktestFleet(stores, actor);
     const packs = streamStoredPacks(stores, actor, period, historyFilterOf(rules));
     using progress = openProgressBar('seconds', Math.round((period.toUs - period.fromUs) / 1e6));
-    const onPack = ({ arrivedUs }: RunPack): Promise<void> =>
+    const onPack = ({ arrivedUs }: ReplayPack): Promise<void> =>
       progress.advance(Math.round((arrivedUs - period.fromUs) / 1e6));
     const result = await dryRunRules({ rules, devices, areas, packs, toUs: period.toUs }, { interrupt, onPack });
     progress[Symbol.dispose]();

@@ -1,5 +1,5 @@
-import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
-import type { TableNumberParser } from '../../../core/text/decimal-comma.ts';
+import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import type { CsvNumberParser } from '../../../core/text/decimal-comma.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 
 const ISO = /^(\d{4}-\d{2}-\d{2})[T ](\d{2}:\d{2})(?::(\d{2})(?:[.,](\d{1,9}))?)? ?(Z|UTC|[+-]\d{2}(?::?\d{2})?)?$/i;
@@ -20,20 +20,21 @@ const TIME_EXAMPLE = '2026-11-22T10:00:00Z';
 function parseTimestamp(input: string | number): Result<number, string> {
   if (typeof input === 'number' || NUMBER.test(input)) return parseUnixTime(Number(input));
   const [, date, minute, second = '00', fraction = '', offset] = ISO.exec(input) ?? [];
-  if (date === undefined || minute === undefined) return reject(`is not a timestamp: write it as ${TIME_EXAMPLE}`);
-  if (offset === undefined) return reject(`has no time zone: add Z for UTC, or its offset, such as +01:00`);
+  if (date === undefined || minute === undefined)
+    return failureResult(`is not a timestamp: write it as ${TIME_EXAMPLE}`);
+  if (offset === undefined) return failureResult(`has no time zone: add Z for UTC, or its offset, such as +01:00`);
   const ms = Date.parse(`${date}T${minute}:${second}${isoOffset(offset)}`);
   // Date.parse rolls 30 February over to 2 March instead of rejecting it.
   if (Number.isNaN(ms) || !new Date(`${date}T00:00:00Z`).toISOString().startsWith(date)) {
-    return reject('is not a valid date and time');
+    return failureResult('is not a valid date and time');
   }
-  return accept(ms * 1000 + Math.round(Number(`0.${fraction}0`) * 1e6));
+  return successResult(ms * 1000 + Math.round(Number(`0.${fraction}0`) * 1e6));
 }
 
 function parseUnixTime(count: number): Result<number, string> {
   const unit = SUBSECOND_UNITS.find(({ from }) => Math.abs(count) >= from);
   const us = Math.round(unit === undefined ? count * 1e6 : count / unit.perUs);
-  return Math.abs(us) < MAX_UNIX_S * 1e6 ? accept(us) : reject('is not a Unix time before 2100');
+  return Math.abs(us) < MAX_UNIX_S * 1e6 ? successResult(us) : failureResult('is not a Unix time before 2100');
 }
 
 function isoOffset(text: string): string {
@@ -51,9 +52,9 @@ const MISSING_VALUE = /^(|null|nan|na|n\/a|none)$/i;
 export class ReadingFields {
   readonly #values: ReadonlyMap<string, unknown>;
   readonly #errorPrefix: string;
-  readonly #comma: TableNumberParser;
+  readonly #comma: CsvNumberParser;
 
-  constructor(values: ReadonlyMap<string, unknown>, errorPrefix: string, comma: TableNumberParser) {
+  constructor(values: ReadonlyMap<string, unknown>, errorPrefix: string, comma: CsvNumberParser) {
     this.#values = values;
     this.#errorPrefix = errorPrefix;
     this.#comma = comma;

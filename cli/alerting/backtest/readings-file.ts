@@ -1,4 +1,4 @@
-import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { POSITION_METRIC, type NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
@@ -6,8 +6,8 @@ import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { TableNumberParser } from '../../../core/text/decimal-comma.ts';
-import { parseTable } from '../../../core/text/parse-table.ts';
+import { CsvNumberParser } from '../../../core/text/decimal-comma.ts';
+import { parseCsv } from '../../../core/text/parse-csv.ts';
 import { READING_FIELDS, ReadingFields, trimmedText } from './reading-fields.ts';
 
 interface RawReading {
@@ -24,9 +24,9 @@ const TABLE_EXAMPLE = 'dev-1,temperature,2026-11-22T10:00:00Z,21.5 below device,
  * Parses readings from JSON Lines, a JSON array or CSV with a header row. Each reading is treated as received at its
  * own timestamp. Rows without a value are gaps and are skipped.
  */
-export function parseReadingsFile(text: string, file: string): readonly RunPack[] {
+export function parseReadingsFile(text: string, file: string): readonly ReplayPack[] {
   const rawReadings = /^\s*[{[]/.test(text) ? parseObjects(text, file) : parseRows(text, file);
-  const comma = new TableNumberParser(
+  const comma = new CsvNumberParser(
     rawReadings.flatMap(({ values }) => ['value', 'lat', 'lon'].map((name) => trimmedText(values.get(name)))),
   );
   return rawReadings
@@ -36,7 +36,7 @@ export function parseReadingsFile(text: string, file: string): readonly RunPack[
 }
 
 /** Builds default records (no position, tags or zones) for the devices that appear in the packs. */
-export function placeholderDevices(packs: readonly RunPack[]): readonly RunDevice[] {
+export function placeholderDevices(packs: readonly ReplayPack[]): readonly ReplayDevice[] {
   return [...new Set(packs.map(({ device }) => device))].map((device) => ({
     device,
     site: null,
@@ -82,7 +82,7 @@ function toRawReading(input: unknown, errorPrefix: string): RawReading {
 }
 
 function parseRows(text: string, file: string): readonly RawReading[] {
-  const [header, ...rows] = parseTable(text);
+  const [header, ...rows] = parseCsv(text);
   const names = header?.cells.map((name) => name.toLowerCase()) ?? [];
   if (header === undefined || !names.includes('device') || !names.includes('time')) {
     throw new CommandFailure(

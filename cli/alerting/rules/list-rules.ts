@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { listRules as list, type ListedRule } from '../../../control/alerting/rules/visible-rules.ts';
-import { muteSchema } from '../../../core/detection/rules/active-hours.ts';
+import { muteWindowSchema } from '../../../core/detection/rules/active-hours.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -23,7 +23,7 @@ export async function listRules(options: OutputOptions): Promise<void> {
 
 function stateOf({ enabled, definition }: ListedRule): string {
   if (!enabled) return 'disabled';
-  const mutes = z.array(muteSchema).safeParse(definition['mutes']).data ?? [];
+  const mutes = z.array(muteWindowSchema).safeParse(definition['mutes']).data ?? [];
   return mutes.some(({ until }) => Date.parse(until) > Date.now()) ? 'muted' : 'enabled';
 }
 

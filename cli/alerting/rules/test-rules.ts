@@ -1,6 +1,6 @@
 import { loadBacktestFleet, type BacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
 import { dryRunRules } from '../../../control/alerting/backtest/dry-run-rules.ts';
-import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { backtestStoredReadings, formatBacktest } from '../backtest/backtest.ts';
 import { validatePeriod } from '../backtest/backtest-options.ts';
@@ -39,7 +39,7 @@ export async function testRules(file: string, options: TestOptions): Promise<voi
 }
 
 /** Loads devices and zones from the registry if it is reachable. Unregistered devices get no zones or tags. */
-async function loadDevicesAndZones(packs: readonly RunPack[]): Promise<Pick<BacktestFleet, 'devices' | 'areas'>> {
+async function loadDevicesAndZones(packs: readonly ReplayPack[]): Promise<Pick<BacktestFleet, 'devices' | 'areas'>> {
   const placeholders = placeholderDevices(packs);
   const { databaseUrl } = await resolveStoreUrls();
   if (databaseUrl === undefined) return { devices: placeholders, areas: new Map() };
@@ -48,6 +48,6 @@ async function loadDevicesAndZones(packs: readonly RunPack[]): Promise<Pick<Back
   return { devices: placeholders.map((placeholder) => known.get(placeholder.device) ?? placeholder), areas };
 }
 
-async function* toAsyncIterable(packs: readonly RunPack[]): AsyncGenerator<RunPack> {
+async function* toAsyncIterable(packs: readonly ReplayPack[]): AsyncGenerator<ReplayPack> {
   for (const pack of packs) yield await Promise.resolve(pack);
 }

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { loadBrokerLogins } from '../../../platform/postgres/broker-logins.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { loadMqttCredentials } from '../../../platform/postgres/mqtt-credentials.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
 import type { BrokerLoginMetrics } from './logins-metrics.ts';
@@ -29,9 +29,9 @@ export async function refreshBrokerLogins({
   ingestHash,
 }: BrokerLoginsTarget): Promise<RefreshedLogins> {
   const log = createLogger('broker-logins', 'silent');
-  const database = openPostgres({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);
   try {
-    const devices = await loadBrokerLogins(database);
+    const devices = await loadMqttCredentials(database);
     return { devices: devices.length, changed: await writeBrokerLoginFiles(folder, { ingestHash, devices }) };
   } finally {
     await database.end();

@@ -1,5 +1,5 @@
 import type { Counter, Registry } from 'prom-client';
-import { MetricSet } from '../../../platform/metrics/metric-set.ts';
+import { MetricFactory } from '../../../platform/metrics/metric-factory.ts';
 
 /** Logins are refreshed at least every 10 s, so this allows several failed attempts before readiness fails. */
 const STALE_AFTER_S = 60;
@@ -11,7 +11,7 @@ export class BrokerLoginMetrics {
   #syncedAtMs = performance.now();
 
   constructor(registry: Registry) {
-    const metrics = new MetricSet(registry);
+    const metrics = new MetricFactory(registry);
     this.failures = metrics.counter('broker_logins_failures_total', 'Failed attempts to sync the broker logins.');
     metrics.gauge(
       'broker_logins_stale_seconds',

@@ -13,7 +13,7 @@ import { BrokerLoginSync } from './broker-login-sync.ts';
 import { BrokerLoginMetrics } from './logins-metrics.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { runMain } from '../../../platform/lifecycle/run-main.ts';
-import { createStopRequest } from '../../../platform/lifecycle/stop-request.ts';
+import { createShutdownSignal } from '../../../platform/lifecycle/shutdown-signal.ts';
 
 const MAX_PORT = 65_535;
 
@@ -81,7 +81,7 @@ await runMain(async () => {
   const password = readTextFile(ingestPasswordFile).trim();
   const registry = createMetricsRegistry('broker-logins');
   const metrics = { logins: new BrokerLoginMetrics(registry), redis: new RedisMetrics(registry) };
-  const stop = createStopRequest();
+  const stop = createShutdownSignal();
   await using _admin = await openAdmin(options, registry, metrics.logins);
   await using _follower = new BrokerLoginSync({
     target: { databaseUrl, folder, ingestHash: hashForMosquitto(password) },

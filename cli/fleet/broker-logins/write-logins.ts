@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { mqttUserName } from '../../../contracts/protocol/mqtt-login.ts';
 import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import type { BrokerLogin } from '../../../platform/postgres/broker-logins.ts';
+import type { MqttCredentials } from '../../../platform/postgres/mqtt-credentials.ts';
 
 export const PASSWORD_FILE = 'passwords';
 export const ACL_FILE = 'acl';
@@ -14,7 +14,7 @@ export const INGEST_LOGIN = '_ingest';
 export interface BrokerLogins {
   /** Hash of the ingest service's MQTT password, in Mosquitto's format. */
   readonly ingestHash: string;
-  readonly devices: readonly BrokerLogin[];
+  readonly devices: readonly MqttCredentials[];
 }
 
 /** The prefix of each generated file, used to recognise files that Telltale wrote. */
@@ -48,7 +48,7 @@ function formatPasswords({ ingestHash, devices }: BrokerLogins): string {
 }
 
 /** Restricts each device to its own topics. `%u` is Mosquitto's placeholder for the username. */
-function formatAcl(devices: readonly BrokerLogin[]): string {
+function formatAcl(devices: readonly MqttCredentials[]): string {
   const renamed = devices.map(({ deviceId }) => deviceId).filter((id) => mqttUserName(id) !== id);
   return [
     `user ${INGEST_LOGIN}`,

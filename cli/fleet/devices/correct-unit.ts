@@ -1,5 +1,5 @@
 import { correctMetricUnit as correct, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
-import { meantUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -40,7 +40,7 @@ function parseUnit(text: string): string | null {
   if (text === NO_UNIT) return null;
   const unit = primaryUnitOf(text)?.unit;
   if (unit !== undefined) return unit;
-  const suggestion = meantUnit(text);
+  const suggestion = suggestUnit(text);
   throw new UsageFailure(
     `${text} is not a SenML unit: use ${suggestion ?? `one such as Cel, hPa or %RH, or "${NO_UNIT}"`}`,
   );

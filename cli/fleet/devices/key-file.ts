@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { readPublicKey } from '../../../platform/crypto/read-key.ts';
+import { parsePublicKeyFile } from '../../../platform/crypto/parse-key-file.ts';
 import { readFileBytes } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
@@ -23,7 +23,7 @@ export function readKeyOption({ publicKey, newKey }: KeyFileOptions): Uint8Array
 }
 
 function readKeyFile(file: string): Uint8Array {
-  const key = readPublicKey(readFileBytes(file), file);
+  const key = parsePublicKeyFile(readFileBytes(file), file);
   if (!key.ok) throw new CommandFailure(`${file} ${key.error}`);
   return key.value;
 }

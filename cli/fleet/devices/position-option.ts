@@ -1,4 +1,4 @@
-import { explainCoordinate } from '../../../core/geo/coordinate-text.ts';
+import { suggestDecimalCoordinate } from '../../../core/geo/coordinate-text.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
 export interface PositionOptions {
@@ -19,5 +19,5 @@ export function parsePosition({ lat, lon }: PositionOptions): { readonly lat?: n
 function degrees(option: string, text: string): number {
   const value = Number(text);
   if (!Number.isNaN(value)) return value;
-  throw new UsageFailure(`${option} ${text} is not a number of degrees: ${explainCoordinate(text)}`);
+  throw new UsageFailure(`${option} ${text} is not a number of degrees: ${suggestDecimalCoordinate(text)}`);
 }

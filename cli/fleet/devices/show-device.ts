@@ -6,7 +6,7 @@ import {
 } from '../../../control/fleet/devices/sensor-health.ts';
 import { findDeviceRecord, type DeviceRecord } from '../../../control/fleet/devices/device-directory.ts';
 import { listDeviceRejections, type DeviceRejectionSummary } from '../../../control/fleet/devices/device-rejections.ts';
-import { SensorMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
+import { SensorHealthMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -51,7 +51,7 @@ export async function showDevice(deviceId: string, options: OutputOptions): Prom
       throw new CommandFailure(`${device.error.detail}: see "telltale devices list"`, { code: device.error.code });
     const { refusals, sensor } = (await loadFromRedis(stores, deviceId)) ?? {};
     const [health, problems] = [sensor && describeSensorHealth(sensor), describeSensorProblems(sensor?.problems ?? [])];
-    const learnedUs = sensor && new SensorMonitor(sensor).intervalUs;
+    const learnedUs = sensor && new SensorHealthMonitor(sensor).intervalUs;
     printResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
       ...format(device.value, learnedUs),
       ...formatHealth(health, problems),

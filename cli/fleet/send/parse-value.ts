@@ -1,4 +1,4 @@
-import { isMissingValueText, parseNumberText } from '../../../core/telemetry/number-text.ts';
+import { isMissingValueText, parseFormattedNumber } from '../../../core/telemetry/number-text.ts';
 import { explainNumericString } from '../../../core/telemetry/senml/errors/text-value.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
@@ -28,7 +28,7 @@ export function toSenmlValue({ metric, value, unit }: ReadingArguments, isText: 
   if (LEADING_ZEROS.test(trimmed) && NUMBER.test(trimmed)) return { vs: value };
   if (unit !== undefined && isMissingValueText(trimmed))
     throw new UsageFailure(`${trimmed} is a missing value: there is nothing to send`);
-  if (parseNumberText(trimmed) === undefined) return { vs: value };
+  if (parseFormattedNumber(trimmed) === undefined) return { vs: value };
   const explained =
     explainNumericString(metric, trimmed, unit ?? '')?.replace(', as "v"', '') ?? `${trimmed} is not a number`;
   throw new UsageFailure(`${explained}; --text sends it as text`);

@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
@@ -10,8 +10,8 @@ import {
   explainCoulombOrFarad,
   nameImpliesUnit,
 } from '../../../core/telemetry/senml/errors/unit-errors.ts';
-import { parseJsonWith } from '../../../core/text/parse-json-with.ts';
-import { readPrivateKey } from '../../../platform/crypto/read-key.ts';
+import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
+import { parsePrivateKeyFile } from '../../../platform/crypto/parse-key-file.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import { readTextFile, readFileBytes } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -141,7 +141,7 @@ interface IngestReply {
 async function post(url: URL, body: string, headers: Readonly<Record<string, string>>): Promise<IngestReply> {
   try {
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    const response = await fetch(url, { method: TELEMETRY_METHOD, headers, body, signal });
+    const response = await fetch(url, { method: TELEMETRY_HTTP_METHOD, headers, body, signal });
     return { status: response.status, text: (await response.text()).trim() };
   } catch (error) {
     const reason = error instanceof Error && error.cause instanceof Error ? error.cause.message : String(error);
@@ -152,7 +152,7 @@ async function post(url: URL, body: string, headers: Readonly<Record<string, str
 }
 
 function readKeyFile(file: string): KeyObject {
-  const key = readPrivateKey(readFileBytes(file), file);
+  const key = parsePrivateKeyFile(readFileBytes(file), file);
   if (!key.ok) throw new CommandFailure(`${file} ${key.error}`);
   return key.value;
 }
@@ -169,5 +169,5 @@ const problemSchema = z.object({ code: z.string() });
 
 /** Returns the `code` of an RFC 9457 problem document, or undefined if the text is not one. */
 function parseProblemCode(text: string): string | undefined {
-  return parseJsonWith(problemSchema, text)?.code;
+  return parseJsonWithSchema(problemSchema, text)?.code;
 }

@@ -1,4 +1,4 @@
-import { accountChangeSchema, newAccountSchema, type AccountChange } from '../../../contracts/operations/account.ts';
+import { accountUpdateSchema, newAccountSchema, type AccountUpdate } from '../../../contracts/operations/account.ts';
 import { addAccount as add } from '../../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
@@ -56,7 +56,7 @@ export async function addAccount(handle: string, options: AccountOptions): Promi
 }
 
 export async function runUpdateAccount(handle: string, options: AccountOptions): Promise<void> {
-  const change = unwrapOutcome(parseInput(accountChangeSchema, readAccountFields(options)), OPTION_NAMES);
+  const change = unwrapOutcome(parseInput(accountUpdateSchema, readAccountFields(options)), OPTION_NAMES);
   if (Object.keys(change).length === 0)
     throw new UsageFailure('nothing to change: pass an option such as --role operator');
   await apply(handle, change, options, `${handle} is updated`);
@@ -73,7 +73,7 @@ export async function signOut(handle: string, options: OutputOptions): Promise<v
   });
 }
 
-async function apply(handle: string, change: AccountChange, options: OutputOptions, line: string): Promise<void> {
+async function apply(handle: string, change: AccountUpdate, options: OutputOptions, line: string): Promise<void> {
   await withAccountStores(async (stores) => {
     const account = unwrapOutcome(await changeAccount(stores, localOperator(), handle, change), OPTION_NAMES);
     printConfirmation(options, { account }, line);

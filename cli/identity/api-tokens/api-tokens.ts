@@ -1,4 +1,4 @@
-import type { Token } from '../../../contracts/api/tokens.ts';
+import type { ApiToken } from '../../../contracts/api/tokens.ts';
 import { listTokens } from '../../../control/identity/tokens/stored-token.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
@@ -15,7 +15,7 @@ const HEADERS = ['id', 'name', 'scopes', 'zones', 'account', 'expires', 'last us
 
 export async function printApiTokens(options: OutputOptions): Promise<void> {
   await withStores(async ({ database }) => {
-    const tokens: Token[] = [];
+    const tokens: ApiToken[] = [];
     for (let after: string | null | undefined; after !== null;) {
       const page = unwrapOutcome(await listTokens({ database }, localOperator(), { limit: PAGE_SIZE, after }));
       tokens.push(...page.items);

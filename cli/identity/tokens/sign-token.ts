@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { SignJWT } from 'jose';
-import type { RunFile } from '../../../platform/config/run-file.ts';
-import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import type { LocalRuntimeInfo } from '../../../platform/config/run-file.ts';
+import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { currentCommandIo } from '../../terminal.ts';
 import type { AlertTokenOptions } from './alert-token-options.ts';
 
@@ -16,7 +16,7 @@ interface SubscriberClaims {
   readonly ttlS: number;
 }
 
-async function signSubscriberToken({ privateKey, keyId }: SigningKeys, claims: SubscriberClaims): Promise<string> {
+async function signSubscriberToken({ privateKey, keyId }: TokenSigningKeys, claims: SubscriberClaims): Promise<string> {
   const { account, audience, issuer, zones, issuedAtS, ttlS } = claims;
   const jwt = new SignJWT({ ...(zones && { zones }) })
     .setProtectedHeader({ alg: 'ES256', kid: keyId, typ: 'JWT' })
@@ -30,19 +30,19 @@ async function signSubscriberToken({ privateKey, keyId }: SigningKeys, claims: S
 
 /** Token source for tools on the same machine as `npm start`, which can read its signing key. */
 export function createLocalTokenSource(
-  { folder, ...claims }: NonNullable<RunFile['alert_tokens']>,
+  { folder, ...claims }: NonNullable<LocalRuntimeInfo['alert_tokens']>,
   account: string,
 ): () => Promise<string> {
   return async () => {
     const validity = { issuedAtS: Math.floor(Date.now() / 1000), ttlS: LOCAL_TOKEN_TTL_S };
-    return await signSubscriberToken(await openSigningKeys(folder, false), { ...claims, ...validity, account });
+    return await signSubscriberToken(await loadOrCreateSigningKeys(folder, false), { ...claims, ...validity, account });
   };
 }
 
 /** Signs an alert subscriber token and prints only the token on stdout. */
 export async function printAlertToken(options: AlertTokenOptions): Promise<void> {
   const { ttl, account, audience, issuer, zone, dir, newKey, json } = options;
-  const keys = await openSigningKeys(resolve(dir), newKey);
+  const keys = await loadOrCreateSigningKeys(resolve(dir), newKey);
   const { keyId, jwksPath } = keys;
   const nowS = Math.floor(Date.now() / 1000);
   const zones = zone && [...new Set(zone)];

@@ -1,7 +1,7 @@
 import { type JobData, JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS, JobService } from '../../../control/system/jobs/job-service.ts';
 import { resealSecrets } from '../../../control/security/secrets/reseal.ts';
-import { jobsSettings } from '../../../platform/config/fragments.ts';
+import { jobQueueSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { openJobQueue } from '../../../platform/jobs/job-queues.ts';
@@ -35,7 +35,7 @@ async function withJobs<T>(
   use: (jobs: JobService | undefined) => Promise<T>,
 ): Promise<T> {
   const { TELLTALE_JOBS_REDIS_URL: jobsRedisUrl } = loadConfig(
-    { shape: jobsSettings, foreignPrefixes: ['TELLTALE_'] },
+    { shape: jobQueueSettings, foreignPrefixes: ['TELLTALE_'] },
     commandEnvironment(),
   );
   const url = jobsRedisUrl ?? redisUrl;

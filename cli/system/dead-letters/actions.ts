@@ -3,7 +3,7 @@ import { DEAD_LETTER_REASONS } from '../../../contracts/redis/dead-letter.ts';
 import { expandChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirm } from '../../options/confirm.ts';
-import { formatJson } from '../../../core/text/printable.ts';
+import { formatTerminalSafeJson } from '../../../core/text/printable.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { requireRedisUrl } from '../../stores/find-stores.ts';
@@ -57,7 +57,7 @@ export async function showDeadLetter(text: string, options: OutputOptions): Prom
       entry,
       pack: parsePack(pack) ?? pack,
     };
-    printResult(options, shown, formatJson(shown, 2).split('\n'));
+    printResult(options, shown, formatTerminalSafeJson(shown, 2).split('\n'));
   });
 }
 

@@ -1,10 +1,10 @@
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { TIME_OFFSET_FIELD } from '../../../contracts/redis/time-offset.ts';
 import { parseDeadLetter } from '../../../contracts/redis/dead-letter.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 /** Identifies a dead letter. Printed as `<shard>/<stream entry id>`. */
 export interface DeadLetterId {
@@ -40,7 +40,7 @@ export class DeadLetterQueue {
 
   constructor(redis: Redis) {
     this.#redis = redis;
-    this.#replay = defineScript(redis, 'ttReplayDeadLetter', 'replay-dead-letter.lua', import.meta.url);
+    this.#replay = defineLuaScript(redis, 'ttReplayDeadLetter', 'replay-dead-letter.lua', import.meta.url);
   }
 
   /** Iterates over all dead letters, shard by shard, oldest first. */
@@ -66,7 +66,7 @@ export class DeadLetterQueue {
   /** Appends the dead letter's message to the log unchanged. Returns false if the dead letter does not exist. */
   async replay({ shard, id }: DeadLetterId): Promise<boolean> {
     const keys = [redisKeys.deadLetters(shard), redisKeys.readings(shard)];
-    return (await this.#replay(keys, [id, ADMITTED_PACK_FIELD, OWN_TIMES_FIELD])) === 1;
+    return (await this.#replay(keys, [id, ADMITTED_PACK_FIELD, TIME_OFFSET_FIELD])) === 1;
   }
 
   /** Permanently deletes a dead letter. Returns false if it does not exist. */

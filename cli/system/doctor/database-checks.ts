@@ -3,12 +3,12 @@ import type { Pool } from 'pg';
 import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
-import { adviseOnEarthquakeRule } from '../../../core/detection/rules/earthquake-fields.ts';
+import { recommendEarthquakeFields } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { explainCertificateError, explainFailure, errorMessageOf } from '../../explain-failure.ts';
 import { checkChunks, checkStorage } from './storage-check.ts';
 import { countWithVerb } from '../../output/counted.ts';
@@ -42,8 +42,11 @@ export async function checkDatabase(
     const found = 'no database is configured: no platform is running here, and DATABASE_URL is not set';
     return unreachable(problemFinding('database', found, 'start one with "npm start", or set DATABASE_URL'));
   }
-  const database = openPostgres({ url, name: 'telltale-doctor', maxConnections: 1 }, createLogger('doctor', 'silent'));
-  const close = (): Promise<void> => endPostgres(database);
+  const database = openPostgresPool(
+    { url, name: 'telltale-doctor', maxConnections: 1 },
+    createLogger('doctor', 'silent'),
+  );
+  const close = (): Promise<void> => closePostgresPool(database);
   try {
     const { rows } = await database.query<{ number: number; version: string }>(
       `SELECT current_setting('server_version_num')::int / 10000 AS number, current_setting('server_version') AS version`,
@@ -222,7 +225,10 @@ async function checkRules(database: Pool, redisUrl: string | undefined): Promise
     const { errors: misfits = [], warnings: doubts = [] } = inspections.get(rule.id) ?? {};
     for (const each of [...misfits, ...doubts]) warn(rule.id, each);
     if (rule.kind !== 'quorum') continue;
-    for (const { found, add } of adviseOnEarthquakeRule(rule, await readTriggerSources(database, rule, rules, null))) {
+    for (const { found, add } of recommendEarthquakeFields(
+      rule,
+      await readTriggerSources(database, rule, rules, null),
+    )) {
       const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
       findings.push(warningFinding('rules', `rule ${rule.id}: ${found}`, fix));
     }

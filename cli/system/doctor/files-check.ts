@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { readSettingValues, type Environment } from '../../../platform/config/read-values.ts';
+import { readSettingValues, type EnvironmentVariables } from '../../../platform/config/read-values.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
-import { explainUnreadable } from '../../../platform/files/read-text-file.ts';
-import { GEOIP_FIX, parseGeoIpDatabase } from '../../../platform/geoip/geoip-database.ts';
+import { explainFileReadError } from '../../../platform/files/read-text-file.ts';
+import { GEOIP_DATABASE_HINT, parseGeoIpDatabase } from '../../../platform/geoip/geoip-database.ts';
 import { validateTlsFiles } from '../../../platform/http/tls-files.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import { configurations } from '../../../services/configurations.ts';
@@ -20,7 +20,7 @@ const GEOIP = 'TELLTALE_API_GEOIP_PATH';
 const TLS = /^TELLTALE_INGEST_TLS_/;
 const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
-export function checkFiles(environment: Environment): readonly DoctorFinding[] {
+export function checkFiles(environment: EnvironmentVariables): readonly DoctorFinding[] {
   const { values } = readSettingValues(PATH_SETTINGS, environment);
   const unreadable = new Map<string, DoctorFinding>();
   for (const [setting, path] of Object.entries(values)) {
@@ -54,7 +54,7 @@ function checkReadable(setting: string, path: string): DoctorFinding | undefined
     }
     return problemFinding(
       'settings',
-      `${setting}: ${path} cannot be read (${explainUnreadable(error)})`,
+      `${setting}: ${path} cannot be read (${explainFileReadError(error)})`,
       `make it readable by the service user, or correct ${setting}`,
     );
   }
@@ -72,9 +72,9 @@ function checkJwks(path: string): readonly DoctorFinding[] {
 
 function checkGeoIp(path: string): readonly DoctorFinding[] {
   const parsed = parseGeoIpDatabase(readFileSync(path));
-  if (!parsed.ok) return [problemFinding('settings', `${GEOIP}: ${path} ${parsed.error}`, GEOIP_FIX)];
+  if (!parsed.ok) return [problemFinding('settings', `${GEOIP}: ${path} ${parsed.error}`, GEOIP_DATABASE_HINT)];
   const gap = parsed.value.warning;
-  return gap === undefined ? [] : [warningFinding('settings', `${GEOIP}: ${path} ${gap}`, GEOIP_FIX)];
+  return gap === undefined ? [] : [warningFinding('settings', `${GEOIP}: ${path} ${gap}`, GEOIP_DATABASE_HINT)];
 }
 
 function checkTls(values: Readonly<Record<string, string>>): readonly DoctorFinding[] {

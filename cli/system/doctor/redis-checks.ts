@@ -5,12 +5,12 @@ import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import {
   describeMissingRights,
-  findUnsafeSettings,
+  findUnsafeRedisSettings,
   REDIS_ACL_HINT,
   readServerInfo,
-  UNFINISHED_MOVE,
+  UNFINISHED_MOVE_PREFIX,
 } from '../../../platform/redis/check-redis.ts';
-import { findMissingRights } from '../../../platform/redis/missing-rights.ts';
+import { findMissingAclPermissions } from '../../../platform/redis/acl-permissions.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
@@ -115,7 +115,7 @@ function hostOf(url: string): string {
 }
 
 async function inspect(redis: Redis, shardsSetting: string | undefined): Promise<RedisCheckResult> {
-  const missing = await findMissingRights(redis);
+  const missing = await findMissingAclPermissions(redis);
   if (missing.length > 0) {
     return {
       findings: [problemFinding('redis', describeMissingRights(missing), REDIS_ACL_HINT)],
@@ -143,7 +143,7 @@ async function checkServers(redis: Redis): Promise<readonly DoctorFinding[]> {
 }
 
 async function checkServer(redis: Redis): Promise<readonly DoctorFinding[]> {
-  const unsafe = (await findUnsafeSettings(redis)).map(({ found, fix }) =>
+  const unsafe = (await findUnsafeRedisSettings(redis)).map(({ found, fix }) =>
     problemFinding('redis-settings', found, fix),
   );
   return [
@@ -192,7 +192,7 @@ async function checkShards(
     );
     return { finding, count: undefined };
   }
-  if (stored.startsWith(UNFINISHED_MOVE)) {
+  if (stored.startsWith(UNFINISHED_MOVE_PREFIX)) {
     return {
       finding: problemFinding('shards', `this Redis holds ${stored}`, 'run "telltale move" again'),
       count: undefined,

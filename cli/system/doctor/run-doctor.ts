@@ -1,9 +1,9 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
-import { describeUwsFallback, formatPlatform, loadUwsBinding } from '../../../platform/http/load-binding.ts';
+import { describeUwsFallback, describeNodeRuntime, loadUwsBinding } from '../../../platform/http/load-binding.ts';
 import { probeBroker } from '../../../platform/mqtt/probe-broker.ts';
-import { readExposures, type Exposure } from '../../../platform/redis/exposure.ts';
+import { readAnonymousAccessReports, type AnonymousAccessConfig } from '../../../platform/redis/anonymous-access.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { resolveStoreUrls, type StoreUrls } from '../../stores/find-stores.ts';
@@ -25,9 +25,9 @@ const SET_KEYS = 'set TELLTALE_BROADCASTER_JWKS_PATH';
  */
 async function checkExposure(redisUrl: string | undefined): Promise<readonly DoctorFinding[]> {
   if (redisUrl === undefined) return [];
-  const read = await withRedis(redisUrl, (redis) => Promise.all([readExposures(redis), readRules(redis)])).catch(
-    () => undefined,
-  );
+  const read = await withRedis(redisUrl, (redis) =>
+    Promise.all([readAnonymousAccessReports(redis), readRules(redis)]),
+  ).catch(() => undefined);
   if (read === undefined)
     return [warningFinding('exposure', 'cannot read what the services expose', 'check Redis and its ACL')];
   const [exposures, rules] = read;
@@ -46,7 +46,7 @@ async function checkExposure(redisUrl: string | undefined): Promise<readonly Doc
   return [...new Map(findings.map((finding) => [finding.found, finding])).values()];
 }
 
-function describe(exposure: Exposure, earthquakes: string): DoctorFinding {
+function describe(exposure: AnonymousAccessConfig, earthquakes: string): DoctorFinding {
   const where = `${exposure.service} on ${exposure.host} port ${exposure.port}`;
   if (exposure.service === 'api') {
     return okFinding(
@@ -197,7 +197,7 @@ function checkBinding(): readonly DoctorFinding[] {
   const fault = describeUwsFallback(loadUwsBinding());
   if (fault !== undefined) return [okFinding('binding', fault)];
   const limit = 'it returns HTTP 505 if a request line is split across TCP packets';
-  return [okFinding('binding', `uWebSockets.js is the native binding (${formatPlatform()}); ${limit}`)];
+  return [okFinding('binding', `uWebSockets.js is the native binding (${describeNodeRuntime()}); ${limit}`)];
 }
 
 /**

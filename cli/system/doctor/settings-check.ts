@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { SERVICES } from '../../../contracts/services.ts';
 import { isConfigError } from '../../../platform/config/load-config.ts';
-import type { Environment } from '../../../platform/config/read-values.ts';
+import type { EnvironmentVariables } from '../../../platform/config/read-values.ts';
 import {
   dataFolderOf,
-  digestSettingsFile,
+  hashSettingsFile,
   readSettingsFile,
-  settingsFileIn,
+  settingsFilePath,
 } from '../../../platform/config/settings-file.ts';
 import { explainIgnoredDotenv } from '../../../platform/config/dotenv-warning.ts';
 import { isProcessAlive } from '../../../platform/lifecycle/is-alive.ts';
@@ -24,26 +24,26 @@ const PLACEHOLDER_URLS = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgr
 const GENERATED_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 
 /** Checks the settings of the running `npm start` installation if there is one, or else this command's environment. */
-export function checkSettings(environment: Environment, stores: StoreUrls): readonly DoctorFinding[] {
+export function checkSettings(environment: EnvironmentVariables, stores: StoreUrls): readonly DoctorFinding[] {
   const { running } = stores;
   if (running?.settings === undefined || !isProcessAlive(running.pid)) return validateSettings(environment, stores);
   const files = checkFiles(running.settings.paths);
   const findings = files.length === 0 ? [okFinding('settings', 'the running services accepted their settings')] : files;
   const folder = dataFolderOf(environment);
-  if (digestSettingsFile(folder) === running.settings.file_digest) return findings;
+  if (hashSettingsFile(folder) === running.settings.file_digest) return findings;
   const pending = validateSettings({ ...readSettingsFile(folder), TELLTALE_DEV_DIR: folder }, stores);
   return [
     ...findings,
     warningFinding(
       'settings',
-      `${settingsFileIn(folder)} has changed since the start`,
+      `${settingsFilePath(folder)} has changed since the start`,
       'restart "npm start" to apply it',
     ),
     ...pending.filter(({ level }) => level !== 'ok'),
   ];
 }
 
-function validateSettings(environment: Environment, stores: StoreUrls): readonly DoctorFinding[] {
+function validateSettings(environment: EnvironmentVariables, stores: StoreUrls): readonly DoctorFinding[] {
   const complete = completeEnvironment(environment, stores);
   const findings = new Map<string, DoctorFinding>();
   for (const { name, load } of configurations) {
@@ -64,7 +64,10 @@ function validateSettings(environment: Environment, stores: StoreUrls): readonly
   return [...(all.length === 0 ? [okFinding('settings', 'every service starts with these settings')] : all), ...notes];
 }
 
-function completeEnvironment(environment: Environment, { running, databaseUrl, redisUrl }: StoreUrls): Environment {
+function completeEnvironment(
+  environment: EnvironmentVariables,
+  { running, databaseUrl, redisUrl }: StoreUrls,
+): EnvironmentVariables {
   const {
     REDIS_URL: _redis,
     DATABASE_URL: _database,
@@ -74,7 +77,7 @@ function completeEnvironment(environment: Environment, { running, databaseUrl, r
   } = environment;
   // Mirrors the defaults of `npm start`, which is the only reader of the settings file.
   const folder = dataFolderOf(environment);
-  const isNpmStart = running !== undefined || existsSync(settingsFileIn(folder));
+  const isNpmStart = running !== undefined || existsSync(settingsFilePath(folder));
   const hasDefaultAccess = isNpmStart && !hasSettings(environment, 'TELLTALE_BROADCASTER_JWKS_PATH');
   const jwksPath = join(folder, 'tokens', 'jwks.json');
   return {
@@ -115,6 +118,6 @@ function describe(text: string, service: string, isElsewhere: boolean): DoctorFi
   return problemFinding('settings', `${service}: ${text}`, `correct it; ${SETTINGS_REFERENCE}`);
 }
 
-function hasSettings(environment: Environment, prefix: string): boolean {
+function hasSettings(environment: EnvironmentVariables, prefix: string): boolean {
   return Object.entries(environment).some(([name, value]) => name.startsWith(prefix) && value !== '');
 }

@@ -4,7 +4,7 @@ import { chown, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { mapServices, SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 
 /** The uid of each container in docker-compose.yml. Each can read only its own secrets. */
 export const CONTAINER_UIDS = {
@@ -101,7 +101,7 @@ async function createSigningKeys(folder: string): Promise<readonly string[]> {
   const missing = TOKEN_FILES.filter((name) => !existsSync(join(folder, name)));
   if (missing.length > 0) {
     await mkdir(folder, { recursive: true, mode: 0o755 });
-    await openSigningKeys(folder, false);
+    await loadOrCreateSigningKeys(folder, false);
   }
   await chownIfRoot(CONTAINER_UIDS.worker, join(folder, SIGNING_KEY));
   return missing;

@@ -1,5 +1,5 @@
-import type { MeasuredProblem } from '../../../core/sensor-health/sensor-problems.ts';
-import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts';
+import type { SensorFault } from '../../../core/sensor-health/sensor-problems.ts';
+import type { ReadingSkipReason } from '../../../core/sensor-health/skipped-readings.ts';
 
 interface ProblemTexts {
   readonly label: string;
@@ -8,7 +8,7 @@ interface ProblemTexts {
   readonly fix: string;
 }
 
-const problems: Readonly<Record<MeasuredProblem['kind'], ProblemTexts>> = {
+const problems: Readonly<Record<SensorFault['kind'], ProblemTexts>> = {
   overdue: {
     label: 'Metric overdue',
     cause: (value, limit, _, metric) => `No ${metric} for ${value} s; it usually arrives every ${limit} s.`,
@@ -58,7 +58,7 @@ const problems: Readonly<Record<MeasuredProblem['kind'], ProblemTexts>> = {
   },
 };
 
-const skips: Readonly<Record<SkipReason, readonly [cause: string, fix: string]>> = {
+const skips: Readonly<Record<ReadingSkipReason, readonly [cause: string, fix: string]>> = {
   late: ['Arrived too late', 'Send readings within a minute of measuring them, and check the clock of the device.'],
   out_of_order: [
     'Arrived after newer readings',

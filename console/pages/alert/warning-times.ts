@@ -1,5 +1,5 @@
 import type { AlertDetails, WarnedPlace } from '../../../contracts/api/alerts.ts';
-import { intensityClass, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 
@@ -21,7 +21,7 @@ export function firstWarning(
   if (place.arrives_at === null) return undefined;
   for (const { evidence, decided_at: decidedAt } of transitions) {
     const intensity = intensityAt(evidence.shaking?.warned ?? [], pointToPosition(place.position));
-    if (intensity < WARNING_INTENSITY) continue;
+    if (intensity < MIN_WARNING_INTENSITY) continue;
     const firstClass = intensityClass(intensity);
     return {
       seconds: (Date.parse(place.arrives_at) - Date.parse(decidedAt)) / 1000,

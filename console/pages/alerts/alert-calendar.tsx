@@ -1,4 +1,4 @@
-import type { AlertDays } from '../../../contracts/api/alerts.ts';
+import type { DailyAlertCounts } from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { formatDay } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
@@ -11,7 +11,7 @@ const LABEL_INTERVAL_DAYS = 3;
 interface AlertCalendarProps {
   /** ISO dates, oldest first. */
   readonly days: readonly string[];
-  readonly counted: AlertDays | undefined;
+  readonly counted: DailyAlertCounts | undefined;
   readonly isActual: boolean;
   readonly chosen: string | undefined;
   readonly choose: (day: string | undefined) => void;

@@ -1,5 +1,10 @@
 import { useEffect } from 'preact/hooks';
-import { alertDaysSchema, alertsSchema, type Alert, type AlertDays } from '../../../contracts/api/alerts.ts';
+import {
+  dailyAlertCountsSchema,
+  alertsSchema,
+  type Alert,
+  type DailyAlertCounts,
+} from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
@@ -61,7 +66,7 @@ export function AlertsPage() {
   const daysPath = withQuery('/v1/alerts/days', {
     ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
   });
-  const counted = useApi(alertDaysSchema, daysPath, REFRESH_INTERVAL_MS);
+  const counted = useApi(dailyAlertCountsSchema, daysPath, REFRESH_INTERVAL_MS);
   const activePath = withQuery('/v1/alerts', { state: 'active', limit: 200 });
   const active = useResource<readonly Alert[]>(
     activePath,
@@ -175,7 +180,7 @@ function shift(date: string, days: number): string {
 }
 
 /** Counts alerts by severity for the selected day, or for all displayed days. */
-function countsOf(counted: AlertDays | undefined, day: string | undefined) {
+function countsOf(counted: DailyAlertCounts | undefined, day: string | undefined) {
   if (counted === undefined) return undefined;
   const of: Partial<Record<Severity, number>> = {};
   let all = 0;

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { channelSchema, newChannelReplySchema, type Channel } from '../../../contracts/api/notifications.ts';
+import { channelSchema, channelWithSecretSchema, type Channel } from '../../../contracts/api/notifications.ts';
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
 import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
@@ -68,7 +68,7 @@ export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
   const path = `/v1/channels/${encodeURIComponent(channel?.id ?? '')}`;
   const save = async (body: object): Promise<void> => {
     if (channel === null) {
-      saved((await callApi(newChannelReplySchema, '/v1/channels', { method: 'POST', body })).secret);
+      saved((await callApi(channelWithSecretSchema, '/v1/channels', { method: 'POST', body })).secret);
       return;
     }
     await callApi(channelSchema, path, { method: 'PATCH', body });

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { deliverySchema, channelTestSchema, type Channel } from '../../../contracts/api/notifications.ts';
+import { deliverySchema, channelTestResponseSchema, type Channel } from '../../../contracts/api/notifications.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
@@ -138,7 +138,7 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
     setBusy(true);
     try {
       const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
-      const { delivery } = await callApi(channelTestSchema, path, { method: 'POST' });
+      const { delivery } = await callApi(channelTestResponseSchema, path, { method: 'POST' });
       showToast(t.sendingTest);
       showToast(await waitForOutcome(delivery, channel));
     } catch (error) {

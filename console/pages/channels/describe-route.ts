@@ -1,5 +1,5 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
-import type { Audience, Route } from '../../../contracts/operations/routes.ts';
+import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { ROLES } from '../../../core/roles.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { hasFixedRecipients, isMachineChannel } from './channel-traits.ts';
@@ -10,15 +10,15 @@ const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 const nameOf = (id: string, all: readonly { readonly id: string; readonly name: string }[]): string =>
   all.find((each) => each.id === id)?.name ?? id;
 
-const isEmpty = ({ people, roles }: Audience): boolean => people.length + roles.length === 0;
+const isEmpty = ({ people, roles }: RouteRecipients): boolean => people.length + roles.length === 0;
 
 /** Describes any stored route in words, including values that can be set only through the API. */
 export class RouteDescription {
-  readonly #route: Route;
+  readonly #route: NotificationRoute;
   readonly #choices: RouteEditorChoices;
   readonly #t: Texts;
 
-  constructor(route: Route, choices: RouteEditorChoices, t: Texts) {
+  constructor(route: NotificationRoute, choices: RouteEditorChoices, t: Texts) {
     this.#route = route;
     this.#choices = choices;
     this.#t = t;
@@ -55,7 +55,7 @@ export class RouteDescription {
   }
 
   /** A route to a role also notifies more privileged roles, so only the least privileged one is shown. */
-  audience(to: Audience, channels = this.#route.channels): string {
+  audience(to: RouteRecipients, channels = this.#route.channels): string {
     const { and, routes: t } = this.#t;
     if (isEmpty(to)) return this.#find(channels).some(hasFixedRecipients) ? t.channelRecipients : t.noRecipients;
     const role = ROLES.find((each) => to.roles.includes(each));

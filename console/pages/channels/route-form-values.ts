@@ -1,4 +1,4 @@
-import type { Route } from '../../../contracts/operations/routes.ts';
+import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 
 /** The inline-editable parts of a route as `<select>` values; `OTHER` stands for a value that only the API can set. */
@@ -20,9 +20,9 @@ const ALL_DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 const HOURS = { day: { from: '07:00', to: '22:00' }, night: { from: '22:00', to: '07:00' } } as const;
 export const ESCALATION_DELAYS_MIN = [1, 5, 15] as const;
 
-type Audience = Route['to'];
+type Audience = NotificationRoute['to'];
 
-export function toRouteFormValues(route: Route): RouteFormValues {
+export function toRouteFormValues(route: NotificationRoute): RouteFormValues {
   const { min_severity: minSeverity, kinds, rules, zones, schedule, to, channels, escalation } = route;
   const [step, ...others] = escalation;
   const isQuakes = kinds?.length === 1 && kinds[0] === 'quorum' && minSeverity === undefined;
@@ -42,7 +42,7 @@ export function toRouteFormValues(route: Route): RouteFormValues {
   };
 }
 
-function readHours(schedule: Route['schedule']): string {
+function readHours(schedule: NotificationRoute['schedule']): string {
   if (schedule === undefined) return '';
   const [window, ...others] = schedule.windows;
   const found = Object.entries(HOURS).find(
@@ -66,7 +66,12 @@ function writeAudience(value: string): Audience {
  * Returns the route with one part replaced; the value `OTHER` changes nothing.
  * @param timeZone the time zone of a new schedule
  */
-export function withRouteField(route: Route, part: RouteFormField, value: string, timeZone: string): Route {
+export function withRouteField(
+  route: NotificationRoute,
+  part: RouteFormField,
+  value: string,
+  timeZone: string,
+): NotificationRoute {
   if (value === OTHER) return route;
   switch (part) {
     case 'severity': {

@@ -1,4 +1,4 @@
-import type { Route } from '../../../contracts/operations/routes.ts';
+import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
 import { RouteDescription } from './describe-route.ts';
@@ -11,8 +11,8 @@ import {
 } from './route-form-values.ts';
 
 interface Props {
-  readonly route: Route;
-  readonly saved: Route;
+  readonly route: NotificationRoute;
+  readonly saved: NotificationRoute;
   readonly choices: RouteEditorChoices;
   readonly disabled: boolean;
   readonly change: (part: RouteFormField, value: string) => void;
@@ -110,7 +110,7 @@ function Slot({ part, value, isNew, options, disabled, change }: SlotProps) {
 /** The standard options, plus the current value if it is not among them. */
 function optionsOf(
   part: RouteFormField,
-  route: Route,
+  route: NotificationRoute,
   description: RouteDescription,
   choices: RouteEditorChoices,
   t: Texts,
@@ -124,7 +124,7 @@ function optionsOf(
 function currentLabel(
   part: RouteFormField,
   value: string,
-  route: Route,
+  route: NotificationRoute,
   description: RouteDescription,
   t: Texts,
 ): string {
@@ -147,14 +147,14 @@ function currentLabel(
   }
 }
 
-const EMPTY_AUDIENCE: Route['to'] = { people: [], roles: [] };
+const EMPTY_AUDIENCE: NotificationRoute['to'] = { people: [], roles: [] };
 
 const waitLabel = (seconds: number, description: RouteDescription, { routes }: Texts): string =>
   routes.escalate(routes.escalationDelay(description.duration(seconds)));
 
 function standardOptions(
   part: RouteFormField,
-  route: Route,
+  route: NotificationRoute,
   description: RouteDescription,
   { channels, zones, people }: RouteEditorChoices,
   t: Texts,

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { listedRouteSchema, routePreviewSchema, type ListedRoute } from '../../../contracts/api/notifications.ts';
-import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
+import { routeListItemSchema, routePreviewSchema, type ListedRoute } from '../../../contracts/api/notifications.ts';
+import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -55,9 +55,9 @@ interface DraftProps {
   readonly close: () => void;
 }
 
-function defaultRoute({ channels }: RouteEditorChoices): Route {
+function defaultRoute({ channels }: RouteEditorChoices): NotificationRoute {
   const channel = channels.find(({ zones }) => zones === null) ?? channels[0];
-  return routeSchema.parse({
+  return notificationRouteSchema.parse({
     time_zone: userLocale.value.timeZone,
     min_severity: 'Moderate',
     to: { roles: ['operator'] },
@@ -75,7 +75,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
   const [route, setRoute] = useState(initial);
   const { run, isBusy: isSaving } = useAction();
   const save = withErrorToast(async () => {
-    await callApi(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
+    await callApi(routeListItemSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
     reload();
     close();
   });
@@ -126,7 +126,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
     ...saved
   } = listed;
   const mayChange = currentUser.value?.role === 'admin' && !isShared;
-  const [route, setRoute] = useState<Route>(saved);
+  const [route, setRoute] = useState<NotificationRoute>(saved);
   const isChanged =
     JSON.stringify(toRouteFormValues(route)) !== JSON.stringify(toRouteFormValues(saved)) ||
     route.all_clear !== saved.all_clear;
@@ -134,7 +134,11 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   const save = async (): Promise<void> => {
     try {
       const headers = { 'if-match': `"${version}"` };
-      await callApi(listedRouteSchema, path, { method: 'PATCH', body: { route: routeSchema.parse(route) }, headers });
+      await callApi(routeListItemSchema, path, {
+        method: 'PATCH',
+        body: { route: notificationRouteSchema.parse(route) },
+        headers,
+      });
     } catch (error) {
       showErrorToast(error);
     }
@@ -144,7 +148,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
     try {
       await callApi(z.unknown(), path, { method: 'DELETE' });
       const undo = (): void => {
-        void callApi(listedRouteSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
+        void callApi(routeListItemSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
           .catch(showErrorToast)
           .finally(reload);
       };
@@ -206,7 +210,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   );
 }
 
-function Preview({ route, before }: { readonly route: Route; readonly before?: number }) {
+function Preview({ route, before }: { readonly route: NotificationRoute; readonly before?: number }) {
   const t = texts.value.routes;
   const preview = useResource(JSON.stringify(route), (signal) =>
     callApi(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, {
@@ -230,9 +234,9 @@ function Preview({ route, before }: { readonly route: Route; readonly before?: n
 }
 
 interface Props {
-  readonly route: Route;
+  readonly route: NotificationRoute;
   readonly disabled: boolean;
-  readonly change: (route: Route) => void;
+  readonly change: (route: NotificationRoute) => void;
 }
 
 function AllClearCheckbox({ route, disabled, change }: Props) {

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
-import { ASSUMED_LATENCY_S, type WarningBand } from '../../../core/places/warning-times.ts';
+import { ASSUMED_LATENCY_S, type WarningTimeBand } from '../../../core/places/warning-times.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -183,7 +183,7 @@ function cornersOf({ cells, cell: [width, height], coverage, places }: CoverageR
 
 function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport['places']> }) {
   const { coverage: t, alert } = texts.value;
-  const timeOf = ({ min_s: minS, max_s: maxS }: WarningBand): string => {
+  const timeOf = ({ min_s: minS, max_s: maxS }: WarningTimeBand): string => {
     if (maxS === 0) return t.noWarning;
     return minS === maxS ? alert.secondsShort(maxS) : t.range(String(minS), String(maxS), 's');
   };

@@ -1,4 +1,4 @@
-import { deviceClockSchema, type Clock } from '../../../contracts/api/devices.ts';
+import { deviceClockSchema, type DeviceClockStatus } from '../../../contracts/api/devices.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
@@ -46,7 +46,7 @@ function formatDuration(ms: number, t: Texts, locale: string): string {
 }
 
 /** Plots the device's clock offset over time against the tolerance of the quorum rules. */
-function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonly clock: Clock }) {
+function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonly clock: DeviceClockStatus }) {
   const t = texts.value;
   const { locale } = userLocale.value;
   const ahead = samples.map(({ behind_ms: ms }) => -ms);

@@ -1,6 +1,6 @@
-import type { Readings } from '../../../contracts/api/devices.ts';
+import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 
-type Series = Readings['series'][number];
+type Series = ReadingsResponse['series'][number];
 
 /**
  * One metric's horizontal band in the readings plot. Metrics with the same unit share a value range, each centred on
@@ -28,7 +28,7 @@ export interface ReadingsPlotData {
 const MISSING_STEPS = 4;
 const LANE_FILLED = 0.86;
 
-export function toReadingsPlotData({ from, series }: Readings): ReadingsPlotData {
+export function toReadingsPlotData({ from, series }: ReadingsResponse): ReadingsPlotData {
   const fromMs = Date.parse(from);
   const measured = series.map((each) => ({ ...each, ...extentOf(each) })).filter(({ low }) => Number.isFinite(low));
   const heights = new Map<string | null, number>();

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import { readingsSchema, type Device, type Readings } from '../../../contracts/api/devices.ts';
+import { readingsResponseSchema, type Device, type ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -105,7 +105,7 @@ function NoReadings({ device }: { readonly device: Device }) {
 
 interface ReadingsPlotProps {
   readonly range: Range;
-  readonly readings: Readings;
+  readonly readings: ReadingsResponse;
   readonly alerts: readonly Alert[];
   readonly zoom: (from: number, to: number) => void;
   readonly point: (atMs: number | undefined) => void;
@@ -169,14 +169,14 @@ function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProp
 }
 
 /** The plot's subtitle: `acceleration, m/s²`, or just the units for other metrics. */
-function measuredIn({ series }: Readings): string {
+function measuredIn({ series }: ReadingsResponse): string {
   const units = [...new Set(series.map(({ unit }) => unitSymbol(unit)))].filter(Boolean).join(', ');
   const isMotion = series.length > 0 && series.every(({ metric }) => metric.startsWith('acc_'));
   return isMotion ? `${texts.value.device.acceleration}, ${units}` : units;
 }
 
 /** The time and values under the pointer. */
-function readOut({ from, series }: Readings, atMs: number): string {
+function readOut({ from, series }: ReadingsResponse, atMs: number): string {
   const { locale } = userLocale.value;
   const after = atMs - Date.parse(from);
   const values = series.map(({ metric, at_ms: at, min, max }) => {
@@ -188,18 +188,21 @@ function readOut({ from, series }: Readings, atMs: number): string {
   return [formatTimeOfDay(atMs, userLocale.value), ...values].join('   ');
 }
 
-async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal): Promise<Readings> {
+async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal): Promise<ReadingsResponse> {
   const query = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
   const path = `/v1/devices/${encodeURIComponent(id)}/readings`;
-  let all = await callApi(readingsSchema, withQuery(path, query), { signal });
+  let all = await callApi(readingsResponseSchema, withQuery(path, query), { signal });
   for (let page = 1; page < MAX_PAGES && all.next !== null; page++) {
-    all = mergePages(all, await callApi(readingsSchema, withQuery(path, { ...query, after: all.next }), { signal }));
+    all = mergePages(
+      all,
+      await callApi(readingsResponseSchema, withQuery(path, { ...query, after: all.next }), { signal }),
+    );
   }
   return all;
 }
 
 /** Merges two pages of readings; a page continues the previous one in time or with further metrics. */
-function mergePages(first: Readings, second: Readings): Readings {
+function mergePages(first: ReadingsResponse, second: ReadingsResponse): ReadingsResponse {
   const series = new Map(first.series.map((each) => [each.metric, each]));
   for (const more of second.series) {
     const known = series.get(more.metric);

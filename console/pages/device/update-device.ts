@@ -1,4 +1,4 @@
-import { deviceSchema, type ChangeDevice, type Device } from '../../../contracts/api/devices.ts';
+import { deviceSchema, type UpdateDeviceRequest, type Device } from '../../../contracts/api/devices.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import type { ApiResponse } from '../../api/request.ts';
@@ -11,7 +11,7 @@ export type DeviceResponse = ApiResponse<Device>;
 /** Updates a device optimistically, and reverts the display if the request fails or conflicts with another edit. */
 export async function updateDevice(
   current: DeviceResponse,
-  change: ChangeDevice,
+  change: UpdateDeviceRequest,
   loaded: AsyncResource<DeviceResponse>,
 ): Promise<void> {
   const t = texts.value.device;

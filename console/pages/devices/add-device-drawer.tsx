@@ -1,5 +1,10 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { deviceIdSchema, devicesSchema, type ListedDevice, addedDeviceSchema } from '../../../contracts/api/devices.ts';
+import {
+  deviceIdSchema,
+  deviceListResponseSchema,
+  type DeviceListItem,
+  addDeviceResponseSchema,
+} from '../../../contracts/api/devices.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
@@ -131,9 +136,9 @@ function FirstReading({ id }: { readonly id: string }) {
 }
 
 /** Undefined until the device has been registered. */
-async function findDevice(id: string, signal: AbortSignal): Promise<ListedDevice | undefined> {
+async function findDevice(id: string, signal: AbortSignal): Promise<DeviceListItem | undefined> {
   const path = withQuery('/v1/devices', { text: id, limit: SEARCH_LIMIT });
-  return (await callApi(devicesSchema, path, { signal })).items.find((device) => device.id === id);
+  return (await callApi(deviceListResponseSchema, path, { signal })).items.find((device) => device.id === id);
 }
 
 /**
@@ -145,7 +150,7 @@ function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }) {
   const add = withErrorToast(async () => {
     const { id, lat, lon } = device;
     const body = { id, position: { type: 'Point', coordinates: [lon, lat] } };
-    const added = await callApi(addedDeviceSchema, '/v1/devices', { method: 'POST', body });
+    const added = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
     setToken(added.enrolment_token ?? undefined);
   });
   if (token === undefined) {

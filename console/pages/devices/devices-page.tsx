@@ -1,4 +1,9 @@
-import { devicesSchema, deviceStateSchema, type DeviceState, type Devices } from '../../../contracts/api/devices.ts';
+import {
+  deviceListResponseSchema,
+  deviceStateSchema,
+  type DeviceState,
+  type DeviceListResponse,
+} from '../../../contracts/api/devices.ts';
 import { jobSchema } from '../../../contracts/api/jobs.ts';
 import { callApi, withQuery, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
@@ -73,9 +78,9 @@ export function DevicesPage() {
 
 type Filter = Readonly<Record<'text' | 'zone' | 'state', string | undefined>>;
 
-async function loadPages(filter: Filter, pages: number, signal: AbortSignal): Promise<Devices> {
-  const load = (after: string | undefined): Promise<Devices> =>
-    callApi(devicesSchema, withQuery('/v1/devices', { ...filter, limit: PAGE_SIZE, after }), { signal });
+async function loadPages(filter: Filter, pages: number, signal: AbortSignal): Promise<DeviceListResponse> {
+  const load = (after: string | undefined): Promise<DeviceListResponse> =>
+    callApi(deviceListResponseSchema, withQuery('/v1/devices', { ...filter, limit: PAGE_SIZE, after }), { signal });
   let found = await load(undefined);
   for (let page = 1; page < pages && found.next !== null; page++) {
     const next = await load(found.next);
@@ -84,13 +89,19 @@ async function loadPages(filter: Filter, pages: number, signal: AbortSignal): Pr
   return found;
 }
 
-function totalOf({ counts }: Devices): number {
+function totalOf({ counts }: DeviceListResponse): number {
   return counts.online + counts.late + counts.silent + counts.disabled;
 }
 
 const ORDER: readonly DeviceState[] = ['silent', 'late', 'online', 'disabled'];
 
-function StateFilter({ state, devices }: { readonly state: DeviceState | undefined; readonly devices: Devices }) {
+function StateFilter({
+  state,
+  devices,
+}: {
+  readonly state: DeviceState | undefined;
+  readonly devices: DeviceListResponse;
+}) {
   const t = texts.value;
   return (
     <SegmentedControl
@@ -106,7 +117,7 @@ function StateFilter({ state, devices }: { readonly state: DeviceState | undefin
   );
 }
 
-function NoDevices({ devices, isSearch }: { readonly devices: Devices; readonly isSearch: boolean }) {
+function NoDevices({ devices, isSearch }: { readonly devices: DeviceListResponse; readonly isSearch: boolean }) {
   const t = texts.value.devices;
   const total = totalOf(devices);
   if (total === 0 && !isSearch) {

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { ImportResult } from '../../../contracts/api/device-files.ts';
+import type { DeviceImportResult } from '../../../contracts/api/device-files.ts';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -42,7 +42,7 @@ export function JobPage({ id }: { readonly id: string }) {
   );
 }
 
-function ImportReport({ result }: { readonly result: ImportResult }) {
+function ImportReport({ result }: { readonly result: DeviceImportResult }) {
   const t = texts.value.jobs;
   const { devices, mistakes, mistake_count: errorCount, added, changed, tokens, ignored_columns: ignored } = result;
   const [isPrinting, setPrinting] = useState(false);

@@ -2,7 +2,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { Drill } from '../../../contracts/api/drills.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
-import type { Platform } from '../../../contracts/api/platform.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
@@ -78,7 +78,7 @@ function linkOf({ code, subject }: HealthFinding): { readonly to: string; readon
 
 interface Props {
   readonly alerts: readonly Alert[] | undefined;
-  readonly platform: Platform | undefined;
+  readonly platform: SystemStatus | undefined;
   readonly devices: readonly MapDevice[] | undefined;
   readonly error: unknown;
   /** The API's list is out of date, and `alerts` includes what the stream has sent since. */

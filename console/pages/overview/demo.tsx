@@ -1,4 +1,4 @@
-import { demoQuakeSchema, type Platform } from '../../../contracts/api/platform.ts';
+import { demoQuakeSchema, type SystemStatus } from '../../../contracts/api/platform.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
@@ -8,7 +8,7 @@ import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 
 /** Map overlay that marks the data as simulated and can start a demo earthquake. */
-export function DemoBanner({ demo }: { readonly demo: NonNullable<Platform['demo']> }) {
+export function DemoBanner({ demo }: { readonly demo: NonNullable<SystemStatus['demo']> }) {
   const t = texts.value;
   const left = demo.next_quake_at === null ? undefined : countdownSeconds(Date.parse(demo.next_quake_at), now.value);
   return (
@@ -28,7 +28,7 @@ export function DemoBanner({ demo }: { readonly demo: NonNullable<Platform['demo
 }
 
 /** The list equivalent of `DemoBanner`, for phones, where the map has no room for it. */
-export function DemoRow({ demo }: { readonly demo: NonNullable<Platform['demo']> }) {
+export function DemoRow({ demo }: { readonly demo: NonNullable<SystemStatus['demo']> }) {
   const t = texts.value;
   return (
     <div class="row exercise striped demo-row">

@@ -2,7 +2,7 @@ import type { Map as MapLibre } from 'maplibre-gl';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { alertDetailsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import type { Platform } from '../../../contracts/api/platform.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { hasAccessToken } from '../../api/session.ts';
@@ -122,7 +122,7 @@ interface LiveMapProps {
   readonly places: readonly Place[] | undefined;
   /** Problem descriptions by device id, for map labels. */
   readonly notes: ReadonlyMap<string, string>;
-  readonly demo: Platform['demo'];
+  readonly demo: SystemStatus['demo'];
   readonly sheet: string;
 }
 

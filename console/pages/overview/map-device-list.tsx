@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import type { Platform } from '../../../contracts/api/platform.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { Icon } from '../../components/icon.tsx';
 import { DeviceStateBadge } from '../../components/badges.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 interface Props {
   readonly devices: readonly MapDevice[] | undefined;
-  readonly platform: Platform | undefined;
+  readonly platform: SystemStatus | undefined;
 }
 
 export function MapDeviceList({ devices = [], platform }: Props) {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import type { Drill } from '../../../contracts/api/drills.ts';
-import type { Platform } from '../../../contracts/api/platform.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { ListRow } from '../../components/layout.tsx';
@@ -13,7 +13,7 @@ import { healthTexts } from '../../i18n/health.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
 interface Props {
-  readonly platform: Platform | undefined;
+  readonly platform: SystemStatus | undefined;
   readonly nextDrill: Drill | null;
 }
 

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import {
-  addedInvitationSchema,
+  addInvitationResponseSchema,
   invitationsSchema,
   roleSchema,
   type Invitation,
@@ -31,7 +31,7 @@ export function InvitePanel() {
   const invite = async (): Promise<void> => {
     // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: zones.data.value?.items.length === 0 ? null : chosen };
-    const added = await callApi(addedInvitationSchema, '/v1/invitations', { method: 'POST', body });
+    const added = await callApi(addInvitationResponseSchema, '/v1/invitations', { method: 'POST', body });
     setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
     sent.reload();
   };

@@ -4,8 +4,8 @@ import { Panel, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { addedTokenSchema, tokensSchema, type Token } from '../../../contracts/api/tokens.ts';
-import { TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
+import { createdApiTokenSchema, tokensSchema, type ApiToken } from '../../../contracts/api/tokens.ts';
+import { API_TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
@@ -26,7 +26,7 @@ export function ApiTokenPanel() {
   const t = texts.value.people;
   const tokens = useApi(tokensSchema, '/v1/tokens?limit=1000', REFRESH_INTERVAL_MS);
   const [isAdding, setAdding] = useState(false);
-  const revoke = async ({ id, name }: Token): Promise<void> => {
+  const revoke = async ({ id, name }: ApiToken): Promise<void> => {
     tokens.mutate((data) => ({ ...data, items: data.items.filter((each) => each.id !== id) }));
     try {
       await callApi(z.unknown(), `/v1/tokens/${id}`, { method: 'DELETE' });
@@ -67,10 +67,10 @@ export function ApiTokenPanel() {
   );
 }
 
-function TokenRow({ token, revoke }: { readonly token: Token; readonly revoke: () => void }) {
+function TokenRow({ token, revoke }: { readonly token: ApiToken; readonly revoke: () => void }) {
   const t = texts.value;
   const { id, name, scopes, zones, expires_at: expiresAt, used_at: usedAt, created_at: createdAt } = token;
-  const scope = TOKEN_SCOPES.findLast((each) => scopes.includes(each)) ?? 'read';
+  const scope = API_TOKEN_SCOPES.findLast((each) => scopes.includes(each)) ?? 'read';
   const idleMs = now.value - Date.parse(usedAt ?? createdAt);
   return (
     <tr>
@@ -109,7 +109,7 @@ function NewToken({ close }: { readonly close: () => void }) {
       scopes: [getFormText(form, 'scope')],
       expires_at: days === 0 ? null : new Date(now.value + days * DAY_MS).toISOString(),
     };
-    setSecret((await callApi(addedTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
+    setSecret((await callApi(createdApiTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
   };
   if (secret !== undefined) {
     return (
@@ -127,7 +127,11 @@ function NewToken({ close }: { readonly close: () => void }) {
   return (
     <Form class="form" onSubmit={add}>
       <TextField label={t.tokenName} name="name" maxLength={100} required autofocus />
-      <SelectField label={t.tokenScope} name="scope" options={TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])} />
+      <SelectField
+        label={t.tokenScope}
+        name="scope"
+        options={API_TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])}
+      />
       <SelectField
         label={t.expires}
         name="days"

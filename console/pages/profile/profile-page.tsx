@@ -1,6 +1,11 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { changedEmailSchema, type Me, sessionsSchema, ssoRedirectSchema } from '../../../contracts/api/sessions.ts';
+import {
+  changedEmailSchema,
+  type CurrentUser,
+  sessionListSchema,
+  ssoRedirectSchema,
+} from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { loadCurrentUser, currentUser, signOut } from '../../api/session.ts';
@@ -62,7 +67,7 @@ const REFRESH_INTERVAL_MS = 15_000;
 
 function SessionPanel() {
   const t = texts.value;
-  const sessions = useApi(sessionsSchema, '/v1/sessions', REFRESH_INTERVAL_MS);
+  const sessions = useApi(sessionListSchema, '/v1/sessions', REFRESH_INTERVAL_MS);
   const end = async (id: string): Promise<void> => {
     await callApi(z.unknown(), `/v1/sessions/${id}`, { method: 'DELETE' }).catch(showErrorToast);
     sessions.reload();
@@ -141,7 +146,7 @@ async function saveEmail(email: string | null, data = new FormData()): Promise<v
   if (saved.confirmation_sent) showToast(texts.value.profile.confirmationSent);
 }
 
-function EmailPanel({ account, canSend }: { readonly account: Me; readonly canSend: boolean }) {
+function EmailPanel({ account, canSend }: { readonly account: CurrentUser; readonly canSend: boolean }) {
   const { profile: t, signIn, people } = texts.value;
   const { email, pending_email: pending } = account;
   const [isEditing, setEditing] = useState(false);

@@ -3,8 +3,8 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { toWarnedPlace } from '../../../contracts/api/warned-places.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { choosePlaces } from '../../../core/places/choose-places.ts';
-import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { selectPlacesToMention } from '../../../core/places/choose-places.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityInArea } from '../../../core/seismology/shaking.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { toShakingEvidence } from '../../components/earthquake.ts';
@@ -54,7 +54,9 @@ export function withSubscriberPlace(alert: PublicAlert, own: SubscriptionArea | 
   const places = alert.places ?? [];
   if (own === undefined) return places;
   const place = { id: own.townId ?? 'own', name: own.name, position: own.position };
-  const first = choosePlaces(toShakingEvidence(alert), { own: place, named: [], towns: [] }, 1).map(toWarnedPlace);
+  const first = selectPlacesToMention(toShakingEvidence(alert), { own: place, named: [], towns: [] }, 1).map(
+    toWarnedPlace,
+  );
   return [...first, ...places.filter(({ id }) => id !== place.id)];
 }
 
@@ -71,7 +73,7 @@ export function countWarnings(
   const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusM);
   return alerts.filter(
     ({ state, shaking }) =>
-      state !== 'cancelled' && intensityInArea(shaking?.warned ?? [], awayM) >= (minIntensity ?? WARNING_INTENSITY),
+      state !== 'cancelled' && intensityInArea(shaking?.warned ?? [], awayM) >= (minIntensity ?? MIN_WARNING_INTENSITY),
   ).length;
 }
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import type { PublicAlert, PublicPage as Page } from '../../../contracts/api/public.ts';
+import type { PublicAlert, PublicStatusPage as Page } from '../../../contracts/api/public.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { now } from '../../api/clock.ts';
 import { Logo } from '../../app/logo.tsx';

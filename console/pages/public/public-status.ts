@@ -1,4 +1,4 @@
-import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
+import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
 import { compareByImportance } from '../../components/earthquake.ts';
 
 /** Older data is treated as unavailable: a request is hanging, or the tab was in the background. */
@@ -17,7 +17,11 @@ export interface PublicStatus {
 }
 
 /** @param ageMs time since the data was requested or, without data, since the page was opened */
-export function derivePublicStatus(page: PublicPage | undefined, ageMs: number, hasFailed: boolean): PublicStatus {
+export function derivePublicStatus(
+  page: PublicStatusPage | undefined,
+  ageMs: number,
+  hasFailed: boolean,
+): PublicStatus {
   const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(compareByImportance)[0];
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };

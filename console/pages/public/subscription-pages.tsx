@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { confirmedSubscriptionSchema } from '../../../contracts/api/public.ts';
-import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { describeError } from '../../app/toast.tsx';
@@ -50,7 +50,7 @@ export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
     const { place, radius_km: radiusKm, min_intensity: minimum } = data;
     if (minimum === undefined) return t.confirmed(place, radiusKm);
     const { levels, other } = texts.value.routes.minIntensity;
-    return t.confirmedMinimum(place, levels[minimum - WARNING_INTENSITY] ?? other(minimum));
+    return t.confirmedMinimum(place, levels[minimum - MIN_WARNING_INTENSITY] ?? other(minimum));
   };
   return <Step title={t.subscribeTitle} text={t.confirmHint} button={t.subscribe} act={act} />;
 }

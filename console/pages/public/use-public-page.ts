@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { publicPageSchema, type PublicPage } from '../../../contracts/api/public.ts';
+import { publicPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
 import { request } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -7,12 +7,12 @@ import { derivePublicStatus, type PublicStatus } from './public-status.ts';
 
 const POLL_MS = 2000;
 
-async function load(signal: AbortSignal): Promise<{ readonly page: PublicPage; readonly requestedAtMs: number }> {
+async function load(signal: AbortSignal): Promise<{ readonly page: PublicStatusPage; readonly requestedAtMs: number }> {
   const requestedAtMs = serverNowMs();
   return { page: (await request(publicPageSchema, '/v1/public', { signal })).data, requestedAtMs };
 }
 
-export function usePublicPage(): { readonly page: PublicPage | undefined; readonly status: PublicStatus } {
+export function usePublicPage(): { readonly page: PublicStatusPage | undefined; readonly status: PublicStatus } {
   const [openedAtMs] = useState(serverNowMs);
   const { data, error } = useResource('public', load, POLL_MS);
   const { page, requestedAtMs = openedAtMs } = data.value ?? {};

@@ -1,6 +1,10 @@
 import { useState, useEffect } from 'preact/hooks';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
-import { deletedRuleSchema, ruleCheckSchema, type RuleCheck } from '../../../contracts/api/zones-and-rules.ts';
+import {
+  deletedRuleSchema,
+  ruleValidationResultSchema,
+  type RuleValidationResult,
+} from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { navigate } from '../../app/router.ts';
@@ -17,14 +21,16 @@ import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
 const DEBOUNCE_MS = 250;
 
 /** Validates a draft rule on the server, debounced. Undefined until the result for the current draft has arrived. */
-function useRuleValidation(rule: RuleDraft): RuleCheck | undefined {
-  const [checked, setChecked] = useState<{ readonly key: string; readonly check: RuleCheck } | undefined>(undefined);
+function useRuleValidation(rule: RuleDraft): RuleValidationResult | undefined {
+  const [checked, setChecked] = useState<{ readonly key: string; readonly check: RuleValidationResult } | undefined>(
+    undefined,
+  );
   const key = JSON.stringify(rule);
   useEffect(() => {
     const abort = new AbortController();
     const check = async (): Promise<void> => {
       const options = { method: 'POST', body: rule, signal: abort.signal } as const;
-      const result = await callApi(ruleCheckSchema, '/v1/rules/checks', options);
+      const result = await callApi(ruleValidationResultSchema, '/v1/rules/checks', options);
       setChecked({ key, check: result });
     };
     const timer = setTimeout(() => void check().catch(() => undefined), DEBOUNCE_MS);

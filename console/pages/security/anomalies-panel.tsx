@@ -1,4 +1,4 @@
-import { type Anomaly, endedSessionsSchema } from '../../../contracts/api/security.ts';
+import { type SecurityAnomaly, revokedSessionsSchema } from '../../../contracts/api/security.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { DateTime } from '../../components/badges.tsx';
@@ -9,7 +9,7 @@ import { describeAnomaly } from './describe-anomaly.ts';
 interface AnomaliesProps {
   readonly id: string;
   readonly title: string;
-  readonly anomalies: readonly Anomaly[];
+  readonly anomalies: readonly SecurityAnomaly[];
 }
 
 export function AnomaliesPanel({ id, title, anomalies }: AnomaliesProps) {
@@ -24,7 +24,7 @@ export function AnomaliesPanel({ id, title, anomalies }: AnomaliesProps) {
   );
 }
 
-function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
+function AnomalyRow({ anomaly }: { readonly anomaly: SecurityAnomaly }) {
   const t = texts.value;
   const { icon, title, means, link, signOut } = describeAnomaly(anomaly, t, userLocale.value.locale);
   return (
@@ -47,7 +47,7 @@ function AnomalyRow({ anomaly }: { readonly anomaly: Anomaly }) {
 export async function signOutEverywhere(handle: string): Promise<void> {
   try {
     const path = `/v1/accounts/${encodeURIComponent(handle)}/sessions`;
-    const { ended } = await callApi(endedSessionsSchema, path, { method: 'DELETE' });
+    const { ended } = await callApi(revokedSessionsSchema, path, { method: 'DELETE' });
     showToast(texts.value.security.signedOut(handle, ended));
   } catch (error) {
     showErrorToast(error);

@@ -1,4 +1,4 @@
-import type { Anomaly } from '../../../contracts/api/security.ts';
+import type { SecurityAnomaly } from '../../../contracts/api/security.ts';
 import { formatNumber } from '../../format/measures.ts';
 import type { Texts } from '../../i18n/en.ts';
 
@@ -12,7 +12,7 @@ export interface AnomalyDescription {
   readonly signOut: string | undefined;
 }
 
-const ICONS: Readonly<Record<Anomaly['kind'], AnomalyDescription['icon']>> = {
+const ICONS: Readonly<Record<SecurityAnomaly['kind'], AnomalyDescription['icon']>> = {
   'new-country': 'globe',
   'session-stolen': 'key',
   'refused-often': 'loop',
@@ -27,7 +27,11 @@ export function formatCountry(code: string, locale: string): string {
   return new Intl.DisplayNames(locale, { type: 'region' }).of(code) ?? code;
 }
 
-export function describeAnomaly(anomaly: Anomaly, { security: t, and }: Texts, locale: string): AnomalyDescription {
+export function describeAnomaly(
+  anomaly: SecurityAnomaly,
+  { security: t, and }: Texts,
+  locale: string,
+): AnomalyDescription {
   const { kind, address, who, name, count, tried } = anomaly;
   const handle = who?.startsWith('operator:') === true ? who.slice('operator:'.length) : undefined;
   const isToken = who !== null && handle === undefined;
@@ -46,7 +50,7 @@ export function describeAnomaly(anomaly: Anomaly, { security: t, and }: Texts, l
 }
 
 function meaningOf(
-  { kind, address, count, country, before, tried }: Anomaly,
+  { kind, address, count, country, before, tried }: SecurityAnomaly,
   { security: t, and }: Pick<Texts, 'security' | 'and'>,
   locale: string,
 ): string {

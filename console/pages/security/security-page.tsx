@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
 import {
   securitySummarySchema,
-  type Anomaly,
+  type SecurityAnomaly,
   type SecuritySummary,
   clientBlockSchema,
   type AuditIntegrity,
@@ -181,10 +181,10 @@ function Overview({ security, reload }: { readonly security: SecuritySummary; re
 }
 
 /** Whether an anomaly needs no further action. A looping token or a stolen session does, even though it was stopped. */
-const isHandled = ({ stopped, kind }: Anomaly): boolean =>
+const isHandled = ({ stopped, kind }: SecurityAnomaly): boolean =>
   stopped && kind !== 'refused-often' && kind !== 'session-stolen';
 
-function summarise(stopped: readonly Anomaly[], { security: t }: Texts): string {
+function summarise(stopped: readonly SecurityAnomaly[], { security: t }: Texts): string {
   const clients = new Set(stopped.map(({ address }) => address)).size;
   return clients === 0 ? t.noIntrusions : `${t.suspiciousClients(clients)} ${t.allBlocked(clients)}`;
 }

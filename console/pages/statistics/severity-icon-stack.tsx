@@ -1,4 +1,4 @@
-import type { Statistics } from '../../../contracts/api/statistics.ts';
+import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
 
 /** Each severity has its shape: octagon, triangle, diamond, square, open square. */
@@ -14,7 +14,7 @@ const MAX_MARKS = 4;
 const MARK_SPACING = 16;
 
 interface AlertMarksProps {
-  readonly counts: Statistics['steps'][number]['alerts'];
+  readonly counts: StatisticsResponse['steps'][number]['alerts'];
   readonly x: number;
   readonly floor: number;
   readonly isSmall: boolean;

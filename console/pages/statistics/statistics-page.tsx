@@ -1,4 +1,4 @@
-import { statisticsSchema, type Statistics } from '../../../contracts/api/statistics.ts';
+import { statisticsResponseSchema, type StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
@@ -16,7 +16,7 @@ import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { StatisticsTimeline } from './statistics-timeline.tsx';
 import './statistics.css';
 
-function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: Statistics }) {
+function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: StatisticsResponse }) {
   const t = texts.value.statistics;
   const { locale } = userLocale.value;
   const number = (value: number): string => formatNumber(value, locale);
@@ -52,7 +52,7 @@ function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: S
 
 const BAR = 96;
 
-function RejectionCodesPanel({ statistics: { refusals } }: { readonly statistics: Statistics }) {
+function RejectionCodesPanel({ statistics: { refusals } }: { readonly statistics: StatisticsResponse }) {
   const t = texts.value;
   const maxCount = Math.max(1, ...refusals.map(({ count }) => count));
   return (
@@ -95,7 +95,7 @@ export function StatisticsPage() {
       const to = serverNowMs();
       const from = new Date(startOfRange(length, to, timeZone)).toISOString();
       const query = { from, to: new Date(to).toISOString(), time_zone: timeZone };
-      return callApi(statisticsSchema, withQuery('/v1/statistics', query), { signal });
+      return callApi(statisticsResponseSchema, withQuery('/v1/statistics', query), { signal });
     },
     REFRESH_INTERVAL_MS,
   );
@@ -149,12 +149,12 @@ export function StatisticsPage() {
   );
 }
 
-function describeUptime({ availability }: Statistics, t: Texts): string {
+function describeUptime({ availability }: StatisticsResponse, t: Texts): string {
   if (availability === null) return t.statistics.noDevices;
   return t.statistics.uptimeSummary(formatPercent(availability, userLocale.value.locale));
 }
 
-function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string {
+function describeAlerts({ totals, acknowledged }: StatisticsResponse, t: Texts): string {
   const count = Object.values(totals.alerts).reduce((sum, each) => sum + each, 0);
   const { alerts, slowest_s: slowestS } = acknowledged;
   // State the acknowledgement time only if every alert was acknowledged; otherwise it would hide the missed ones.
@@ -162,7 +162,7 @@ function describeAlerts({ totals, acknowledged }: Statistics, t: Texts): string 
   return t.statistics.alertsAcknowledged(count, t.span(roundDuration(slowestS)));
 }
 
-function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, t: Texts): string {
+function describeNotificationDelay({ told: { median_s: medianS } }: StatisticsResponse, t: Texts): string {
   if (medianS === null) return '';
   const { locale } = userLocale.value;
   return t.statistics.medianDelaySummary(
@@ -170,7 +170,7 @@ function describeNotificationDelay({ told: { median_s: medianS } }: Statistics, 
   );
 }
 
-function rangeOf({ from, to, step }: Statistics, t: Texts): string {
+function rangeOf({ from, to, step }: StatisticsResponse, t: Texts): string {
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
   const localeSettings = userLocale.value;
   return step === 'day'
@@ -185,7 +185,7 @@ function cityOf(timeZone: string): string {
 
 const COLUMNS = ['from', 'devices_heard', 'readings', 'packs', 'refused_packs'];
 
-function exportStatistics({ steps, from }: Statistics): void {
+function exportStatistics({ steps, from }: StatisticsResponse): void {
   const severities = severitySchema.options;
   const lines = [
     [...COLUMNS, ...severities.map((severity) => `alerts_${severity.toLowerCase()}`)],

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { Statistics } from '../../../contracts/api/statistics.ts';
+import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatTimeOfDay, formatDay } from '../../format/times.ts';
@@ -31,7 +31,7 @@ interface Lane {
 }
 
 /** Stacked time series: online devices, readings, alerts, notification delay and rejected messages. */
-export function StatisticsTimeline({ statistics }: { readonly statistics: Statistics }) {
+export function StatisticsTimeline({ statistics }: { readonly statistics: StatisticsResponse }) {
   const localeSettings = userLocale.value;
   const { steps, step } = statistics;
   const startsMs = steps.map(({ from }) => Date.parse(from));
@@ -86,7 +86,7 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
   );
 }
 
-function lanesOf(statistics: Statistics, all: Texts, locale: string): readonly Lane[] {
+function lanesOf(statistics: StatisticsResponse, all: Texts, locale: string): readonly Lane[] {
   const t = all.statistics;
   const { steps, step, now, totals, told, notes } = statistics;
   const number = (value: number): string => formatNumber(value, locale);

@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import { emailSchema } from '../account.ts';
-import { caSchema, commonChannelFields, textLineSchema, publicUrlSchema, type FieldPolicy } from './fields.ts';
+import {
+  caCertificateSchema,
+  commonChannelFields,
+  textLineSchema,
+  urlWithoutCredentialsSchema,
+  type ChannelSecretFields,
+} from './fields.ts';
 
 /** Splits `Civil Protection <alerts@example.org>`. A bare address has no name. */
 export function parseMailbox(text: string): { readonly name: string | undefined; readonly address: string } {
@@ -25,8 +31,8 @@ const mailboxSchema = z
   });
 
 /** XOAUTH2. Uses the refresh token grant if there is a refresh token, else the client credentials grant. */
-export const oauthSchema = z.strictObject({
-  token_url: publicUrlSchema,
+export const smtpOAuthSchema = z.strictObject({
+  token_url: urlWithoutCredentialsSchema,
   client_id: textLineSchema(500),
   client_secret: textLineSchema(1000),
   refresh_token: textLineSchema(4000).optional(),
@@ -42,17 +48,17 @@ export const emailChannelSchema = z.strictObject({
   port: z.int('must be a port, such as 587').min(1).max(65_535).default(587),
   /** `tls`: implicit TLS, usually on port 465. `starttls` is mandatory, never opportunistic. */
   security: z.enum(['tls', 'starttls', 'none'], 'must be tls, starttls or none').default('starttls'),
-  ca: caSchema,
+  ca: caCertificateSchema,
   user: textLineSchema(254).nullable().default(null),
   password: z.string().min(1).max(1000).nullable().default(null),
   /** Used instead of `password`. */
-  oauth: oauthSchema.nullish(),
+  oauth: smtpOAuthSchema.nullish(),
   from: mailboxSchema,
   /** Fixed recipients of alerts. Empty: the people that a route names. */
   to: z.array(emailSchema).max(100, 'must have at most 100 addresses').default([]),
 });
 
-export const emailPolicy: FieldPolicy = {
+export const emailSecretFields: ChannelSecretFields = {
   credentials: ['password', 'oauth'],
   sealed: ['to'],
   destination: ['host', 'port', 'security', 'ca'],

@@ -13,7 +13,7 @@ export const textLineSchema = (maxLength: number) =>
     .regex(/^\P{Cc}*$/u, 'must be one line, without control characters');
 
 /** Delivery limits. Null or absent means the default of the channel type. */
-export const limitFields = {
+export const deliveryLimitFields = {
   /** Maximum concurrent sends across all notifiers. */
   concurrency: z.int('must be an integer').min(1).max(200).nullish(),
   rate_per_minute: z.int('must be an integer').min(1).max(100_000).nullish(),
@@ -23,7 +23,7 @@ export const commonChannelFields = {
   /** Derived from the name by default. */
   id: slugSchema.optional(),
   name: textLineSchema(100),
-  ...limitFields,
+  ...deliveryLimitFields,
 };
 
 export const httpUrlSchema = z
@@ -31,19 +31,19 @@ export const httpUrlSchema = z
   .max(2000, 'must have at most 2000 characters');
 
 /** For URLs that operators can read back, so they must hold no secret. */
-export const publicUrlSchema = httpUrlSchema.refine((text) => {
+export const urlWithoutCredentialsSchema = httpUrlSchema.refine((text) => {
   if (!URL.canParse(text)) return true;
   const { username, password, search, hash } = new URL(text);
   return `${username}${password}${search}${hash}` === '';
 }, 'must not have a user, password, query or fragment');
 
 /** Overrides the provider's API URL, for another region or a gateway. */
-export const apiUrlSchema = publicUrlSchema.nullish();
+export const apiUrlSchema = urlWithoutCredentialsSchema.nullish();
 
 export const accessTokenSchema = z.string().regex(/^[\x21-\x7e]{1,1000}$/, 'must not contain spaces');
 
 /** PEM certificates to trust instead of the system's certificate authorities. */
-export const caSchema = z
+export const caCertificateSchema = z
   .string()
   .trim()
   .max(20_000, 'must have at most 20000 characters')
@@ -53,10 +53,10 @@ export const caSchema = z
   )
   .nullish();
 
-export const recipientListOf = (recipient: z.ZodString) =>
+export const recipientListSchema = (recipient: z.ZodString) =>
   z.array(recipient).min(1, 'must have at least one recipient').max(20, 'must have at most 20 recipients');
 
-export interface FieldPolicy {
+export interface ChannelSecretFields {
   /** Write-only, encrypted, and required again when a destination field changes. */
   readonly credentials: readonly string[];
   /** Other fields that are stored encrypted. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { apiUrlSchema, commonChannelFields, type FieldPolicy } from './fields.ts';
+import { apiUrlSchema, commonChannelFields, type ChannelSecretFields } from './fields.ts';
 
 export const pagerdutyChannelSchema = z.strictObject({
   kind: z.literal('pagerduty'),
@@ -9,9 +9,9 @@ export const pagerdutyChannelSchema = z.strictObject({
   api_url: apiUrlSchema,
 });
 
-export const pagerdutyPolicy = {
+export const pagerdutySecretFields = {
   credentials: ['routing_key'],
   sealed: [],
   destination: ['api_url'],
   apiUrl: 'https://events.pagerduty.com',
-} satisfies FieldPolicy;
+} satisfies ChannelSecretFields;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { commonChannelFields, type FieldPolicy } from './fields.ts';
+import { commonChannelFields, type ChannelSecretFields } from './fields.ts';
 
 const LOCAL_HOST = /^(?:mailto:[^@]+@|https:\/\/)(?:[^/:]*\.)?localhost(?:$|[:/])/i;
 
@@ -14,4 +14,4 @@ export const pushChannelSchema = z.strictObject({
     .refine((contact) => !LOCAL_HOST.test(contact), "needs a public domain: Apple's push service rejects localhost"),
 });
 
-export const pushPolicy: FieldPolicy = { credentials: [], sealed: ['private_key'], destination: [] };
+export const pushSecretFields: ChannelSecretFields = { credentials: [], sealed: ['private_key'], destination: [] };

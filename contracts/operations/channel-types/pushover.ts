@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { apiUrlSchema, commonChannelFields, type FieldPolicy } from './fields.ts';
+import { apiUrlSchema, commonChannelFields, type ChannelSecretFields } from './fields.ts';
 
 const keySchema = z.string().regex(/^[A-Za-z0-9]{30}$/, 'must be 30 letters or digits');
 
@@ -15,9 +15,9 @@ export const pushoverChannelSchema = z.strictObject({
   api_url: apiUrlSchema,
 });
 
-export const pushoverPolicy = {
+export const pushoverSecretFields = {
   credentials: ['token', 'user_key'],
   sealed: [],
   destination: ['api_url'],
   apiUrl: 'https://api.pushover.net',
-} satisfies FieldPolicy;
+} satisfies ChannelSecretFields;

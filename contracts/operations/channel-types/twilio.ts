@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { apiUrlSchema, commonChannelFields, recipientListOf, accessTokenSchema, type FieldPolicy } from './fields.ts';
+import {
+  apiUrlSchema,
+  commonChannelFields,
+  recipientListSchema,
+  accessTokenSchema,
+  type ChannelSecretFields,
+} from './fields.ts';
 
 export const twilioChannelSchema = z.strictObject({
   kind: z.literal('twilio'),
@@ -12,15 +18,15 @@ export const twilioChannelSchema = z.strictObject({
       /^(?:\+[1-9]\d{6,14}|MG[0-9a-fA-F]{32}|[A-Za-z0-9 ]{1,11})$/,
       'must be a phone number such as +15005550006, a sender id, or a messaging service SID',
     ),
-  to: recipientListOf(
+  to: recipientListSchema(
     z.string().regex(/^\+[1-9]\d{6,14}$/, 'must be a phone number in E.164 format, such as +525512345678'),
   ),
   api_url: apiUrlSchema,
 });
 
-export const twilioPolicy = {
+export const twilioSecretFields = {
   credentials: ['token'],
   sealed: ['to'],
   destination: ['api_url'],
   apiUrl: 'https://api.twilio.com',
-} satisfies FieldPolicy;
+} satisfies ChannelSecretFields;

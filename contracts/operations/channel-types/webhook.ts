@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { caSchema, commonChannelFields, httpUrlSchema, accessTokenSchema, type FieldPolicy } from './fields.ts';
+import {
+  caCertificateSchema,
+  commonChannelFields,
+  httpUrlSchema,
+  accessTokenSchema,
+  type ChannelSecretFields,
+} from './fields.ts';
 
 export const WEBHOOK_PRESETS = ['standard', 'home-assistant', 'ntfy', 'slack', 'discord', 'teams', 'apprise'] as const;
 export type Preset = (typeof WEBHOOK_PRESETS)[number];
@@ -13,10 +19,10 @@ export const webhookChannelSchema = z.strictObject({
   preset: z.enum(WEBHOOK_PRESETS, `must be one of ${WEBHOOK_PRESETS.join(', ')}`).default('standard'),
   /** Sent as `Authorization: Bearer`. */
   token: accessTokenSchema.nullable().default(null),
-  ca: caSchema,
+  ca: caCertificateSchema,
 });
 
-export const webhookPolicy: FieldPolicy = {
+export const webhookSecretFields: ChannelSecretFields = {
   credentials: ['token'],
   sealed: ['url', 'secrets'],
   destination: ['url', 'ca'],

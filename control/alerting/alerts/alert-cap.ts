@@ -3,18 +3,18 @@ import type { Evidence, Severity, TransitionKind } from '../../../core/alerts/al
 import { summariseShaking, warnedCircles } from '../../../core/alerts/cap-shaking.ts';
 import {
   capAreaOfCircle,
-  circleAround,
-  writeCap,
+  circleAsPolygon,
+  renderCapXml,
   type CapArea,
   type CapHistory,
-  type CapSource,
+  type CapSenderInfo,
   type CapTransition,
 } from '../../../core/alerts/cap.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -33,7 +33,7 @@ interface CapAlertInput extends CapHistory {
   readonly transition: CapAlertTransition;
 }
 
-export type CapSender = Pick<CapSource, 'sender' | 'senderName'>;
+export type CapSender = Pick<CapSenderInfo, 'sender' | 'senderName'>;
 
 /** Default radius of the CAP area around a single device. */
 const DEVICE_RADIUS_M = 1000;
@@ -49,7 +49,7 @@ export function buildAlertCapXml(alert: CapAlertInput, rule: Rule | undefined, s
   const cap = rule?.cap;
   const earthquake = isEarthquake(transition, rule) ? EARTHQUAKE : undefined;
   const category = cap?.category ?? CAP_DEFAULTS.category;
-  const source: CapSource = {
+  const source: CapSenderInfo = {
     ...sender,
     // `Other` is also what a rule without a category is stored with.
     category: earthquake !== undefined && category === 'Other' ? 'Geo' : category,
@@ -59,7 +59,7 @@ export function buildAlertCapXml(alert: CapAlertInput, rule: Rule | undefined, s
     responseType: (cap ?? earthquake ?? CAP_DEFAULTS).response_type,
     expiresAfterS: (cap ?? CAP_DEFAULTS).expires_after_s,
   };
-  return writeCap(alert, source, areasOf(transition, rule));
+  return renderCapXml(alert, source, areasOf(transition, rule));
 }
 
 /** A rule's fixed text cannot state an earthquake's size, so the estimate precedes it. */
@@ -98,7 +98,7 @@ function areasOf({ position, zones, evidence }: CapAlertTransition, rule: Rule |
   return [
     {
       description: zones.length === 0 ? place : `${place} (${zones.join(', ')})`,
-      polygon: circleAround(position, radiusM),
+      polygon: circleAsPolygon(position, radiusM),
     },
   ];
 }
@@ -145,7 +145,7 @@ export async function loadAlertCap(
   };
   // The rule may not parse if another release raised the alert.
   const known = ruleSchema.safeParse(alert.rule).data;
-  return accept(buildAlertCapXml({ transition, earlier: transitions.slice(0, -1) }, known, sender));
+  return successResult(buildAlertCapXml({ transition, earlier: transitions.slice(0, -1) }, known, sender));
 }
 
 async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<readonly StoredTransition[]> {

@@ -1,4 +1,8 @@
-import { hasAlertEnded, parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import {
+  hasAlertEnded,
+  parseLatestAlertRecord,
+  type LatestAlertRecord,
+} from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
@@ -7,10 +11,10 @@ import type { Actor } from '../../actor.ts';
 export async function loadAlertRecords(
   redis: Redis,
   { zones }: Pick<Actor, 'zones'>,
-): Promise<ReadonlyMap<string, AlertRecord>> {
-  const records = new Map<string, AlertRecord>();
+): Promise<ReadonlyMap<string, LatestAlertRecord>> {
+  const records = new Map<string, LatestAlertRecord>();
   for (const [field, json] of Object.entries(await redis.hgetall(redisKeys.alertRecords))) {
-    const record = parseAlertRecord(json);
+    const record = parseLatestAlertRecord(json);
     if (record === undefined) continue;
     if (zones === null || record.transition.zones.some((zone) => zones.includes(zone))) records.set(field, record);
   }
@@ -18,7 +22,7 @@ export async function loadAlertRecords(
 }
 
 export function filterActiveRecords(
-  records: ReadonlyMap<string, AlertRecord>,
-): readonly (readonly [string, AlertRecord])[] {
+  records: ReadonlyMap<string, LatestAlertRecord>,
+): readonly (readonly [string, LatestAlertRecord])[] {
   return [...records].filter(([, record]) => !hasAlertEnded(record));
 }

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
-import type { addCommentSchema, Comment } from '../../../contracts/api/alerts.ts';
+import type { addCommentSchema, AlertComment } from '../../../contracts/api/alerts.ts';
 import type { z } from 'zod';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -11,7 +11,7 @@ import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
 import { toTimestamp, optionalTokenName } from './wire.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
-interface StoredComment extends Omit<Comment, 'at'> {
+interface StoredComment extends Omit<AlertComment, 'at'> {
   readonly token: string | null;
   readonly at_ms: number;
 }
@@ -20,7 +20,7 @@ const COMMENT = `id::text, author AS by, ${tokenNameSql('author')} AS token, tex
 const MAX_COMMENTS = 1000;
 
 /** Loads an alert's comments, oldest first. */
-export async function loadComments(database: Pool, alertId: string): Promise<Comment[]> {
+export async function loadComments(database: Pool, alertId: string): Promise<AlertComment[]> {
   const { rows } = await database.query<StoredComment>(
     `SELECT * FROM (SELECT ${COMMENT}, id AS place FROM alert_comments WHERE alert_id = $1 ORDER BY id DESC LIMIT $2) newest
      ORDER BY place`,
@@ -34,7 +34,7 @@ export async function addComment(
   actor: Actor,
   alertId: string,
   { text }: z.output<typeof addCommentSchema>,
-): Promise<Outcome<Comment>> {
+): Promise<Outcome<AlertComment>> {
   await waitForStoredAlerts(stores);
   const { database } = stores;
   if ((await findStoredAlert(database, actor, alertId)) === undefined) return alertNotFound(alertId);
@@ -46,14 +46,14 @@ export async function addComment(
     const [added] = rows;
     if (added === undefined) throw new Error('a comment was not stored');
     const after = { comment: added.id, text };
-    return accept({
+    return successResult({
       result: describe(added),
       audit: [{ action: 'alert.comment', subject: `alert:${alertId}`, before: null, after }],
     });
   });
 }
 
-const describe = ({ id, by, token, text, at_ms: atMs }: StoredComment): Comment => ({
+const describe = ({ id, by, token, text, at_ms: atMs }: StoredComment): AlertComment => ({
   id,
   by,
   ...optionalTokenName(token),

@@ -3,7 +3,7 @@ import type { AlertDetails, AlertTransition } from '../../../contracts/api/alert
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -26,7 +26,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   if (alert === undefined) return alertNotFound(id);
   const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
   if (alert.is_outside === true) {
-    return accept({
+    return successResult({
       ...toAlertResponse(alert, new Map(), await listNamedPlaces(database, actor)),
       transitions: transitions.flatMap(describePublicTransition),
       ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
@@ -34,7 +34,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   }
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
-  return accept({
+  return successResult({
     ...toAlertResponse(alert, visible, await listNamedPlaces(database, actor)),
     transitions: transitions.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),

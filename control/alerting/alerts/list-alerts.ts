@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import type { Alert, AlertDays, alertsQuerySchema } from '../../../contracts/api/alerts.ts';
+import type { Alert, DailyAlertCounts, alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { openTimeZone } from '../../../core/time/local-steps.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { createZonedCalendar } from '../../../core/time/zoned-calendar.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { type Outcome, rejectField } from '../../outcome.ts';
@@ -108,7 +108,7 @@ export async function listAlerts(
     map: redactOutsideAlert,
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
-  return accept({ items: [...(await toAlertResponses(database, actor, page.items))], next: page.next });
+  return successResult({ items: [...(await toAlertResponses(database, actor, page.items))], next: page.next });
 }
 
 /** Enough for a chart of more than a year. */
@@ -124,8 +124,8 @@ export async function countAlertsByDay(
   stores: Stores,
   actor: Actor,
   { time_zone: timeZone, ...filter }: AlertSearchFilter & { readonly time_zone: string },
-): Promise<Outcome<AlertDays>> {
-  if (openTimeZone(timeZone) === undefined) {
+): Promise<Outcome<DailyAlertCounts>> {
+  if (createZonedCalendar(timeZone) === undefined) {
     return rejectField('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
   }
   await waitForStoredAlerts(stores);
@@ -137,5 +137,5 @@ export async function countAlertsByDay(
      GROUP BY day ORDER BY day DESC LIMIT ${MAX_DAYS}`,
     [...(await alertFilterParams(database, actor, filter)), timeZone],
   );
-  return accept({ items: rows });
+  return successResult({ items: rows });
 }

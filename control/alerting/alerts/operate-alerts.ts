@@ -1,7 +1,7 @@
-import { hasAlertEnded, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { hasAlertEnded, type LatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { AlertNote } from '../../../contracts/operations/alerts.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
@@ -100,12 +100,12 @@ async function applyOperatorAction(
   const name = authorNameOf(actor);
   if (action.until === 'released' && !hasAlertEnded(record)) {
     const { acknowledged_by: by } = record.transition;
-    if (by === undefined) return accept(record.transition);
+    if (by === undefined) return successResult(record.transition);
     if (by !== name) return rejectWith('forbidden', `${by} has acknowledged it, not ${name}`);
   }
   const asked = { via, from, role };
   const transition = await new AlertLog(stores.redis).appendByOperator({ ...action, field, alertId, name, asked });
-  return transition === undefined ? alertAlreadyEnded(alertId) : accept(transition);
+  return transition === undefined ? alertAlreadyEnded(alertId) : successResult(transition);
 }
 
 /** A cancellation tells every recipient that the alarm was false. */
@@ -122,7 +122,7 @@ async function findRecord(
   { redis, database }: AlertStores,
   actor: Actor,
   alertId: string,
-): Promise<Outcome<readonly [field: string, record: AlertRecord]>> {
+): Promise<Outcome<readonly [field: string, record: LatestAlertRecord]>> {
   if (database !== undefined) {
     await waitForStoredAlerts({ redis, database });
     const alert = await findStoredAlert(database, actor, alertId);
@@ -131,5 +131,5 @@ async function findRecord(
   }
   const records = await loadAlertRecords(redis, database === undefined ? actor : { zones: null });
   const found = [...records].find(([, { transition }]) => transition.alert_id === alertId);
-  return found === undefined ? alertNotFound(alertId) : accept(found);
+  return found === undefined ? alertNotFound(alertId) : successResult(found);
 }

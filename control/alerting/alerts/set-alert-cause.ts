@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -24,7 +24,7 @@ export async function setAlertCause(
       alertId,
     ]);
     const before = rows[0]?.cause ?? null;
-    if (before === cause) return accept({ result: undefined, audit: [] });
+    if (before === cause) return successResult({ result: undefined, audit: [] });
     await client.query(
       `UPDATE alerts SET cause = $2, cause_by = $3, cause_at = CASE WHEN $2::text IS NOT NULL THEN now() END WHERE id = $1`,
       [alertId, cause, cause === null ? null : authorNameOf(actor)],
@@ -35,6 +35,6 @@ export async function setAlertCause(
       before: { cause: before },
       after: { cause },
     } as const;
-    return accept({ result: undefined, audit: [event] });
+    return successResult({ result: undefined, audit: [event] });
   });
 }

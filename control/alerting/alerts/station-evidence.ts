@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -125,7 +125,7 @@ export async function loadWaveforms(stores: Stores, actor: Actor, id: string): P
     actor,
     rows.map(({ device }) => device),
   );
-  return accept({
+  return successResult({
     complete: alert.copied === 'kept' || alert.copied === null,
     items: rows.filter(({ device }) => visible.has(device)).map(({ device, waveform }) => ({ device, ...waveform })),
   });

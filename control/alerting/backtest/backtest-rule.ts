@@ -1,8 +1,8 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
-import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { isInScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -75,7 +75,7 @@ export async function backtestRule(
   const dropped = markMatchingAlerts(activeAlerts, alerts).filter((alert) => !alert.told_in_force);
   const alertingRuleIds = new Set([...changed.alertingRuleIds, ...(before?.alertingRuleIds ?? [])]);
   const explain = await runThrottled(pace, async () => loadAlertCauses(stores, actor, alertingRuleIds, span));
-  return accept({
+  return successResult({
     kind: 'rule-backtest',
     from: isoTime(fromUs),
     to: isoTime(toUs),
@@ -130,7 +130,7 @@ function withRelatedRules(rule: Rule, all: readonly Rule[]): RuleSet {
   };
 }
 
-function devicesOf(rules: readonly Rule[], devices: readonly RunDevice[]): readonly string[] {
+function devicesOf(rules: readonly Rule[], devices: readonly ReplayDevice[]): readonly string[] {
   const ofDevices = rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum');
   return devices.filter((device) => ofDevices.some((rule) => isInScope(rule, device))).map(({ device }) => device);
 }
@@ -171,7 +171,7 @@ interface ReplayOptions {
 /** Feeds the packs to every run and reports progress. Returns the number of readings, or undefined if cancelled. */
 async function replay(
   runs: readonly RuleDryRunner[],
-  packs: AsyncIterable<RunPack>,
+  packs: AsyncIterable<ReplayPack>,
   { span: { fromUs, toUs }, signal, tell }: ReplayOptions,
 ): Promise<number | undefined> {
   let readings = 0;

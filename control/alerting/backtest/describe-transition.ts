@@ -1,5 +1,5 @@
 import { leastSeriousStatus, type CapStatus, type Evidence, type Severity } from '../../../core/alerts/alert.ts';
-import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 
 /** An alert transition in a backtest result. Times are ISO 8601. */
 export interface BacktestTransition {
@@ -21,8 +21,8 @@ export interface BacktestTransition {
 
 /** Converts a transition for output. Returns undefined for trigger rules, which raise no alerts themselves. */
 export function describeTransition(
-  { nowUs, rule, ...rest }: RunTransition,
-  devices: ReadonlyMap<string, RunDevice>,
+  { nowUs, rule, ...rest }: ReplayTransition,
+  devices: ReadonlyMap<string, ReplayDevice>,
 ): BacktestTransition | undefined {
   if ('emits' in rule && rule.emits === 'trigger') return undefined;
   const { transition } = rest;

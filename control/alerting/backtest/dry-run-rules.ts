@@ -1,4 +1,8 @@
-import { DetectionRun, type RunDevice, type RunPack } from '../../../core/detection/engine/detection-run.ts';
+import {
+  DetectionReplay,
+  type ReplayDevice,
+  type ReplayPack,
+} from '../../../core/detection/engine/detection-replay.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { describeTransition, type BacktestTransition } from './describe-transition.ts';
@@ -6,10 +10,10 @@ import { describeTransition, type BacktestTransition } from './describe-transiti
 /** The input of a rule dry run. */
 export interface RuleDryRunInput {
   readonly rules: readonly Rule[];
-  readonly devices: readonly RunDevice[];
+  readonly devices: readonly ReplayDevice[];
   readonly areas: ReadonlyMap<string, ZoneArea>;
   /** Packs in arrival order. */
-  readonly packs: AsyncIterable<RunPack>;
+  readonly packs: AsyncIterable<ReplayPack>;
   /** End of the simulated time in Unix microseconds; undefined ends at the last pack's arrival. */
   readonly toUs: number | undefined;
 }
@@ -27,7 +31,7 @@ export interface DryRunResult {
  */
 export async function dryRunRules(
   { rules, devices, areas, packs, toUs }: RuleDryRunInput,
-  { interrupt, onPack }: { readonly interrupt: AbortSignal; readonly onPack: (pack: RunPack) => Promise<void> },
+  { interrupt, onPack }: { readonly interrupt: AbortSignal; readonly onPack: (pack: ReplayPack) => Promise<void> },
 ): Promise<DryRunResult | undefined> {
   const run = new RuleDryRunner({ rules, devices, areas });
   let readings = 0;
@@ -48,20 +52,20 @@ export async function dryRunRules(
 
 /** Evaluates a set of rules over packs and collects the resulting transitions. */
 export class RuleDryRunner {
-  readonly #devices: ReadonlyMap<string, RunDevice>;
-  readonly #run: DetectionRun;
+  readonly #devices: ReadonlyMap<string, ReplayDevice>;
+  readonly #run: DetectionReplay;
   readonly transitions: BacktestTransition[] = [];
 
   constructor({ rules, devices, areas }: Pick<RuleDryRunInput, 'rules' | 'devices' | 'areas'>) {
     this.#devices = new Map(devices.map((device) => [device.device, device]));
-    this.#run = new DetectionRun(
+    this.#run = new DetectionReplay(
       rules.map((rule) => ({ ...rule, enabled: true })),
       devices,
       areas,
     );
   }
 
-  receive(pack: RunPack): void {
+  receive(pack: ReplayPack): void {
     this.#collect(this.#run.receive(pack), pack.arrivedUs);
   }
 
@@ -70,7 +74,7 @@ export class RuleDryRunner {
     this.#collect(this.#run.advanceTo(nowUs), nowUs);
   }
 
-  #collect(found: ReturnType<DetectionRun['receive']>, nowUs: number): void {
+  #collect(found: ReturnType<DetectionReplay['receive']>, nowUs: number): void {
     for (const each of found) {
       const described = describeTransition(each, this.#devices);
       if (described !== undefined) this.transitions.push(described);

@@ -1,7 +1,11 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { ruleReadingsOf } from '../../../contracts/redis/pack-readings.ts';
-import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
-import { DELAYED_AFTER_US, LATE_AFTER_US, parseMetricName } from '../../../core/telemetry/reading.ts';
+import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
+import {
+  DELAYED_ENVELOPE_THRESHOLD_US,
+  LATE_READING_THRESHOLD_US,
+  parseMetricName,
+} from '../../../core/telemetry/reading.ts';
 import { readSeries, type NamedSeries, type SeriesReading } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable, SeriesFilter } from '../../../platform/postgres/readings/series-query.ts';
 
@@ -25,7 +29,7 @@ export async function readHistoryRows(
 }
 
 /** Rebuilds the original packs, in arrival order, by grouping rows with the same device and arrival time. */
-export function* groupRowsIntoPacks(rows: readonly HistoricalReading[]): Generator<RunPack> {
+export function* groupRowsIntoPacks(rows: readonly HistoricalReading[]): Generator<ReplayPack> {
   let pack: HistoricalReading[] = [];
   for (const row of [...rows].sort((a, b) => compareArrival(a, b) || compareInPack(a, b))) {
     const [first] = pack;
@@ -48,7 +52,7 @@ const compareInPack = (a: HistoricalReading, b: HistoricalReading): number =>
 function packOf(
   { series: { device }, reading: { receivedUs } }: HistoricalReading,
   rows: readonly HistoricalReading[],
-): RunPack {
+): ReplayPack {
   const names = [...new Map(rows.map(({ series }) => [series.name, series.unit]))].flatMap(([name, unit]) => {
     const metric = parseMetricName(name);
     return metric === undefined ? [] : [{ metric, unit }];
@@ -71,11 +75,14 @@ function packOf(
  * stored with. For a held pack, returns the latest possible time.
  */
 function createdUsOf(rows: readonly HistoricalReading[], receivedUs: number): number {
-  if (rows.some(({ reading }) => reading.held)) return receivedUs - DELAYED_AFTER_US - 1;
+  if (rows.some(({ reading }) => reading.held)) return receivedUs - DELAYED_ENVELOPE_THRESHOLD_US - 1;
   const timesOf = (late: boolean): number[] =>
     rows.filter(({ reading }) => reading.late === late).map(({ reading }) => reading.timeUs);
   const live = timesOf(false);
-  const newestUs = Math.max(...live, ...timesOf(true).map((timeUs) => timeUs + LATE_AFTER_US + 1));
-  const createdUs = Math.max(receivedUs - DELAYED_AFTER_US, Math.min(receivedUs + CLOCK_AHEAD_US, newestUs));
-  return Math.min(createdUs, ...live.map((timeUs) => timeUs + LATE_AFTER_US));
+  const newestUs = Math.max(...live, ...timesOf(true).map((timeUs) => timeUs + LATE_READING_THRESHOLD_US + 1));
+  const createdUs = Math.max(
+    receivedUs - DELAYED_ENVELOPE_THRESHOLD_US,
+    Math.min(receivedUs + CLOCK_AHEAD_US, newestUs),
+  );
+  return Math.min(createdUs, ...live.map((timeUs) => timeUs + LATE_READING_THRESHOLD_US));
 }

@@ -1,5 +1,5 @@
-import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
-import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
+import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
+import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import type { Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { groupRowsIntoPacks, readHistoryRows, type HistoricalReading } from './history-packs.ts';
@@ -22,10 +22,11 @@ export async function* streamStoredPacksThrottled(
   arrival: { readonly fromUs: number; readonly toUs: number },
   filter: ReadingHistoryFilter,
   budget: DatabaseBudget,
-): AsyncGenerator<RunPack> {
+): AsyncGenerator<ReplayPack> {
   const series = await listHistorySeries(stores, actor, filter);
   const endUs = arrival.toUs + MAX_FUTURE_US;
-  let fromUs = arrival.fromUs - DELAYED_AFTER_US - LATE_AFTER_US - Math.ceil(filter.oldestS * 1e6);
+  let fromUs =
+    arrival.fromUs - DELAYED_ENVELOPE_THRESHOLD_US - LATE_READING_THRESHOLD_US - Math.ceil(filter.oldestS * 1e6);
   let widthUs = FIRST_WINDOW_US;
   /** Rows held back because a later window may still contain rows that arrived earlier. */
   let buffered: HistoricalReading[] = [];

@@ -1,10 +1,10 @@
 import type { CapStatus } from '../../../core/alerts/alert.ts';
-import type { RunDevice, RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { MAX_REORDER_DELAY_S } from '../../../core/detection/engine/timers.ts';
 import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
-import { DELAYED_AFTER_US, LATE_AFTER_US } from '../../../core/telemetry/reading.ts';
+import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -22,7 +22,7 @@ export const MAX_FUTURE_US = 600_000_000;
 const MAX_ABSENCE_LOOKBACK_S = 86_400;
 
 export interface BacktestFleet {
-  readonly devices: readonly RunDevice[];
+  readonly devices: readonly ReplayDevice[];
   readonly areas: ReadonlyMap<string, ZoneArea>;
   /** Number of devices without a position, which quorum rules cannot use. */
   readonly withoutPosition: number;
@@ -108,11 +108,11 @@ export async function* streamStoredPacks(
   actor: Actor,
   { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
   filter: ReadingHistoryFilter,
-): AsyncGenerator<RunPack> {
+): AsyncGenerator<ReplayPack> {
   const { oldestS } = filter;
   const series = await listHistorySeries(stores, actor, filter);
   // Also covers devices whose clocks are behind.
-  const oldestUs = DELAYED_AFTER_US + LATE_AFTER_US + Math.ceil(oldestS * 1e6);
+  const oldestUs = DELAYED_ENVELOPE_THRESHOLD_US + LATE_READING_THRESHOLD_US + Math.ceil(oldestS * 1e6);
   const maxWidthUs = Math.max(MAX_WINDOW_US, oldestUs);
   let widthUs = FIRST_WINDOW_US;
   let atUs = fromUs;

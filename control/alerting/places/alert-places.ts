@@ -1,10 +1,14 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../../contracts/api/warned-places.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { choosePlaces, titlePosition, type ChosenPlace } from '../../../core/places/choose-places.ts';
+import {
+  selectPlacesToMention,
+  earthquakeNamingPosition,
+  type PlaceWithShaking,
+} from '../../../core/places/choose-places.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { radiusOfClassM, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityClassRadiusM, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import { findNearestTown, findTownsAround } from './gazetteer.ts';
 
 /** Within this distance an earthquake is titled after a named place, even if a town is closer. */
@@ -15,15 +19,17 @@ export function findWarnedPlaces(
   evidence: ShakingEvidence,
   places: { readonly own?: Place | undefined; readonly named: readonly Place[] },
   limit: number,
-): readonly ChosenPlace[] {
+): readonly PlaceWithShaking[] {
   const { shaking } = evidence;
-  const centre = shaking && titlePosition(shaking);
+  const centre = shaking && earthquakeNamingPosition(shaking);
   if (shaking === undefined) return [];
-  if (centre === undefined) return choosePlaces(evidence, { ...places, towns: [] }, limit);
-  const reachM = shaking.warned.map((area) => distanceM(centre, area) + (radiusOfClassM(area, WARNING_INTENSITY) ?? 0));
+  if (centre === undefined) return selectPlacesToMention(evidence, { ...places, towns: [] }, limit);
+  const reachM = shaking.warned.map(
+    (area) => distanceM(centre, area) + (intensityClassRadiusM(area, MIN_WARNING_INTENSITY) ?? 0),
+  );
   const nearest = findNearestTown(centre);
   const towns = [...(nearest ? [nearest] : []), ...findTownsAround([centre], Math.max(0, ...reachM))];
-  return choosePlaces(evidence, { ...places, towns }, limit);
+  return selectPlacesToMention(evidence, { ...places, towns }, limit);
 }
 
 /** The `shaking` and `places` of an alert in the API; neither without an estimate of shaking. */
@@ -43,7 +49,7 @@ export function describeNearbyPlace(
   named: readonly Place[],
 ): Alert['near'] {
   const isLocatedEvent = origin !== undefined || shaking !== undefined;
-  const place = findTitlePlace((shaking && titlePosition(shaking)) ?? position, isLocatedEvent ? named : []);
+  const place = findTitlePlace((shaking && earthquakeNamingPosition(shaking)) ?? position, isLocatedEvent ? named : []);
   return place === undefined ? null : { name: place.name, distance_m: Math.round(distanceM(position, place.position)) };
 }
 

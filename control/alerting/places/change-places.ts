@@ -3,7 +3,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { MAX_NAMED_PLACES, type PlaceInput } from '../../../contracts/operations/places.ts';
 import { makeZoneId } from '../../../core/geo/zone-name.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
-import { accept, reject } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkGlobalAccess, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -30,7 +30,7 @@ export async function addPlace(
       'INSERT INTO places (id, name, position, registry_version) VALUES ($1, $2, ST_Point($3, $4, 4326), $5)',
       [id, input.name, input.lon, input.lat, version],
     );
-    return accept({
+    return successResult({
       result: describeNamedPlace({ id, name: input.name, position: input }),
       audit: [{ action: 'place.add', subject: `place:${id}`, before: null, after: { ...input } }],
     });
@@ -53,7 +53,7 @@ export async function changePlace(
       [id, input.name, input.lon, input.lat, version],
     );
     const changed = diffFields(toInput(place), input);
-    return accept({
+    return successResult({
       result: describeNamedPlace({ id, name: input.name, position: input }),
       audit: changed === undefined ? [] : [{ action: 'place.change', subject: `place:${id}`, ...changed }],
     });
@@ -69,7 +69,7 @@ export async function deletePlace(
     const place = places.find((each) => each.id === id);
     if (place === undefined) return placeNotFound(id);
     await client.query('DELETE FROM places WHERE id = $1', [id]);
-    return accept({
+    return successResult({
       result: describeNamedPlace(place),
       audit: [{ action: 'place.delete', subject: `place:${id}`, before: toInput(place), after: null }],
     });
@@ -87,7 +87,7 @@ async function changePlaces(
   ) => Promise<Outcome<AuditedChange<Place>>>,
 ): Promise<Outcome<RegistryWriteResult<Place>>> {
   const forbidden = checkGlobalAccess(actor);
-  if (forbidden !== undefined) return reject(forbidden);
+  if (forbidden !== undefined) return failureResult(forbidden);
   return await changeRegistry(
     stores,
     actor,

@@ -4,7 +4,7 @@ import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { visiblePlaces, type NamedPlace } from '../../../core/places/place.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -65,7 +65,7 @@ export class PlaceDirectory {
     const begin = cursor.value === undefined ? 0 : places.findIndex(({ id }) => id === cursor.value?.[0]) + 1;
     const items = places.slice(begin, begin + limit);
     const last = items.at(-1);
-    return accept({
+    return successResult({
       items,
       next: begin + limit < places.length && last !== undefined ? encodePageCursor([last.id]) : null,
     });

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
-import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
+import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
@@ -37,7 +37,7 @@ export class ActiveRuleCache {
     });
   }
 
-  async applicableTo(target: RuleTarget, metrics: readonly string[]): Promise<ApplicableRules> {
+  async applicableTo(target: RuleTargetDevice, metrics: readonly string[]): Promise<ApplicableRules> {
     const index = await this.#read();
     const rules = [...new Set(metrics.flatMap((metric) => index.rulesFor(metric, target)))];
     const triggers = new Set(rules.flatMap(({ id, emits }) => (emits === 'trigger' ? [id] : [])));

@@ -1,5 +1,5 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -48,6 +48,8 @@ export async function applyRules(
       if (error !== undefined) return { ok: false, error };
     }
     const audit = await writeRules(client, actor, rules, version, expectedVersions);
-    return audit.ok ? accept({ result: { applied: rules.map(({ id }) => id), warnings }, audit: audit.value }) : audit;
+    return audit.ok
+      ? successResult({ result: { applied: rules.map(({ id }) => id), warnings }, audit: audit.value })
+      : audit;
   });
 }

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
@@ -46,7 +46,7 @@ export async function deleteRule(
     if (!rule.ok) return rule;
     await client.query('DELETE FROM rules WHERE id = $1', [id]);
     const { version, definition } = rule.value;
-    return accept({
+    return successResult({
       result: { rule: id, cancelled: before },
       audit: [
         { action: 'rule.delete', subject: ruleAuditSubject(id), before: { version, ...definition }, after: null },

@@ -2,8 +2,8 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { triggerCompatibilityErrors } from '../../../core/detection/rules/earthquake-fields.ts';
 import {
   checkRuleAgainstRegistry,
-  type KnownNames,
-  type RuleFindings,
+  type RegistryNames,
+  type RuleErrorsAndWarnings,
 } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -17,11 +17,11 @@ export async function lintRules(
   rules: readonly Rule[],
   { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
   actorZones: ZoneScope,
-): Promise<ReadonlyMap<string, RuleFindings>> {
+): Promise<ReadonlyMap<string, RuleErrorsAndWarnings>> {
   const known = await readKnownNames(database, actorZones);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
-  const found = new Map<string, RuleFindings>();
+  const found = new Map<string, RuleErrorsAndWarnings>();
   for (const rule of rules) {
     const { errors: misfits, warnings: doubts } = checkRuleAgainstRegistry(
       rule,
@@ -37,7 +37,7 @@ export async function lintRules(
   return found;
 }
 
-async function readSentUnits(redis: Redis | undefined): Promise<KnownNames['sentUnits']> {
+async function readSentUnits(redis: Redis | undefined): Promise<RegistryNames['sentUnits']> {
   const units = new Map<string, string[]>();
   for (const field of redis === undefined ? [] : await redis.hkeys(redisKeys.sentUnits)) {
     const [metric = '', unit = ''] = field.split('|');

@@ -1,9 +1,9 @@
 import type { PoolClient } from 'pg';
 import { z } from 'zod';
 import type { MuteRequest } from '../../../contracts/operations/rules.ts';
-import { muteSchema, type Mute } from '../../../core/detection/rules/active-hours.ts';
+import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -29,7 +29,7 @@ export async function muteRule(
 ): Promise<Outcome<RegistryWriteResult<MutedRule>>> {
   const now = Date.now();
   const until = new Date(now + forS * 1000).toISOString();
-  const mute: Mute = { from: new Date(now).toISOString(), until, ...(devices !== undefined && { devices }) };
+  const mute: MuteWindow = { from: new Date(now).toISOString(), until, ...(devices !== undefined && { devices }) };
   return await changeMutes(stores, actor, id, async (client, mutes) => {
     const { rows } = await client.query<{ id: string }>(
       `SELECT DISTINCT id FROM unnest($1::text[]) AS given (id)
@@ -59,20 +59,20 @@ async function changeMutes(
   id: string,
   change: (
     client: PoolClient,
-    mutes: readonly Mute[],
-  ) => Promise<{ readonly mutes: readonly Mute[]; readonly result: MutedRule }>,
+    mutes: readonly MuteWindow[],
+  ) => Promise<{ readonly mutes: readonly MuteWindow[]; readonly result: MutedRule }>,
 ): Promise<Outcome<RegistryWriteResult<MutedRule>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRuleForUpdate(client, actor, id);
     if (!rule.ok) return rule;
     const { definition, version, enabled } = rule.value;
-    const before = z.array(muteSchema).safeParse(definition['mutes'] ?? []).data ?? [];
+    const before = z.array(muteWindowSchema).safeParse(definition['mutes'] ?? []).data ?? [];
     const { mutes, result } = await change(client, before);
     const changed = ruleSchema.safeParse({ ...definition, version, enabled, mutes });
     if (!changed.success) {
       return rejectWith('schema-invalid', `the rule ${id} would become invalid: ${z.prettifyError(changed.error)}`);
     }
     const audit = await writeRules(client, actor, [changed.data], registryVersion);
-    return audit.ok ? accept({ result, audit: audit.value }) : audit;
+    return audit.ok ? successResult({ result, audit: audit.value }) : audit;
   });
 }

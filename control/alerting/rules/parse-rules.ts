@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-issue.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { rejectWith, type Outcome, type FieldError } from '../../outcome.ts';
 
 /** One item of the output of `listRules`. */
@@ -28,7 +28,7 @@ export function parseRules(input: unknown): Outcome<readonly Rule[]> {
       problems.push(`rule ${parsed.data.id}: the file has this id twice; give each rule a unique id`);
     } else rules.set(parsed.data.id, parsed.data);
   }
-  return problems.length === 0 ? accept([...rules.values()]) : rejectRules(problems);
+  return problems.length === 0 ? successResult([...rules.values()]) : rejectRules(problems);
 }
 
 /**
@@ -76,7 +76,7 @@ export function parseRuleInput(input: Readonly<Record<string, unknown>>, at = ''
         pointer: `${at}${issue.path.map((part) => `/${String(part)}`).join('')}`,
         detail: explainRuleIssue(issue, given),
       }));
-  if (parsed.success && errors.length === 0) return accept(parsed.data);
+  if (parsed.success && errors.length === 0) return successResult(parsed.data);
   return rejectWith('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 

@@ -1,4 +1,4 @@
-import { EXTENSION_FIELDS } from '../../../contracts/redis/rule-extensions.ts';
+import { RULE_EXTENSION_FIELDS } from '../../../contracts/redis/rule-extensions.ts';
 
 /**
  * SQL expression that merges a rule definition with the extension fields that this release knows. Both arguments are
@@ -6,7 +6,7 @@ import { EXTENSION_FIELDS } from '../../../contracts/redis/rule-extensions.ts';
  */
 export const ruleWithExtensionsSql = (definition: string, extensions: string): string => `(${definition} || (
   SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(${extensions})
-  WHERE key = ANY('{${EXTENSION_FIELDS.join(',')}}')))`;
+  WHERE key = ANY('{${RULE_EXTENSION_FIELDS.join(',')}}')))`;
 
 /** SQL to select from instead of the table `rules`, whose `definition` lacks the extensions. */
 export const RULES_WITH_EXTENSIONS_SQL = `(

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -32,7 +32,7 @@ export async function saveRule(
     [rule],
     expectedVersion === undefined ? undefined : new Map([[rule.id, expectedVersion]]),
   );
-  if (applied.ok) return accept(applied.value.result.warnings.map(({ warning }) => warning));
+  if (applied.ok) return successResult(applied.value.result.warnings.map(({ warning }) => warning));
   const { errors, ...rejection } = applied.error;
   const located = errors?.map((error) =>
     error.pointer === DEVICES_POINTER ? error : toFieldError(rule, error.detail),
@@ -79,11 +79,11 @@ export async function setRuleEnabled(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findRuleForUpdate(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
-    if (rule.value.enabled === enabled) return accept({ result: {}, audit: [] });
+    if (rule.value.enabled === enabled) return successResult({ result: {}, audit: [] });
     const next = { ...rule.value, version: rule.value.version + 1, enabled };
     await writeNext(client, next, registryVersion);
     const audit: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];
-    return accept({ result: {}, audit });
+    return successResult({ result: {}, audit });
   });
 }
 

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 /** An unvalidated rule definition, possibly written by another release. */
@@ -48,7 +48,7 @@ export async function findRuleForUpdate(
   const error =
     checkRuleVersion(id, rule.version, expectedVersion) ??
     (await checkRuleWithinZones(client, actor, id, rule.definition));
-  return error === undefined ? accept(rule) : { ok: false, error };
+  return error === undefined ? successResult(rule) : { ok: false, error };
 }
 
 export function checkRuleVersion(

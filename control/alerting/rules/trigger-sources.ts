@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { TriggerSource } from '../../../core/detection/rules/earthquake-fields.ts';
+import type { TriggerRuleWithMetrics } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { readMetricsInScope } from './rule-references.ts';
@@ -16,7 +16,7 @@ export async function readTriggerSources(
   { triggers }: QuorumRule,
   given: readonly Rule[],
   actorZones: ZoneScope,
-): Promise<readonly TriggerSource[]> {
+): Promise<readonly TriggerRuleWithMetrics[]> {
   if (actorZones !== null) return [];
   const { rows } = await database.query<{ definition: unknown }>(
     `SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version) AS definition
@@ -24,7 +24,7 @@ export async function readTriggerSources(
     [triggers],
   );
   const candidates = [...given, ...rows.flatMap(({ definition }) => ruleSchema.safeParse(definition).data ?? [])];
-  const sources: TriggerSource[] = [];
+  const sources: TriggerRuleWithMetrics[] = [];
   for (const id of new Set(triggers)) {
     const rule = candidates.find((candidate) => candidate.id === id);
     if (rule !== undefined) sources.push({ rule, inScope: await readMetricsInScope(database, rule, actorZones) });

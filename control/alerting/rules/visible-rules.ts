@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -62,7 +62,7 @@ export async function listVisibleRules(
     `SELECT * FROM (${VISIBLE_RULES}) seen WHERE $2::text IS NULL OR id > $2 ORDER BY id LIMIT $3`,
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
-  return accept(pageOfRows(rows, limit, { map: toResource, sortKey: ({ id }) => [id] }));
+  return successResult(pageOfRows(rows, limit, { map: toResource, sortKey: ({ id }) => [id] }));
 }
 
 export async function findVisibleRule(
@@ -75,7 +75,7 @@ export async function findVisibleRule(
     id,
   ]);
   const [rule] = rows;
-  return rule === undefined ? rejectWith('not-found', `there is no rule ${id}`) : accept(toResource(rule));
+  return rule === undefined ? rejectWith('not-found', `there is no rule ${id}`) : successResult(toResource(rule));
 }
 
 /** Lists one page of a rule's versions, newest first. */
@@ -93,7 +93,7 @@ export async function listRuleVersions(
     [actor.zones, id, cursor.value?.[0] ?? null, limit + 1],
   );
   if (rows.length === 0 && after === undefined) return rejectWith('not-found', `there is no rule ${id}`);
-  return accept(pageOfRows(rows, limit, { map: toResource, sortKey: ({ version }) => [version] }));
+  return successResult(pageOfRows(rows, limit, { map: toResource, sortKey: ({ version }) => [version] }));
 }
 
 const versionCursorSchema = z.tuple([z.int()]);

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
-import { EXTENSION_FIELDS, splitRule } from '../../../contracts/redis/rule-extensions.ts';
+import { RULE_EXTENSION_FIELDS, splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -39,7 +39,7 @@ export async function writeRules(
     if (error !== undefined) return { ok: false, error };
   }
   const given = rules.map(({ version: _given, enabled, ...fields }) => {
-    return { id: fields.id, kind: fields.kind, enabled, ...splitRule(fields) };
+    return { id: fields.id, kind: fields.kind, enabled, ...splitRuleExtensions(fields) };
   });
   // Extensions of a later release survive an edit, so that they apply again after the next upgrade.
   const { rows: written } = await client.query<WrittenRule>(
@@ -51,9 +51,9 @@ export async function writeRules(
        SELECT CASE WHEN n.kind = g.kind THEN n.extensions - $3::text[] ELSE '{}' END || g.extensions AS extensions) merged
      WHERE n.id IS NULL OR n.definition <> g.definition OR n.extensions <> merged.extensions OR n.enabled <> g.enabled
      RETURNING id, version, enabled, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition`,
-    [JSON.stringify(given), registryVersion, EXTENSION_FIELDS],
+    [JSON.stringify(given), registryVersion, RULE_EXTENSION_FIELDS],
   );
-  return accept(written.map((rule) => ruleAuditEvent(before.get(rule.id), rule)));
+  return successResult(written.map((rule) => ruleAuditEvent(before.get(rule.id), rule)));
 }
 
 async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<ReadonlyMap<string, StoredRule>> {

@@ -6,7 +6,7 @@ import type { EligibleStation } from '../../../core/detection/quorum/detection-t
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { warningBands } from '../../../core/places/warning-times.ts';
+import { warningTimesByDistance } from '../../../core/places/warning-times.ts';
 import type { Actor } from '../../actor.ts';
 import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
@@ -198,7 +198,7 @@ function describeWarnings(
   if (rule.wave === undefined || !isEarthquakeRule(rule)) return null;
   const wave = { slowMS: rule.wave.slow_m_s, depthM: rule.wave.depths_m[0] ?? 0 };
   return places.map(({ id, name, position }) => {
-    return { id, name, position: pointOf(position), warning: warningBands(position, sources, wave) };
+    return { id, name, position: pointOf(position), warning: warningTimesByDistance(position, sources, wave) };
   });
 }
 

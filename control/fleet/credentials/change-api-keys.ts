@@ -1,5 +1,5 @@
 import type { ApiKeyRotation } from '../../../contracts/operations/keys.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -36,7 +36,7 @@ export async function rotateApiKey(
     );
     await writeApiKeys(client, [{ device, apiKey: registration }], version);
     const after = { id: registration.id, others_end_in_s: overlapS };
-    return accept({
+    return successResult({
       result: { device, api_key_id: registration.id, api_key: text, others_end_in_s: overlapS },
       audit: [{ action: 'api-key.rotate', subject: deviceAuditSubject(device), before: null, after }],
     });
@@ -62,6 +62,6 @@ export async function revokeApiKey(
     if (key === undefined) return rejectWith('not-found', `there is no API key with the id ${id}`);
     const subject = deviceAuditSubject(key.device);
     const event = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
-    return accept({ result: { api_key_id: id, device: key.device }, audit: key.was_revoked ? [] : [event] });
+    return successResult({ result: { api_key_id: id, device: key.device }, audit: key.was_revoked ? [] : [event] });
   });
 }

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
-import type { KeyRotation, NewKey } from '../../../contracts/operations/keys.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { KeyRotation, NewDeviceKey } from '../../../contracts/operations/keys.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -23,7 +23,7 @@ export async function addKey(
   stores: DatabaseStore,
   actor: Actor,
   device: string,
-  { key_id: keyId, public_key: publicKey }: NewKey,
+  { key_id: keyId, public_key: publicKey }: NewDeviceKey,
 ): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
   const key = parseKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
@@ -75,7 +75,7 @@ export async function revokeKey(
       before: { key: keyId },
       after: null,
     } as const;
-    return accept({ result: { device, key_id: keyId }, audit: key.was_revoked ? [] : [event] });
+    return successResult({ result: { device, key_id: keyId }, audit: key.was_revoked ? [] : [event] });
   });
 }
 
@@ -102,5 +102,5 @@ async function writeKey(
   await touchDevices(client, [device], registryVersion);
   const after = { key: key.id, thumbprint: key.thumbprint, ...auditDetails };
   const audit = [{ action, subject: deviceAuditSubject(device), before: null, after }];
-  return accept({ result: { device, key_id: key.id }, audit });
+  return successResult({ result: { device, key_id: key.id }, audit });
 }

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { type ApiKeyRegistration, writeApiKeys } from './write-api-keys.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
@@ -35,7 +35,7 @@ export async function registerKeys(
     registryVersion,
   );
   if ('taken' in apiKeys) return rejectWith('key-exists', `the API key ${apiKeys.taken} already exists`);
-  return accept([
+  return successResult([
     ...added.map(({ device, key }): AuditEvent => {
       const after = { key: key.id, thumbprint: key.thumbprint };
       return { action: 'key.add', subject: deviceAuditSubject(device), before: null, after };

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { createApiKey, parseApiKey } from '../../../core/identity/api-key.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 
@@ -19,7 +19,7 @@ export function parseApiKeyText(text: string): Outcome<ApiKeyRegistration> {
   if (apiKey === undefined) {
     return rejectWith('key-invalid', 'an API key has the form tt_<id>_<secret> with its checksum');
   }
-  return accept(registrationOf(apiKey));
+  return successResult(registrationOf(apiKey));
 }
 
 /** Generates an API key. The plaintext is returned once and never stored. */

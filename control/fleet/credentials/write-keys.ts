@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
 import { parseDeviceKeyId } from '../../../core/identity/ids.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
-import { readPublicKey } from '../../../platform/crypto/read-key.ts';
+import { parsePublicKeyFile } from '../../../platform/crypto/parse-key-file.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 
 export interface DeviceKeyRegistration {
@@ -18,7 +18,7 @@ const KEY_FILE = /-----BEGIN |^ecdsa-|^ssh-|^\s*\{/;
 /** @param text the point or SubjectPublicKeyInfo (DER) in base64url, or the content of a key file */
 export function parseKeyText(deviceId: string, keyId: string, text: string): Outcome<DeviceKeyRegistration> {
   if (!KEY_FILE.test(text)) return parseKeyBytes(deviceId, keyId, Buffer.from(text, 'base64url'));
-  const key = readPublicKey(Buffer.from(text), 'key.pem');
+  const key = parsePublicKeyFile(Buffer.from(text), 'key.pem');
   return key.ok
     ? parseKeyBytes(deviceId, keyId, key.value)
     : rejectWith('key-invalid', `the public key of ${deviceId}/${keyId} ${key.error}`);
@@ -32,7 +32,7 @@ export function parseKeyBytes(deviceId: string, keyId: string, bytes: Uint8Array
   }
   const key = parsePublicKey(bytes);
   if (!key.ok) return rejectWith('key-invalid', `${deviceId}/${keyId}: ${key.error}`);
-  return accept({ id, publicKey: key.value.bytes, thumbprint: key.value.thumbprint });
+  return successResult({ id, publicKey: key.value.bytes, thumbprint: key.value.thumbprint });
 }
 
 /** A device's signing key and its validity period in Unix milliseconds (null for no limit). */

@@ -1,10 +1,10 @@
-import { DEVICE_COLUMNS, type DeviceColumn, type ImportRowError } from '../../../contracts/api/device-files.ts';
+import { DEVICE_CSV_COLUMNS, type DeviceCsvColumn, type ImportRowError } from '../../../contracts/api/device-files.ts';
 import { newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
-import { explainCoordinate } from '../../../core/geo/coordinate-text.ts';
+import { suggestDecimalCoordinate } from '../../../core/geo/coordinate-text.ts';
 import { closestWord } from '../../../core/text/closest-word.ts';
-import { TableNumberParser } from '../../../core/text/decimal-comma.ts';
+import { CsvNumberParser } from '../../../core/text/decimal-comma.ts';
 import { unescapeCsvCell } from '../../../core/text/format-csv.ts';
-import { parseTable, type TableRow } from '../../../core/text/parse-table.ts';
+import { parseCsv, type CsvRow } from '../../../core/text/parse-csv.ts';
 import { parseInput } from '../../outcome.ts';
 
 export interface DeviceImportRow {
@@ -18,19 +18,19 @@ export interface ParsedDeviceCsv {
   readonly ignored: readonly string[];
 }
 
-const COLUMN_ALIASES: Readonly<Record<string, DeviceColumn>> = {
+const COLUMN_ALIASES: Readonly<Record<string, DeviceCsvColumn>> = {
   ...{ device: 'id', device_id: 'id', tag: 'tags' },
   ...{ latitude: 'lat', longitude: 'lon', long: 'lon', lng: 'lon' },
   ...{ altitude: 'altitude_m', alt: 'altitude_m', alt_m: 'altitude_m', elevation: 'altitude_m' },
 };
-const NAMES: readonly string[] = [...DEVICE_COLUMNS, ...Object.keys(COLUMN_ALIASES)];
+const NAMES: readonly string[] = [...DEVICE_CSV_COLUMNS, ...Object.keys(COLUMN_ALIASES)];
 /** The header may be preceded by title rows. */
 const MAX_TITLE_ROWS = 20;
 /** Names up to this length get no typo suggestion, since short words resemble each other ("city" is not "site"). */
 const SHORT_NAME_LENGTH = 4;
-const NUMERIC_COLUMNS: readonly DeviceColumn[] = ['lat', 'lon', 'altitude_m'];
+const NUMERIC_COLUMNS: readonly DeviceCsvColumn[] = ['lat', 'lon', 'altitude_m'];
 /** Schema field for each column whose name differs from it. */
-const SCHEMA_FIELDS: Readonly<Partial<Record<DeviceColumn, string>>> = { id: 'device', altitude_m: 'alt_m' };
+const SCHEMA_FIELDS: Readonly<Partial<Record<DeviceCsvColumn, string>>> = { id: 'device', altitude_m: 'alt_m' };
 
 const MISSING_VALUE = /^(|-|null|nan|na|n\/a|none)$/i;
 const TOTAL = /^(grand )?(total|sum|summe|suma|összesen)s?:?$/i;
@@ -40,23 +40,23 @@ interface Column {
   /** Column name as written in the file. */
   readonly head: string;
 }
-type Columns = ReadonlyMap<DeviceColumn, Column>;
+type Columns = ReadonlyMap<DeviceCsvColumn, Column>;
 
 /**
  * Parses a device CSV into rows and validation errors, each with its line number.
  * @param text CSV with a header row
  */
 export function parseDeviceCsv(text: string): ParsedDeviceCsv {
-  const table = parseTable(text);
+  const table = parseCsv(text);
   const at = table.slice(0, MAX_TITLE_ROWS).findIndex(({ cells }) => cells.some((cell) => columnOf(cell) === 'id'));
   const head = table[at];
   if (head === undefined) {
-    const detail = `there is no header row with column names, such as ${DEVICE_COLUMNS.join(',')}: only id is required`;
+    const detail = `there is no header row with column names, such as ${DEVICE_CSV_COLUMNS.join(',')}: only id is required`;
     return { rows: [], mistakes: [{ line: table[0]?.line ?? 1, column: null, detail }], ignored: [] };
   }
   const { columns, ignored, mistakes: errors } = readHeader(head);
   const rows = table.slice(at + 1);
-  const comma = new TableNumberParser(
+  const comma = new CsvNumberParser(
     rows.flatMap(({ cells }) => NUMERIC_COLUMNS.map((name) => cells[columns.get(name)?.index ?? -1] ?? '')),
   );
   const read = rows.map((row) => readRow(row, columns, comma));
@@ -67,16 +67,16 @@ export function parseDeviceCsv(text: string): ParsedDeviceCsv {
   };
 }
 
-function columnOf(head: string): DeviceColumn | undefined {
+function columnOf(head: string): DeviceCsvColumn | undefined {
   const name = head
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '_')
     .replaceAll(/^_|_$/g, '');
-  return DEVICE_COLUMNS.find((column) => column === name) ?? COLUMN_ALIASES[name];
+  return DEVICE_CSV_COLUMNS.find((column) => column === name) ?? COLUMN_ALIASES[name];
 }
 
-function readHeader({ line, cells }: TableRow) {
-  const columns = new Map<DeviceColumn, Column>();
+function readHeader({ line, cells }: CsvRow) {
+  const columns = new Map<DeviceCsvColumn, Column>();
   const errors: ImportRowError[] = [];
   const ignored: string[] = [];
   for (const [index, head] of cells.entries()) {
@@ -92,9 +92,9 @@ function readHeader({ line, cells }: TableRow) {
   return { columns, ignored, mistakes: errors };
 }
 
-function readRow({ line, cells }: TableRow, columns: Columns, comma: TableNumberParser) {
+function readRow({ line, cells }: CsvRow, columns: Columns, comma: CsvNumberParser) {
   const errors: ImportRowError[] = [];
-  const addError = (name: DeviceColumn | undefined, detail: string): void => {
+  const addError = (name: DeviceCsvColumn | undefined, detail: string): void => {
     errors.push({ line, column: name === undefined ? null : (columns.get(name)?.head ?? name), detail });
   };
   const given = Object.fromEntries(
@@ -116,7 +116,7 @@ function readRow({ line, cells }: TableRow, columns: Columns, comma: TableNumber
   for (const { pointer, detail } of parsed.error.errors ?? []) {
     const [, field] = pointer.split('/');
     addError(
-      DEVICE_COLUMNS.find((name) => (SCHEMA_FIELDS[name] ?? name) === field),
+      DEVICE_CSV_COLUMNS.find((name) => (SCHEMA_FIELDS[name] ?? name) === field),
       detail,
     );
   }
@@ -124,7 +124,7 @@ function readRow({ line, cells }: TableRow, columns: Columns, comma: TableNumber
 }
 
 /** Returns undefined to leave a field unchanged. An empty cell clears an optional field. */
-function readText(name: DeviceColumn, cell: string): string | readonly string[] | null | undefined {
+function readText(name: DeviceCsvColumn, cell: string): string | readonly string[] | null | undefined {
   if (name === 'id') return cell;
   if (name === 'tags') return cell.split(/[\s,;|]+/).filter((tag) => tag !== '');
   if (name === 'class' || name === 'status') return cell === '' ? undefined : caseOf(name, cell);
@@ -137,21 +137,21 @@ function caseOf(name: 'class' | 'status', cell: string): string {
 }
 
 function readNumber(
-  name: DeviceColumn,
+  name: DeviceCsvColumn,
   cell: string,
-  comma: TableNumberParser,
-  addError: (name: DeviceColumn, detail: string) => void,
+  comma: CsvNumberParser,
+  addError: (name: DeviceCsvColumn, detail: string) => void,
 ): number | undefined {
   if (MISSING_VALUE.test(cell)) return undefined;
   const plain = cell.replace('\u2212', '-');
   const number = comma.parse(name === 'altitude_m' ? plain.replace(/\s*m$/i, '') : plain);
   if (number?.ok === true) return number.value;
-  const advice = name === 'altitude_m' ? 'write metres like 2240' : explainCoordinate(cell);
+  const advice = name === 'altitude_m' ? 'write metres like 2240' : suggestDecimalCoordinate(cell);
   addError(name, number === undefined ? `${cell} is not a number: ${advice}` : `${cell} ${number.error}`);
   return undefined;
 }
 
-function findDuplicateIds(rows: readonly TableRow[], id: Column | undefined): readonly ImportRowError[] {
+function findDuplicateIds(rows: readonly CsvRow[], id: Column | undefined): readonly ImportRowError[] {
   const lines = new Map<string, number>();
   return rows.flatMap(({ line, cells }) => {
     const device = cells[id?.index ?? -1] ?? '';

@@ -1,5 +1,5 @@
-import { DEVICE_COLUMNS, type ExportFormat } from '../../../contracts/api/device-files.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { DEVICE_CSV_COLUMNS, type DeviceExportFormat } from '../../../contracts/api/device-files.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -24,11 +24,11 @@ const BATCH_SIZE = 1000;
 export async function auditDeviceExport(
   { database }: DatabaseStore,
   actor: Actor,
-  format: ExportFormat,
+  format: DeviceExportFormat,
 ): Promise<Outcome<object>> {
   return await changeWithAudit(database, actor, 'viewer', () => {
     const event = { action: 'device.export', subject: 'device:*', before: null, after: { format } } as const;
-    return Promise.resolve(accept({ result: {}, audit: [event] }));
+    return Promise.resolve(successResult({ result: {}, audit: [event] }));
   });
 }
 
@@ -36,9 +36,9 @@ export async function auditDeviceExport(
 export async function* exportDevices(
   { database }: DatabaseStore,
   { zones }: Actor,
-  format: ExportFormat,
+  format: DeviceExportFormat,
 ): AsyncGenerator<string> {
-  if (format === 'csv') yield `${formatCsvLine(DEVICE_COLUMNS)}\r\n`;
+  if (format === 'csv') yield `${formatCsvLine(DEVICE_CSV_COLUMNS)}\r\n`;
   let after = '';
   for (;;) {
     const { rows } = await database.query<ExportedDevice>(
@@ -54,5 +54,5 @@ export async function* exportDevices(
 }
 
 function formatRow({ tags, ...device }: ExportedDevice): string {
-  return formatCsvLine(DEVICE_COLUMNS.map((column) => (column === 'tags' ? tags.join(' ') : device[column])));
+  return formatCsvLine(DEVICE_CSV_COLUMNS.map((column) => (column === 'tags' ? tags.join(' ') : device[column])));
 }

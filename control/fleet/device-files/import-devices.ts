@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import type { ImportRowError, ImportResult } from '../../../contracts/api/device-files.ts';
+import type { ImportRowError, DeviceImportResult } from '../../../contracts/api/device-files.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { checkRole, type Actor, deviceVisibleSql } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
@@ -97,7 +97,7 @@ export async function importDevices(
   actor: Actor,
   content: Uint8Array,
   { signal, shutdown, pace, reportProgress, savePlan, savedPlan }: ImportJobContext,
-): Promise<Outcome<ImportResult> | undefined> {
+): Promise<Outcome<DeviceImportResult> | undefined> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const text = decodeText(content);
@@ -110,7 +110,7 @@ export async function importDevices(
   if (plan === undefined) {
     const checked = await checkImportRows(stores, actor, rows, pace);
     const mistakes = [...parseErrors, ...checked.errors].sort((a, b) => a.line - b.line);
-    if (mistakes.length > 0 || rows.length === 0) return accept(emptyResult(rows, mistakes, ignored));
+    if (mistakes.length > 0 || rows.length === 0) return successResult(emptyResult(rows, mistakes, ignored));
     if (signal.aborted) return undefined;
     plan = planOf(checked.unknown);
     await savePlan(plan);
@@ -133,7 +133,7 @@ export async function importDevices(
     );
   }
   const tokens = Object.entries(plan.tokens).map(([device, token]) => ({ device, token }));
-  return accept({
+  return successResult({
     ...emptyResult(rows, [], ignored),
     ...{ added: tokens.length, changed, tokens, tokens_expire_at: tokens.length === 0 ? null : plan.expires_at },
   });
@@ -148,7 +148,7 @@ function emptyResult(
   rows: readonly DeviceImportRow[],
   mistakes: readonly ImportRowError[],
   ignored: readonly string[],
-): ImportResult {
+): DeviceImportResult {
   return {
     kind: 'device-import',
     devices: rows.length,

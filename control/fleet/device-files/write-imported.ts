@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -39,7 +39,7 @@ export async function writeImportBatch(
       const after = { device, expires_at: expiresAt };
       return { action: 'enrolment-token.add', subject: deviceAuditSubject(device), before: null, after };
     });
-    return accept({
+    return successResult({
       result: { changed: registered.value.result.changed.length },
       audit: [...registered.value.audit, ...audit],
     });

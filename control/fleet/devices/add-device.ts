@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -52,7 +52,7 @@ async function register(
   if (!written.ok) return written;
   const { result, registryVersion } = written.value;
   const changed = expected === 'new' ? null : result.changed.flatMap(({ members }) => members);
-  return accept({ registryVersion, result: { device: device.device, api_key: apiKey.text, changed } });
+  return successResult({ registryVersion, result: { device: device.device, api_key: apiKey.text, changed } });
 }
 
 function parseKeys({ device, keys }: NewDevice): Outcome<readonly DeviceKeyRegistration[]> {
@@ -62,7 +62,7 @@ function parseKeys({ device, keys }: NewDevice): Outcome<readonly DeviceKeyRegis
     if (!key.ok) return key;
     parsed.push(key.value);
   }
-  return accept(parsed);
+  return successResult(parsed);
 }
 
 function describe(device: NewDevice): Omit<DeviceRegistration, 'keys' | 'apiKeys'> {
@@ -99,7 +99,7 @@ export async function addPendingDevice(
     );
     const expiresAt = rows[0]?.expires_at.toISOString() ?? '';
     const after = { device: id, expires_at: expiresAt };
-    return accept({
+    return successResult({
       result: { device: id, token, expires_at: expiresAt },
       audit: [
         ...registered.value.audit,

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
-import type { DeviceChange } from '../../../contracts/operations/device.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { DeviceUpdate } from '../../../contracts/operations/device.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -31,7 +31,7 @@ export async function updateDevice(
   stores: DatabaseStore,
   actor: Actor,
   id: string,
-  change: DeviceChange,
+  change: DeviceUpdate,
   expectedVersion?: number,
 ): Promise<Outcome<RegistryWriteResult<UpdatedDevice>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
@@ -46,12 +46,15 @@ export async function updateDevice(
     const after = { ...known, ...withoutUndefined(change) };
     const compared = diffFields(known, after);
     const result = { device: id, ...after, version: before.value.version + (compared === undefined ? 0 : 1) };
-    if (compared === undefined) return accept({ result, audit: [] });
+    if (compared === undefined) return successResult({ result, audit: [] });
     await updateDevices(client, [{ device: id, ...after }], registryVersion);
     await client.query('UPDATE devices SET report_interval_s = $2 WHERE id = $1', [id, after.report_interval_s]);
     const outside = await checkDevicesInZones(client, actor, [id]);
     if (outside !== undefined) return { ok: false, error: outside };
-    return accept({ result, audit: [{ action: 'device.change', subject: deviceAuditSubject(id), ...compared }] });
+    return successResult({
+      result,
+      audit: [{ action: 'device.change', subject: deviceAuditSubject(id), ...compared }],
+    });
   });
 }
 
@@ -63,14 +66,14 @@ export async function findDeviceForUpdate(
 ): Promise<Outcome<StoredDevice>> {
   const device = (await loadStoredDevices(client, actor, [id])).get(id);
   if (device?.is_seen !== true) return deviceNotFound(id);
-  if (expectedVersion === undefined || expectedVersion === device.version) return accept(device);
+  if (expectedVersion === undefined || expectedVersion === device.version) return successResult(device);
   return rejectWith(
     'version-mismatch',
     `${id} was changed by someone else: expected version ${expectedVersion}, found ${device.version}`,
   );
 }
 
-function withoutUndefined(change: DeviceChange): Partial<DeviceAttributes> {
+function withoutUndefined(change: DeviceUpdate): Partial<DeviceAttributes> {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }
 
@@ -141,12 +144,12 @@ async function setDeviceStatus(
     if (after === undefined) return rejectRetiredDevice(id);
     const isSame = after.disabled === before.disabled && after.retired === before.retired;
     const result = { device: id, version: device.value.version + (isSame ? 0 : 1), ...after };
-    if (isSame) return accept({ result, audit: [] });
+    if (isSame) return successResult({ result, audit: [] });
     await client.query(
       `UPDATE devices SET disabled = $2, retired_at = CASE WHEN $3 THEN coalesce(retired_at, now()) END, version = version + 1,
          registry_version = $4 WHERE id = $1`,
       [id, after.disabled, after.retired, registryVersion],
     );
-    return accept({ result, audit: [{ action, subject: deviceAuditSubject(id), before, after }] });
+    return successResult({ result, audit: [{ action, subject: deviceAuditSubject(id), before, after }] });
   });
 }

@@ -2,7 +2,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
@@ -67,7 +67,7 @@ export async function correctMetricUnit(
     }
     await touchDevices(client, [device], version);
     const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: archiveName }];
-    return accept({
+    return successResult({
       result: {
         device,
         metric,

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import type { Clock } from '../../../contracts/api/devices.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { DeviceClockStatus } from '../../../contracts/api/devices.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -22,7 +22,7 @@ export async function describeDeviceClock(
   { database, rules }: DeviceDetailStores,
   actor: Actor,
   id: string,
-): Promise<Outcome<Clock>> {
+): Promise<Outcome<DeviceClockStatus>> {
   const { rows } = await database.query<ClockRow>(
     `SELECT c.offset_ms, c.samples_ms, c.updated_at, d.tags,
        ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones,
@@ -36,7 +36,7 @@ export async function describeDeviceClock(
   const { quorums } = await rules.applicableTo({ device: id, zones, tags }, metrics);
   const tolerances = quorums.map(({ clock_uncertainty_s: seconds }) => seconds * 1000);
   const at = updatedAt?.toISOString() ?? null;
-  return accept({
+  return successResult({
     behind_ms: clock.offset_ms,
     samples: (samples ?? []).map((behind, index, all) => ({
       behind_ms: behind,

@@ -1,9 +1,9 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { listSeries, readNewest } from '../../../platform/postgres/readings/read-series.ts';
-import { formatTimestamp } from '../../../platform/postgres/readings/series-query.ts';
+import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { deviceNotFound } from './stored-device.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
@@ -125,13 +125,13 @@ export async function findDeviceRecord(
     [id],
   );
   const series = await listSeries(database, [id]);
-  const newest = await readNewest(database, series);
+  const newest = await readLatestReadings(database, series);
   const metrics = series.map(({ name: metric, unit }, index) => {
     const reading = newest[index];
     if (reading === undefined) return { metric, unit, time: null, value: null };
-    return { metric, unit, time: formatTimestamp(reading.timeUs), value: reading.value ?? reading.sum };
+    return { metric, unit, time: formatTimestamptz(reading.timeUs), value: reading.value ?? reading.sum };
   });
-  return accept({ ...device, keys: keys.rows, api_keys: apiKeys.rows, metrics });
+  return successResult({ ...device, keys: keys.rows, api_keys: apiKeys.rows, metrics });
 }
 
 const VALIDITY = ['not_before', 'not_after', 'revoked_at', 'created_at']

@@ -1,6 +1,6 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -27,7 +27,7 @@ export async function listDeviceRejections(
     actor.zones,
   ]);
   if (rowCount === 0) return deviceNotFound(id);
-  return accept(
+  return successResult(
     parseDeviceRejections(await redis.hget(redisKeys.rejections, id)).map(
       ({ code, detail, count, at_ms: at, since_ms: since }) => {
         return { code, detail, count, since: new Date(since).toISOString(), last: new Date(at).toISOString() };
@@ -44,7 +44,7 @@ export async function countDeviceRejections(
   const rejections = await listDeviceRejections(stores, actor, id);
   if (!rejections.ok) return rejections;
   const contact = (await stores.contacts.read()).find(id);
-  return accept({
+  return successResult({
     items: rejections.value.map(({ code, detail, count, since, last }) => {
       return { code, detail, count, first_at: since, last_at: last };
     }),

@@ -1,5 +1,5 @@
-import type { ListedDevice, MapDevice } from '../../../contracts/api/devices.ts';
-import type { NamedRef, Point } from '../../../contracts/api/common.ts';
+import type { DeviceListItem, MapDevice } from '../../../contracts/api/devices.ts';
+import type { NamedRef, GeoJsonPoint } from '../../../contracts/api/common.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
@@ -21,7 +21,7 @@ export interface DeviceSummaryRow {
 export const DEVICE_SUMMARY_COLUMNS = `d.id, d.name, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
   floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms`;
 
-export const toGeoJsonPoint = ({ lat, lon }: Pick<DeviceSummaryRow, 'lat' | 'lon'>): Point | null =>
+export const toGeoJsonPoint = ({ lat, lon }: Pick<DeviceSummaryRow, 'lat' | 'lon'>): GeoJsonPoint | null =>
   lat === null || lon === null ? null : { type: 'Point', coordinates: [lon, lat] };
 
 export function toMapDevice(row: DeviceSummaryRow, fleet: FleetPresence): MapDevice {
@@ -61,7 +61,7 @@ export async function toDeviceListItems(
   redis: Redis,
   fleet: FleetPresence,
   rows: readonly DeviceListRow[],
-): Promise<readonly ListedDevice[]> {
+): Promise<readonly DeviceListItem[]> {
   const rejections = rows.length === 0 ? [] : await redis.hmget(redisKeys.rejections, ...rows.map(({ id }) => id));
   const problems = await readSensorProblemsOf(
     redis,

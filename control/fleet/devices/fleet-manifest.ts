@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { deviceNameSchema, tagSchema } from '../../../contracts/operations/fields.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { parseApiKeyText } from '../credentials/write-api-keys.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
@@ -89,7 +89,7 @@ export function parseManifestDevices(input: unknown): Outcome<readonly ManifestD
     if (seen.has(id)) return rejectWith('schema-invalid', `the manifest has the device "${id}" twice: keep one`);
     seen.add(id);
   }
-  return accept(devices);
+  return successResult(devices);
 }
 
 export function createRegistration(device: ManifestDevice): Outcome<DeviceRegistration> {
@@ -105,5 +105,5 @@ export function createRegistration(device: ManifestDevice): Outcome<DeviceRegist
   if (!apiKey.ok) return apiKey;
   const { class: deviceClass, name, site, owner, status, tags, lat, lon } = device;
   const described = { class: deviceClass, name, site, owner, status, tags, position: { lat, lon } };
-  return accept({ id, ...described, keys, apiKeys: [apiKey.value] });
+  return successResult({ id, ...described, keys, apiKeys: [apiKey.value] });
 }

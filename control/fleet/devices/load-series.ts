@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import type { Readings } from '../../../contracts/api/devices.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -89,7 +89,7 @@ export async function loadSeries(
   actor: Actor,
   device: string,
   { from, to, metric: names, after }: SeriesQuery,
-): Promise<Outcome<Readings>> {
+): Promise<Outcome<ReadingsResponse>> {
   const span = { device, fromMs: Date.parse(from), toMs: Date.parse(to) };
   if (!(span.fromMs < span.toMs)) return rejectField('to', 'must be later than from');
   if (span.toMs - span.fromMs > MAX_RANGE_MS) return rejectField('from', 'is more than ten years before to');
@@ -107,7 +107,7 @@ export async function loadSeries(
     found.push([...(await loadPoints(database, rest, id, resolution, pointsPerMetric + 1))]);
   // All metrics share one cursor: the earliest time at which any of them overflows the page.
   const nextMs = Math.min(...found.map((points) => points[pointsPerMetric]?.at_ms ?? Infinity));
-  return accept({
+  return successResult({
     from,
     to,
     resolution: resolution === 'raw' || resolution === 'minute' || resolution === 'hour' ? resolution : 'step',

@@ -1,9 +1,9 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
-import { parseContacts } from '../../../contracts/redis/ingest-counts.ts';
+import { parseLastSeenByDevice } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { connectionStatusOf, type LastSeen, type ExpectedReporting } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readExpectations } from '../../../platform/redis/read-expectations.ts';
+import { readExpectedReporting } from '../../../platform/redis/read-expected-reporting.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { Stores } from '../../stores.ts';
 
@@ -28,8 +28,12 @@ export class PresenceReader {
       const hashes = await Promise.all(
         Array.from({ length: shards }, (_, shard) => this.#redis.hgetall(redisKeys.contacts(shard))),
       );
-      const expected = await readExpectations(this.#redis);
-      return new FleetPresence(new Map(hashes.flatMap((hash) => [...parseContacts(hash)])), Date.now(), expected);
+      const expected = await readExpectedReporting(this.#redis);
+      return new FleetPresence(
+        new Map(hashes.flatMap((hash) => [...parseLastSeenByDevice(hash)])),
+        Date.now(),
+        expected,
+      );
     });
   }
 }

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/write-api-keys.ts';
 import { diffFields, deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
@@ -116,7 +116,7 @@ export async function writeDeviceRegistrations(
   const placed = devices.filter(
     (device) => device.position !== null && keepsReportedPosition(device, known.get(device.id)),
   );
-  return accept({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, audit });
+  return successResult({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, audit });
 }
 
 function addedEvent({ device, ...audit }: DeviceWithAttributes): AuditEvent {

@@ -1,10 +1,16 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
-import type { DeviceState, Devices, MapDevice, DeviceOverview, ListedDevice } from '../../../contracts/api/devices.ts';
+import type {
+  DeviceState,
+  DeviceListResponse,
+  MapDevice,
+  DeviceOverview,
+  DeviceListItem,
+} from '../../../contracts/api/devices.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { readNewest, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
@@ -34,11 +40,11 @@ const ACTIVE_ALERTS = `
 async function loadDeviceOverviews(
   database: Pool,
   { zones }: Actor,
-  devices: readonly ListedDevice[],
+  devices: readonly DeviceListItem[],
 ): Promise<DeviceOverview[]> {
   const ids = devices.map(({ id }) => id);
   const { rows: series } = await database.query<NamedSeries>(FIRST_NUMERIC_METRICS, [ids]);
-  const newest = await readNewest(database, series);
+  const newest = await readLatestReadings(database, series);
   const alerts = await database.query<AlertRow>(ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
   const latestByDevice = new Map(
     series.flatMap(({ device, name: metric, unit }, index) => {
@@ -80,7 +86,7 @@ export async function searchDevices(
   { database, redis, contacts }: DeviceStores,
   actor: Actor,
   { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearchQuery,
-): Promise<Outcome<Devices>> {
+): Promise<Outcome<DeviceListResponse>> {
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const fleet = await contacts.read();
@@ -117,7 +123,7 @@ export async function searchDevices(
   const page = pageOfRows(found, limit, { map: (row) => row, sortKey: (row) => [row.rank, row.sorted, row.id] });
   const counts = rows[0]?.counts ?? {};
   const count = (counted: DeviceState): number => counts[DEVICE_STATES_BY_RANK.indexOf(counted)] ?? 0;
-  return accept({
+  return successResult({
     items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, page.items)),
     next: page.next,
     counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
@@ -138,5 +144,5 @@ export async function listMapDevices(
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
   const fleet = await contacts.read();
-  return accept(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), sortKey: ({ id }) => [id] }));
+  return successResult(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), sortKey: ({ id }) => [id] }));
 }

@@ -2,9 +2,9 @@ import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sen
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseSensorProblems, parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import { explainProblem, explainSkip } from '../../../core/sensor-health/explain-problem.ts';
-import { gapsOf, noiseOf } from '../../../core/sensor-health/motion-health.ts';
-import { type SensorState, clockBehindMs } from '../../../core/sensor-health/sensor-monitor.ts';
+import { explainSensorProblem, explainSkippedReadings } from '../../../core/sensor-health/explain-problem.ts';
+import { sampleGapStatsOf, noiseFloorOf } from '../../../core/sensor-health/accelerometer-health.ts';
+import { type SensorHealthState, clockBehindMs } from '../../../core/sensor-health/sensor-monitor.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -55,7 +55,7 @@ async function readFields(
 }
 
 /** Undefined for a device that has not sent anything. */
-export async function readSensorState(redis: Redis, device: string): Promise<SensorState | undefined> {
+export async function readSensorState(redis: Redis, device: string): Promise<SensorHealthState | undefined> {
   const shards = await readShardCount(redis);
   const json = shards === 0 ? null : await redis.hget(redisKeys.sensors(shardOf(device, shards)), device);
   return json === null ? undefined : parseSensorStates({ [device]: json }).get(device);
@@ -68,10 +68,10 @@ async function readShardCount(redis: Redis): Promise<number> {
 const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
 
 export function describeSensorProblems(problems: readonly SensorProblem[]): SensorProblemView[] {
-  return problems.map((problem) => ({ ...problem, ...explainProblem(problem) }));
+  return problems.map((problem) => ({ ...problem, ...explainSensorProblem(problem) }));
 }
 
-export function describeSensorHealth(state: SensorState): SensorHealth {
+export function describeSensorHealth(state: SensorHealthState): SensorHealth {
   const { atUs, motion, skipped } = state;
   return {
     measured_at: toIsoTime(atUs),
@@ -79,16 +79,16 @@ export function describeSensorHealth(state: SensorState): SensorHealth {
       motion === undefined
         ? null
         : {
-            noise_m_s2: noiseOf(motion),
+            noise_m_s2: noiseFloorOf(motion),
             sample_rate_hz: motion.rateHz,
-            gaps: gapsOf(motion).count,
+            gaps: sampleGapStatsOf(motion).count,
             at_rest_m_s2: motion.gravity ?? null,
             tilt_degrees: motion.tilt?.degrees ?? null,
           },
     clock_behind_ms: clockBehindMs(state) ?? null,
     skipped: skipped.map(({ rule, reason, metric, count, lastUs }) => ({
       ...{ rule, reason, metric, count, last_at: toIsoTime(lastUs) },
-      ...explainSkip({ rule, reason, metric }),
+      ...explainSkippedReadings({ rule, reason, metric }),
     })),
   };
 }

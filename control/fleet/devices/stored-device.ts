@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { reject } from '../../../core/mqtt-closed-loop-load.ts';
+import { failureResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
 
@@ -53,5 +53,5 @@ export const deviceNotFound = (id: string): { readonly ok: false; readonly error
 
 export function rejectRetiredDevice(id: string): { readonly ok: false; readonly error: OperationError } {
   const detail = `${id} is retired: give the new device another id, or re-enable the retired one`;
-  return reject({ code: 'device-retired', detail, about: id });
+  return failureResult({ code: 'device-retired', detail, about: id });
 }

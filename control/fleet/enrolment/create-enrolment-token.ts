@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { NewEnrolmentToken } from '../../../contracts/operations/enrolment.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
@@ -47,7 +47,7 @@ export async function issueEnrolmentToken(
     const expiresAt = inserted.expires_at.toISOString();
     const after = { device, ...described, lat: lat ?? null, lon: lon ?? null, expires_at: expiresAt };
     const subject = device === null ? 'device:*' : deviceAuditSubject(device);
-    return accept({
+    return successResult({
       result: { token, device, expires_at: expiresAt },
       audit: [{ action: 'enrolment-token.add', subject, before: null, after }],
     });

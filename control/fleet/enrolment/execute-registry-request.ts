@@ -1,11 +1,11 @@
 import type { PoolClient } from 'pg';
 import {
-  parseRequestOutcome,
-  type EnrolmentEntry,
-  type KeyRotationEntry,
+  parseRegistryRequestOutcome,
+  type QueuedEnrolment,
+  type QueuedKeyRotation,
   type RegistryRequest,
-  type RequestOutcome,
-  type RequestRejectionCode,
+  type RegistryRequestOutcome,
+  type RegistryRejectionCode,
 } from '../../../contracts/redis/registry-request.ts';
 import { bumpRegistryVersion, lockRegistry } from '../../../platform/postgres/registry-version.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
@@ -31,18 +31,18 @@ const actorOf = (device: string): Actor => {
 export async function executeRegistryRequest(
   { database }: DatabaseStore,
   request: RegistryRequest,
-): Promise<RequestOutcome> {
+): Promise<RegistryRequestOutcome> {
   return await inTransaction(database, async (client) => {
     await lockRegistry(client);
     const before = await client.query<{ outcome: unknown }>('SELECT outcome FROM registry_requests WHERE id = $1', [
       request.id,
     ]);
-    if (before.rows[0] !== undefined) return parseRequestOutcome(before.rows[0].outcome);
+    if (before.rows[0] !== undefined) return parseRegistryRequestOutcome(before.rows[0].outcome);
     // The savepoint lets a rejection undo its writes while its outcome is still recorded.
     await client.query('SAVEPOINT request');
     const changed = await (request.kind === 'enrolment' ? enrol(client, request) : addKey(client, request));
     if (typeof changed === 'string') await client.query('ROLLBACK TO SAVEPOINT request');
-    const outcome: RequestOutcome =
+    const outcome: RegistryRequestOutcome =
       typeof changed === 'string' ? { state: 'refused', code: changed } : { state: 'done', version: changed.version };
     await client.query('INSERT INTO registry_requests (id, kind, outcome) VALUES ($1, $2, $3)', [
       request.id,
@@ -67,7 +67,7 @@ interface TokenRow {
   readonly lon: number | null;
 }
 
-async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Change | RequestRejectionCode> {
+async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Change | RegistryRejectionCode> {
   const token = Buffer.from(request.token, 'base64url');
   // Check expiry against the request's receive time, so that worker downtime cannot expire a token that ingest
   // accepted.
@@ -117,7 +117,7 @@ async function enrol(client: PoolClient, request: EnrolmentEntry): Promise<Chang
   };
 }
 
-async function addKey(client: PoolClient, request: KeyRotationEntry): Promise<Change | RequestRejectionCode> {
+async function addKey(client: PoolClient, request: QueuedKeyRotation): Promise<Change | RegistryRejectionCode> {
   const { device, signed_by: signedBy } = request;
   const { rows } = await client.query<{ disabled: boolean; is_trusted: boolean }>(
     // Check the signing key again: a queued request must not let a stolen key outlive its revocation.

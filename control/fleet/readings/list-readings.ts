@@ -1,10 +1,10 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
-import { formatTimestamp } from '../../../platform/postgres/readings/series-query.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 
 /** A reading as returned by the API and printed by the CLI. */
 export interface StoredReading {
@@ -53,16 +53,16 @@ export async function listReadings(
   const readings = series
     .flatMap(({ name, unit }, index) => (found[index] ?? []).map((reading) => ({ name, unit, reading })))
     .sort((a, b) => a.reading.timeUs - b.reading.timeUs);
-  return accept(
+  return successResult(
     readings.slice(Math.max(0, readings.length - limit)).map(({ name, unit, reading }) => {
       const { timeUs, sum, late, receivedUs, value } = reading;
       return {
-        time: formatTimestamp(timeUs),
+        time: formatTimestamptz(timeUs),
         metric: name,
         unit,
         sum,
         late,
-        received_at: formatTimestamp(receivedUs),
+        received_at: formatTimestamptz(receivedUs),
         value,
       };
     }),

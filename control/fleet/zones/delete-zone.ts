@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -37,7 +37,7 @@ export async function deleteZone(
         `rules use the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
       );
     }
-    return accept({
+    return successResult({
       result: { zone: id },
       audit: [{ action: 'zone.delete', subject: `zone:${id}`, before: { ...zone }, after: null }],
     });

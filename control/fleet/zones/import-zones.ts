@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { type ParsedZone, parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
@@ -117,7 +117,7 @@ export async function importZones(
     const after = await loadAuditSummaries(client, drawn[0] ?? []);
     const changes = [...rows.flatMap(describeChanges), ...moved.rows.map(describeMove)];
     const audit = [...after].flatMap(([id, zone]) => auditEventsOf(id, before.get(id), zone));
-    return accept({ result: { imported: zones.map(({ id }) => id), changes }, audit });
+    return successResult({ result: { imported: zones.map(({ id }) => id), changes }, audit });
   });
 }
 

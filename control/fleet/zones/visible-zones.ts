@@ -1,6 +1,6 @@
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Zone, ZoneWithArea } from '../../../contracts/api/zones-and-rules.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -24,7 +24,7 @@ export async function listVisibleZones(
      ORDER BY z.id LIMIT $3`,
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );
-  return accept(pageOfRows(rows, limit, { map: (zone) => zone, sortKey: ({ id }) => [id] }));
+  return successResult(pageOfRows(rows, limit, { map: (zone) => zone, sortKey: ({ id }) => [id] }));
 }
 
 export async function findVisibleZone(
@@ -38,7 +38,7 @@ export async function findVisibleZone(
     [actor.zones, id],
   );
   const [zone] = rows;
-  return zone === undefined ? zoneNotFound(id) : accept(zone);
+  return zone === undefined ? zoneNotFound(id) : successResult(zone);
 }
 
 /** A zone as the CLI prints it, so the field names are public. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -44,7 +44,7 @@ export async function sendInvitationEmail(
         'no-mail',
         'there is no shared email channel for sign-in links: a global admin has to add or confirm one',
       );
-    return accept({ result: { delivery }, audit: [auditEventOf(handle, 'invitation')] });
+    return successResult({ result: { delivery }, audit: [auditEventOf(handle, 'invitation')] });
   });
 }
 
@@ -56,7 +56,7 @@ export async function sendPasswordResetEmail({ database, keyRing }: AccountStore
       account === undefined || account.disabled
         ? undefined
         : await queueAccountEmail(client, account.id, { mail: 'recovery' });
-    return accept({
+    return successResult({
       result: null,
       audit: account === undefined || delivery === undefined ? [] : [auditEventOf(account.handle, 'recovery')],
     });

@@ -1,5 +1,5 @@
-import type { AccountChange } from '../../../contracts/operations/account.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { AccountUpdate } from '../../../contracts/operations/account.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -19,7 +19,7 @@ import {
 import { writeEmail } from './write-email.ts';
 
 /** Fields that users may change on their own account. All others require an admin. */
-const SELF_SERVICE_FIELDS: readonly string[] = ['name', 'language'] satisfies (keyof AccountChange)[];
+const SELF_SERVICE_FIELDS: readonly string[] = ['name', 'language'] satisfies (keyof AccountUpdate)[];
 
 /**
  * Updates an account; undefined fields stay unchanged. Reduced permissions apply within seconds, and disabling ends all
@@ -30,7 +30,7 @@ export async function changeAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
   handle: string,
-  change: AccountChange,
+  change: AccountUpdate,
   expectedVersion?: number,
 ): Promise<Outcome<AccountRecord>> {
   const isOwn = actor.name === `operator:${handle}`;
@@ -66,7 +66,7 @@ export async function changeAccount(
       ...(change.email !== undefined && { pending_email: null }),
     };
     const compared = diffFields(current, after);
-    if (compared === undefined) return accept({ result: before, audit: [] });
+    if (compared === undefined) return successResult({ result: before, audit: [] });
     if (change.email !== undefined) {
       const written = await writeEmail(client, keyRing, before, change.email);
       if (!written.ok) return written;
@@ -77,7 +77,7 @@ export async function changeAccount(
     );
     if (before.has_sso && !after.sso) await removeIdentities(client, before.id);
     if (hasFactor && !after.second_factor) await removeSecondFactor(client, before.id);
-    const admin = hasRole(before, 'admin') ? await checkAdminRemains(client) : accept(undefined);
+    const admin = hasRole(before, 'admin') ? await checkAdminRemains(client) : successResult(undefined);
     if (!admin.ok) return admin;
     if (after.disabled && !before.disabled) {
       await client.query(
@@ -90,13 +90,13 @@ export async function changeAccount(
     const areRightsChanged = diffFields(permissionsOf(before), permissionsOf(result)) !== undefined;
     const withdrawn =
       areRightsChanged && hasRole(before, 'admin') ? await withdrawExcessInvitations(client, before.id) : [];
-    return accept({
+    return successResult({
       result,
       audit: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],
     });
   });
 }
 
-function withoutUndefined(change: AccountChange): Partial<AccountChange> {
+function withoutUndefined(change: AccountUpdate): Partial<AccountUpdate> {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

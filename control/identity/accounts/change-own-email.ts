@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -40,7 +40,10 @@ export async function changeOwnEmail(
     if (email === null || email === account.email) {
       const written = await writeEmail(client, keyRing, account, email);
       if (!written.ok) return written;
-      return accept({ result: { confirmation_sent: false }, audit: await recordChange(client, account, 'email') });
+      return successResult({
+        result: { confirmation_sent: false },
+        audit: await recordChange(client, account, 'email'),
+      });
     }
     const mail = await writePendingEmail(client, keyRing, account, email);
     if (mail === 'rate-limited') {
@@ -50,7 +53,7 @@ export async function changeOwnEmail(
       );
     }
     if (!isResend && account.email !== null) await queueAccountEmail(client, account.id, { mail: 'email-change' });
-    return accept({
+    return successResult({
       result: { confirmation_sent: mail === 'queued' },
       audit: await recordChange(client, account, 'pending_email'),
     });
@@ -78,7 +81,7 @@ export async function confirmOwnEmail(
       return rejectWith('schema-invalid', detail, [{ pointer: '/code', detail }]);
     }
     const written = await writeEmail(client, keyRing, account, email);
-    return written.ok ? accept({ result: null, audit: await recordChange(client, account, 'email') }) : written;
+    return written.ok ? successResult({ result: null, audit: await recordChange(client, account, 'email') }) : written;
   });
 }
 

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -36,7 +36,7 @@ export async function createSignInLink(
     if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
     const { code, expiresAt } = await insertSignInLink(client, account.id, { method, ttlS });
     const after = { expires_at: expiresAt };
-    return accept({
+    return successResult({
       result: { code, handle, expires_at: expiresAt },
       audit: [{ action: 'account.link', subject: subjectOfAccount(handle), before: null, after }],
     });

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import {
@@ -18,7 +18,7 @@ export async function listAccounts(
 ): Promise<Outcome<readonly AccountRecord[]>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  return accept(await listAccountsAfter(database, keyRing, { zones: actor.zones, after, limit }));
+  return successResult(await listAccountsAfter(database, keyRing, { zones: actor.zones, after, limit }));
 }
 
 /** Everybody sees their own account; admins see the accounts within their zones. */
@@ -32,5 +32,5 @@ export async function findAccount(
   const account = await (isOwn
     ? findAccountBy(database, keyRing, 'handle', handle)
     : findAccountInScope(database, keyRing, actor, handle));
-  return account === undefined ? accountNotFound(handle) : accept(account);
+  return account === undefined ? accountNotFound(handle) : successResult(account);
 }

@@ -1,5 +1,5 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { accountActor, openSession, type OpenedSession, type SignInSource } from '../sessions/open-session.ts';
@@ -35,6 +35,6 @@ export async function signUp(
     const account = added.value.result;
     if (email !== undefined) await writePendingEmail(client, keyRing, account, email);
     const { result, audit } = await openSession(client, account, source, 'password');
-    return accept({ result, audit: [...added.value.audit, ...audit] });
+    return successResult({ result, audit: [...added.value.audit, ...audit] });
   });
 }

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
 import type { NewAccount } from '../../../contracts/operations/account.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { type AuditedChange, changeWithAudit } from '../../change-with-audit.ts';
@@ -53,7 +53,7 @@ export async function previewInvitation(
      ${VALID_INVITATION}`,
     [hashLinkCode(code)],
   );
-  return rows[0] === undefined ? invalidInvitation() : accept(rows[0]);
+  return rows[0] === undefined ? invalidInvitation() : successResult(rows[0]);
 }
 
 /** Returns the error that `registerAccount` would, without redeeming the invitation. */
@@ -66,7 +66,7 @@ export async function checkRegistration(
     if (invitations.rowCount === 0) return invalidInvitation();
   }
   const { rowCount } = await database.query('SELECT FROM accounts WHERE handle = $1', [handle]);
-  return rowCount === 0 ? accept(undefined) : usernameTaken(handle);
+  return rowCount === 0 ? successResult(undefined) : usernameTaken(handle);
 }
 
 /** Redeems the invitation and creates the account. The caller rolls back on an error. */
@@ -84,7 +84,7 @@ export async function registerAccount(
     [id, handle, name, grant.role, grant.zones, passwordHash],
   );
   if (rowCount === 0) return usernameTaken(handle);
-  return accept({
+  return successResult({
     result: await lockAccount(client, keyRing, id),
     audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after: { name, ...grant } }],
   });
@@ -123,7 +123,7 @@ export async function addAccount(
     const result = await findAccountBy(client, keyRing, 'id', id);
     if (result === undefined) throw new Error('the inserted account is missing');
     const after = { name, email, role, zones };
-    return accept({
+    return successResult({
       result,
       audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after }],
     });

@@ -1,5 +1,5 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -52,7 +52,7 @@ export async function setOwnPassword(
       [account.id, session ?? null],
     );
     const fields = { password: null };
-    return accept({
+    return successResult({
       result: ended.map(({ id }) => id),
       audit: [{ action: 'account.password', subject: subjectOfAccount(account.handle), before: fields, after: fields }],
     });

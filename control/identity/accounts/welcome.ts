@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import { addAccount } from './register-account.ts';
@@ -13,6 +13,6 @@ export async function createWelcomeLink(stores: AccountStores, actor: Actor): Pr
     `SELECT handle FROM accounts WHERE role = 'admin' AND zones IS NULL AND NOT disabled ORDER BY created_at, handle LIMIT 1`,
   );
   const known = rows[0]?.handle;
-  const first = known === undefined ? await addAccount(stores, actor, FIRST_ADMIN) : accept({ handle: known });
+  const first = known === undefined ? await addAccount(stores, actor, FIRST_ADMIN) : successResult({ handle: known });
   return first.ok ? await createSignInLink(stores, actor, first.value.handle) : first;
 }

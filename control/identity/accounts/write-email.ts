@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { revokeSignInLinks } from './create-sign-in-link.ts';
@@ -30,7 +30,7 @@ export async function writeEmail(
     [account.id, sealed, hash],
   );
   if (account.email !== null && account.email !== email) await revokeSignInLinks(client, account.id);
-  return accept(undefined);
+  return successResult(undefined);
 }
 
 /** Stores an unverified address and queues its confirmation link. Whether the address is taken is not revealed. */

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { Invitation } from '../../../contracts/api/sessions.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
@@ -50,7 +50,7 @@ export async function listInvitations(
   const cursor = decodePageCursor(idCursorSchema, after);
   if (!cursor.ok) return cursor;
   const rows = await selectInvitations(database, actor, { after: cursor.value?.[0], limit: limit + 1 });
-  return accept(pageOfRows(rows, limit, { map: (row) => row, sortKey: ({ id }) => [id] }));
+  return successResult(pageOfRows(rows, limit, { map: (row) => row, sortKey: ({ id }) => [id] }));
 }
 
 const TTL_DAYS = 7;
@@ -82,7 +82,7 @@ export async function addInvitation(
     );
     const [invitation] = await selectInvitations(client, actor, { id, limit: 1 });
     if (invitation === undefined) throw new Error('the inserted invitation is missing');
-    return accept({
+    return successResult({
       result: { invitation, code },
       audit: [{ action: 'invitation.add', subject: subjectOf(id), before: null, after: { role, zones } }],
     });
@@ -101,7 +101,7 @@ export async function withdrawInvitation(
     );
     const [before] = rows;
     if (before === undefined) return rejectWith('not-found', `there is no invitation ${id}`);
-    return accept({
+    return successResult({
       result: undefined,
       audit: [{ action: 'invitation.withdraw', subject: subjectOf(id), before, after: null }],
     });

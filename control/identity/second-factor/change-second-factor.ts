@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { findTotpStep, otpauthUri, toBase32 } from '../../../core/access/totp.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import {
   findAccountBy,
@@ -38,7 +38,7 @@ export async function beginTwoFactorSetup(
     if (isReplacing && (await findRecentSignIn(client, session)) === undefined) return rejectStaleSession();
     const sealed = stores.keyRing.seal(secret.toString('base64url'), totpSealContext('totp_next_sealed', id));
     await client.query('UPDATE accounts SET totp_next_sealed = $2 WHERE id = $1', [id, sealed]);
-    return accept({ secret: toBase32(secret), uri: otpauthUri(secret, { issuer: ISSUER, account: handle }) });
+    return successResult({ secret: toBase32(secret), uri: otpauthUri(secret, { issuer: ISSUER, account: handle }) });
   });
 }
 
@@ -67,7 +67,7 @@ export async function enableSecondFactor(
       'UPDATE accounts SET totp_sealed = $2, totp_next_sealed = NULL, totp_step = $3, version = version + 1 WHERE id = $1',
       [id, keyRing.seal(text, totpSealContext('totp_sealed', id)), step],
     );
-    return accept(await replaceRecoveryCodes(client, keyRing, id));
+    return successResult(await replaceRecoveryCodes(client, keyRing, id));
   });
 }
 
@@ -80,7 +80,7 @@ export async function renewRecoveryCodes(
   const { keyRing } = stores;
   return await changeOwn(stores, actor, 'renew', async (client, { id }) => {
     const checked = await verifyTwoFactorCode(client, keyRing, id, code, nowMs);
-    return checked.ok ? accept(await replaceRecoveryCodes(client, keyRing, id)) : checked;
+    return checked.ok ? successResult(await replaceRecoveryCodes(client, keyRing, id)) : checked;
   });
 }
 
@@ -94,7 +94,7 @@ export async function disableSecondFactor(
     const checked = await verifyTwoFactorCode(client, stores.keyRing, id, code, nowMs);
     if (!checked.ok) return checked;
     await removeSecondFactor(client, id);
-    return accept(undefined);
+    return successResult(undefined);
   });
 }
 
@@ -122,7 +122,7 @@ async function changeOwn<T>(
     if (!changed.ok) return changed;
     const subject = subjectOfAccount(handle);
     const event = { action: 'account.second-factor', subject, before: null, after: { what } } as const;
-    return accept({ result: changed.value, audit: [event] });
+    return successResult({ result: changed.value, audit: [event] });
   });
 }
 

@@ -1,13 +1,13 @@
 import type { z } from 'zod';
-import type { sessionsSchema } from '../../../contracts/api/sessions.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { sessionListSchema } from '../../../contracts/api/sessions.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { subjectOfAccount } from '../accounts/stored-account.ts';
 
-type Sessions = z.output<typeof sessionsSchema>;
+type Sessions = z.output<typeof sessionListSchema>;
 
 const MAX_SESSIONS = 200;
 
@@ -31,7 +31,7 @@ export async function listSessions(
      WHERE a.handle = $1 AND s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MAX_SESSIONS}`,
     [actor.name.replace(/^operator:/, '')],
   );
-  return accept({
+  return successResult({
     items: rows.map((row) => ({
       ...row,
       created_at: row.created_at.toISOString(),
@@ -57,7 +57,7 @@ export async function endSessions(
        WHERE a.id = s.account_id AND a.handle = $1 AND s.ended_at IS NULL AND ($2::text IS NULL OR s.id = $2) RETURNING s.id`,
       [handle, which === 'all' ? null : which.session],
     );
-    return accept({
+    return successResult({
       result: rows.length,
       audit: rows.map(({ id: session }) => ({
         action: 'session.end' as const,

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
-import type { Me } from '../../../contracts/api/sessions.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { CurrentUser } from '../../../contracts/api/sessions.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import type { AccountRecord } from '../accounts/stored-account.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -29,7 +29,7 @@ export async function findRecentSignIn(
 export function decideReauthentication(
   account: AccountRecord,
   recent: SignInMethod | undefined,
-): Me['reauthentication'] {
+): CurrentUser['reauthentication'] {
   if (recent === 'link' || recent === 'reset') return 'none';
   if (account.has_password) return 'password';
   // With no password, address or identity, the session is the only credential that the owner has.
@@ -57,7 +57,7 @@ export async function reauthenticate(
   );
   if (needed === 'sign-in') return rejectStaleSession();
   if (hash === null || (current === undefined ? needed === 'none' : await passwords.verify(hash, current)))
-    return accept(hash);
+    return successResult(hash);
   const detail =
     current === undefined
       ? 'enter your current password, or request a new password reset link'

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { decideRefresh } from '../../../core/access/refresh-rotation.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { decideTokenRotation } from '../../../core/access/refresh-rotation.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
@@ -41,7 +41,7 @@ export async function refreshSession(
     const account = row === undefined ? undefined : await findAccountBy(client, keyRing, 'id', row.account_id);
     if (row?.client !== clientKind || account === undefined || account.disabled) return sessionEnded();
     const { generation, replaced_at_ms: replacedAtMs, client: kind } = row;
-    const decision = decideRefresh({ generation, replacedAtMs }, used, nowMs);
+    const decision = decideTokenRotation({ generation, replacedAtMs }, used, nowMs);
     if (decision.kind === 'stolen') {
       await client.query(`UPDATE sessions SET ended_at = now(), ended_why = 'stolen' WHERE id = $1`, [session]);
       const event = { kind: 'session-stolen', actor: 'api', device: null, code: null, detail: {} } as const;
@@ -63,7 +63,7 @@ export async function refreshSession(
       await client.query('UPDATE accounts SET last_seen_at = now() WHERE id = $1', [account.id]);
     }
     const newest = decision.kind === 'rotated' ? decision.state.generation : generation;
-    return accept({ session, generation: newest, client: kind, account });
+    return successResult({ session, generation: newest, client: kind, account });
   });
 }
 

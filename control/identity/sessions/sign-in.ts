@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import {
@@ -64,7 +64,7 @@ export async function signInByPassword(
     );
     return rows[0] === undefined
       ? invalidCredentials()
-      : accept(await proceed(client, account, source, 'password', rows[0]));
+      : successResult(await proceed(client, account, source, 'password', rows[0]));
   });
 }
 
@@ -93,7 +93,7 @@ export async function signInByLink(
       [codeHash],
     );
     if (used[0] === undefined || enabled[0] === undefined) return invalidLink();
-    return accept(await proceed(client, account, source, used[0].method, enabled[0]));
+    return successResult(await proceed(client, account, source, used[0].method, enabled[0]));
   });
 }
 
@@ -130,7 +130,7 @@ export async function signInByTwoFactorCode(
   if (account === undefined) return invalidCredentials();
   return await changeWithAudit(database, accountActor(account, source.address), 'viewer', async (client) => {
     const checked = await verifyTwoFactorCode(client, keyRing, account.id, code, nowMs);
-    return checked.ok ? accept(await openSession(client, account, source, pending.by)) : checked;
+    return checked.ok ? successResult(await openSession(client, account, source, pending.by)) : checked;
   });
 }
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { insertSignInLink } from '../accounts/create-sign-in-link.ts';
 import { registerAccount, type AccountRegistration } from '../accounts/register-account.ts';
@@ -49,7 +49,7 @@ export async function signInByIdentity(
     if (!linked.ok) return linked;
     const { code } = await insertSignInLink(client, account.id, { method: 'provider', ttlS: LINK_TTL_S });
     const event = { subject: subjectOfAccount(account.handle), before: null, after: { issuer: identity.issuer } };
-    return accept({ result: code, audit: [...audit, ...linked.value, { action: 'account.link', ...event }] });
+    return successResult({ result: code, audit: [...audit, ...linked.value, { action: 'account.link', ...event }] });
   });
 }
 
@@ -60,7 +60,7 @@ async function resolveAccount(
   maySignUp: boolean,
 ): Promise<Resolved> {
   const id = await findLinkedAccountId(client, identity);
-  if (id !== undefined) return accept({ result: await lockAccount(client, keyRing, id), audit: [] });
+  if (id !== undefined) return successResult({ result: await lockAccount(client, keyRing, id), audit: [] });
   const { email, issuer } = identity;
   const match =
     email?.isVerified === true
@@ -80,7 +80,7 @@ async function resolveAccount(
     match.id,
     issuer,
   ]);
-  if (rowCount === 0) return accept({ result: match, audit: [] });
+  if (rowCount === 0) return successResult({ result: match, audit: [] });
   return rejectWith(
     'not-found',
     `${match.handle} has this address but another identity: "telltale accounts set ${match.handle} --no-sso" unlinks it`,

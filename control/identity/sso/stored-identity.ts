@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -46,10 +46,10 @@ export async function addIdentity(
   );
   if (rowCount === 0) {
     const isOwn = (await findLinkedAccountId(client, identity)) === account.id;
-    return isOwn ? accept([]) : rejectWith('identity-in-use', 'this identity is linked to another account');
+    return isOwn ? successResult([]) : rejectWith('identity-in-use', 'this identity is linked to another account');
   }
   const change = { before: { sso: account.has_sso }, after: { sso: true, issuer } };
-  return accept([{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }]);
+  return successResult([{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }]);
 }
 
 /** Unlinks the account's identities, and ends the sessions that they opened except `keptSession`. */
@@ -73,7 +73,7 @@ export async function linkOwnIdentity(
   if (!own.ok) return own;
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
     const added = await addIdentity(client, own.value, identity);
-    return added.ok ? accept({ result: null, audit: added.value }) : added;
+    return added.ok ? successResult({ result: null, audit: added.value }) : added;
   });
 }
 
@@ -87,13 +87,13 @@ export async function unlinkOwnIdentity(
   const account = own.value;
   const verified = await reauthenticate(stores, account, credentials);
   if (!verified.ok) return verified;
-  if (!account.has_sso) return accept(null);
+  if (!account.has_sso) return successResult(null);
   if (!account.has_password)
     return rejectWith('last-sign-in-method', 'set a password before you unlink single sign-on');
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
     await removeIdentities(client, account.id, credentials.session);
     const change = { before: { sso: true }, after: { sso: false } };
-    return accept({
+    return successResult({
       result: null,
       audit: [{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }],
     });

@@ -1,8 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
-import type { Token } from '../../../contracts/api/tokens.ts';
-import type { NewToken } from '../../../contracts/operations/tokens.ts';
+import type { ApiToken } from '../../../contracts/api/tokens.ts';
+import type { NewApiToken } from '../../../contracts/operations/tokens.ts';
 import { randomBase62 } from '../../../core/identity/random-base62.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
 import { accountNotFound } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -13,7 +13,7 @@ import { visibleTokensFilter, selectTokens } from './stored-token.ts';
 import { coversZones } from '../../zone-scope.ts';
 
 export interface CreatedApiToken {
-  readonly token: Token;
+  readonly token: ApiToken;
   /** The plaintext token, `ta_<id>_<secret>`; never stored. */
   readonly secret: string;
 }
@@ -30,7 +30,13 @@ const ID_LENGTH = 12;
 export async function addToken(
   { database }: DatabaseStore,
   actor: Actor,
-  { name, scopes, zones: requested, expires_at: expiresAt, account = actor.name.replace(/^operator:/, '') }: NewToken,
+  {
+    name,
+    scopes,
+    zones: requested,
+    expires_at: expiresAt,
+    account = actor.name.replace(/^operator:/, ''),
+  }: NewApiToken,
 ): Promise<Outcome<CreatedApiToken>> {
   if (!actor.name.startsWith('operator:'))
     return rejectWith('forbidden', 'an API token cannot create other tokens: sign in');
@@ -71,7 +77,7 @@ export async function addToken(
     const [token] = await selectTokens(client, { id, account: null, zones: null, limit: 1 });
     if (token === undefined) throw new Error('the inserted token is missing');
     const after = { name, scopes, zones, account, expires_at: expiresAt };
-    return accept({
+    return successResult({
       result: { token, secret: `ta_${id}_${secret}` },
       audit: [{ action: 'machine-token.add', subject: subjectOfToken(id), before: null, after }],
     });
@@ -85,7 +91,7 @@ export async function revokeToken({ database }: DatabaseStore, actor: Actor, id:
     if (token === undefined) return rejectWith('not-found', `there is no token ${id}`);
     await client.query('UPDATE machine_tokens SET revoked_at = now() WHERE id = $1', [id]);
     const { name, account } = token;
-    return accept({
+    return successResult({
       result: undefined,
       audit: [{ action: 'machine-token.revoke', subject: subjectOfToken(id), before: { name, account }, after: null }],
     });

@@ -1,14 +1,14 @@
 import type { PoolClient } from 'pg';
-import type { Token } from '../../../contracts/api/tokens.ts';
+import type { ApiToken } from '../../../contracts/api/tokens.ts';
 import { coversZonesSql, type ZoneScope } from '../../zone-scope.ts';
 import { z } from 'zod';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-type TokenRow = Omit<Token, 'created_at' | 'expires_at' | 'used_at'> & {
+type TokenRow = Omit<ApiToken, 'created_at' | 'expires_at' | 'used_at'> & {
   readonly created_at: Date;
   readonly expires_at: Date | null;
   readonly used_at: Date | null;
@@ -39,7 +39,7 @@ export interface ApiTokenFilter {
 export async function selectTokens(
   database: Pick<PoolClient, 'query'>,
   { id, account, zones, after, limit }: ApiTokenFilter,
-): Promise<readonly Token[]> {
+): Promise<readonly ApiToken[]> {
   const [name, afterId] = after ?? [null, null];
   const { rows } = await database.query<TokenRow>(SELECT, [id ?? null, account, name, afterId, limit, zones]);
   return rows.map((row) => ({
@@ -57,11 +57,11 @@ export async function listTokens(
   { database }: DatabaseStore,
   actor: Actor,
   { limit, after }: PageQuery,
-): Promise<Outcome<{ readonly items: Token[]; readonly next: string | null }>> {
+): Promise<Outcome<{ readonly items: ApiToken[]; readonly next: string | null }>> {
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const rows = await selectTokens(database, { ...visibleTokensFilter(actor), after: cursor.value, limit: limit + 1 });
-  return accept(pageOfRows(rows, limit, { map: (token) => token, sortKey: ({ name, id }) => [name, id] }));
+  return successResult(pageOfRows(rows, limit, { map: (token) => token, sortKey: ({ name, id }) => [name, id] }));
 }
 
 /** Admins see the tokens of accounts within their zones; everybody else sees their own. */

@@ -2,12 +2,12 @@ import { createECDH, randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import {
   newChannelSchema,
-  type ChannelChange,
+  type ChannelUpdate,
   type NewChannel,
-  FIELD_POLICIES,
+  SECRET_FIELDS_BY_CHANNEL_TYPE,
 } from '../../../contracts/operations/channels.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { idFromName } from '../../../core/text/id-from-name.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
@@ -50,7 +50,7 @@ export async function addChannel(
     );
     if (rowCount === 0) return rejectWith('channel-exists', `the channel ${id} already exists: choose another id`);
     const after = { name, zones, ...auditedFields(configuration) };
-    return accept({
+    return successResult({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
       audit: [{ action: 'channel.add', subject: channelAuditSubject(id), before: null, after }],
     });
@@ -59,7 +59,7 @@ export async function addChannel(
 
 /** Derives an id from the name. Non-Latin letters are dropped, so such names get a suffix against collisions. */
 async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise<string> {
-  const derived = idFromName(name);
+  const derived = slugifyName(name);
   if (derived !== 'unnamed' && !/(?!\p{Script=Latin})\p{L}/u.test(name)) return derived;
   const base = derived === 'unnamed' ? kind : derived.slice(0, 56);
   const { rows } = await client.query<{ id: string }>('SELECT id FROM channels WHERE starts_with(id, $1)', [base]);
@@ -77,7 +77,7 @@ export async function changeChannel(
   { database, keyRing }: ChannelStores,
   actor: Actor,
   id: string,
-  { disabled, zones, ...change }: ChannelChange,
+  { disabled, zones, ...change }: ChannelUpdate,
   expectedVersion?: number,
 ): Promise<Outcome<SavedChannel>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
@@ -105,7 +105,7 @@ export async function changeChannel(
       { name, disabled: disabled ?? before.disabled, ...owner, ...auditedFields(next) },
     ];
     const compared = diffFields<AuditedFields>(was, is);
-    if (compared === undefined) return accept({ result: { id, secret: null }, audit: [] });
+    if (compared === undefined) return successResult({ result: { id, secret: null }, audit: [] });
     const { settings, sealed } = sealConfiguration(keyRing, id, next);
     // Clear the failure state: it described the old settings.
     await client.query(
@@ -117,7 +117,7 @@ export async function changeChannel(
       `UPDATE deliveries SET due_at = least(due_at, now()) WHERE channel_id = $1 AND state = 'waiting' AND attempts > 0`,
       [id],
     );
-    return accept({
+    return successResult({
       result: { id, secret: null },
       audit: [{ action: 'channel.change', subject: channelAuditSubject(id), ...compared }],
     });
@@ -128,15 +128,15 @@ const GENERATED_FIELDS = new Set(['secrets', 'public_key', 'private_key']);
 
 function applyChange(
   { name, configuration }: StoredChannel,
-  change: ChannelChange,
+  change: ChannelUpdate,
 ): Outcome<Pick<StoredChannel, 'name' | 'configuration'>> {
   const changed = Object.entries(change).filter(([, value]) => value !== undefined);
   // A channel whose settings would no longer pass validation can still be disabled.
-  if (changed.length === 0) return accept({ name, configuration });
+  if (changed.length === 0) return successResult({ name, configuration });
   const stored = Object.entries({ name, ...configuration }).filter(([field]) => !GENERATED_FIELDS.has(field));
   const merged = parseInput(newChannelSchema, Object.fromEntries([...stored, ...changed]));
   return merged.ok
-    ? accept({ name: merged.value.name, configuration: configure(merged.value, configuration) })
+    ? successResult({ name: merged.value.name, configuration: configure(merged.value, configuration) })
     : merged;
 }
 
@@ -164,7 +164,7 @@ export async function rotateWebhookSecret(
     const { sealed } = sealConfiguration(keyRing, id, { ...configuration, secrets });
     await client.query('UPDATE channels SET sealed = $2, version = version + 1 WHERE id = $1', [id, sealed]);
     const after = { overlap_s: overlapS };
-    return accept({
+    return successResult({
       result: { id, secret: fresh.secret },
       audit: [{ action: 'channel.rotate', subject: channelAuditSubject(id), before: null, after }],
     });
@@ -195,7 +195,7 @@ export async function removeChannel(
     }
     await client.query('DELETE FROM channels WHERE id = $1', [id]);
     const before = { name: channel.name, ...auditedFields(channel.configuration) };
-    return accept({
+    return successResult({
       result: null,
       audit: [{ action: 'channel.remove', subject: channelAuditSubject(id), before, after: null }],
     });
@@ -211,7 +211,7 @@ async function lockChannel(
   const allowed = await authorizeChannel(client, actor, id);
   if (!allowed.ok) return allowed;
   const [channel] = await loadChannels(client, keyRing, [id]);
-  return channel === undefined ? noSuchChannel(id) : accept(channel);
+  return channel === undefined ? noSuchChannel(id) : successResult(channel);
 }
 
 /** @param before the channel's previous configuration, whose generated keys are preserved */
@@ -261,9 +261,9 @@ type Fields = Readonly<Record<string, unknown>>;
  */
 function rejectDestinationChange(
   configuration: ChannelConfiguration,
-  change: ChannelChange,
+  change: ChannelUpdate,
 ): Outcome<never> | undefined {
-  const { credentials, destination } = FIELD_POLICIES[configuration.kind];
+  const { credentials, destination } = SECRET_FIELDS_BY_CHANNEL_TYPE[configuration.kind];
   const [stored, given]: readonly [Fields, Fields] = [configuration, change];
   const changed = destination.find((field) => given[field] !== undefined && given[field] !== (stored[field] ?? null));
   const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkZonesExist, checkZonesGrantable } from '../../identity/accounts/account-permissions.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -48,7 +48,7 @@ export async function authorizeChannel(client: PoolClient, actor: Actor, id: str
   );
   const [channel] = rows;
   if (channel === undefined) return noSuchChannel(id);
-  if (coversZones(actor.zones, channel.zones)) return accept(undefined);
+  if (coversZones(actor.zones, channel.zones)) return successResult(undefined);
   return rejectWith('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
 }
 
@@ -60,7 +60,7 @@ export async function authorizeChannelZones(
 ): Promise<Outcome<undefined>> {
   const wider = checkZonesGrantable(actor, zones);
   if (wider !== undefined) return { ok: false, error: wider };
-  if (zones === null) return accept(undefined);
+  if (zones === null) return successResult(undefined);
   if (zones.length === 0) return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
   if (kind === 'push') return rejectWith('forbidden', 'web push is shared by all zones: only global admins manage it');
   const route = (await loadRoutes(client, { zones: actor.zones })).find(
@@ -69,5 +69,5 @@ export async function authorizeChannelZones(
   if (route !== undefined) {
     return rejectWith('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
   }
-  return actor.zones === null ? await checkZonesExist(client, zones) : accept(undefined);
+  return actor.zones === null ? await checkZonesExist(client, zones) : successResult(undefined);
 }

@@ -1,8 +1,12 @@
 import { z } from 'zod';
-import { formatMailbox, oauthSchema, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
-import { limitFields } from '../../../contracts/operations/channel-types/fields.ts';
+import { formatMailbox, smtpOAuthSchema, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
+import { deliveryLimitFields } from '../../../contracts/operations/channel-types/fields.ts';
 import { WEBHOOK_PRESETS } from '../../../contracts/operations/channel-types/webhook.ts';
-import { FIELD_POLICIES, PROVIDER_SCHEMAS, type ChannelType } from '../../../contracts/operations/channels.ts';
+import {
+  SECRET_FIELDS_BY_CHANNEL_TYPE,
+  PROVIDER_CHANNEL_SCHEMAS,
+  type ChannelType,
+} from '../../../contracts/operations/channels.ts';
 
 const webhookSecretSchema = z.object({
   /** `whsec_` followed by the base64-encoded key. */
@@ -16,20 +20,20 @@ export type WebhookSecret = z.infer<typeof webhookSecretSchema>;
 const protocolSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('email'),
-    ...limitFields,
+    ...deliveryLimitFields,
     host: z.string(),
     port: z.int(),
     security: z.enum(['tls', 'starttls', 'none']),
     ca: z.string().nullish(),
     user: z.string().nullable(),
     password: z.string().nullable(),
-    oauth: oauthSchema.strip().nullish(),
+    oauth: smtpOAuthSchema.strip().nullish(),
     from: z.string(),
     to: z.array(z.string()),
   }),
   z.object({
     kind: z.literal('webhook'),
-    ...limitFields,
+    ...deliveryLimitFields,
     url: z.string(),
     preset: z.enum(WEBHOOK_PRESETS),
     token: z.string().nullable(),
@@ -39,7 +43,7 @@ const protocolSchema = z.discriminatedUnion('kind', [
   }),
   z.object({
     kind: z.literal('push'),
-    ...limitFields,
+    ...deliveryLimitFields,
     contact: z.string(),
     public_key: z.string(),
     private_key: z.string(),
@@ -47,14 +51,14 @@ const protocolSchema = z.discriminatedUnion('kind', [
 ]);
 
 type Unnamed<T> = T extends unknown ? Omit<T, 'id' | 'name'> : never;
-type ProviderConfiguration = Unnamed<z.output<(typeof PROVIDER_SCHEMAS)[number]>>;
+type ProviderConfiguration = Unnamed<z.output<(typeof PROVIDER_CHANNEL_SCHEMAS)[number]>>;
 
 /** All settings of a channel, including its secrets. */
 export type ChannelConfiguration = z.infer<typeof protocolSchema> | ProviderConfiguration;
 export type ConfigurationOf<Kind extends ChannelType> = Extract<ChannelConfiguration, { kind: Kind }>;
 
 const providerSchemas = new Map<unknown, z.ZodType>(
-  PROVIDER_SCHEMAS.map(({ shape: { id: _id, name: _name, ...shape } }) => [shape.kind.value, z.object(shape)]),
+  PROVIDER_CHANNEL_SCHEMAS.map(({ shape: { id: _id, name: _name, ...shape } }) => [shape.kind.value, z.object(shape)]),
 );
 
 /** The columns of `channels`, with `sealed` decrypted. */
@@ -65,7 +69,7 @@ interface Columns {
 }
 
 export function isSealedField(kind: ChannelType, field: string): boolean {
-  const { credentials, sealed } = FIELD_POLICIES[kind];
+  const { credentials, sealed } = SECRET_FIELDS_BY_CHANNEL_TYPE[kind];
   return credentials.includes(field) || sealed.includes(field);
 }
 

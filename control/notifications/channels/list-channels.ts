@@ -1,6 +1,6 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
-import { FIELD_POLICIES } from '../../../contracts/operations/channels.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { SECRET_FIELDS_BY_CHANNEL_TYPE } from '../../../contracts/operations/channels.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -34,14 +34,14 @@ export async function listChannels(
     [cursor.value?.[0] ?? null, limit + 1, actor.zones],
   );
   const page = pageOfRows(rows, limit, { map: ({ id }) => id, sortKey: ({ id }) => [id] });
-  return accept({ items: await describeChannels(stores, actor, page.items), next: page.next });
+  return successResult({ items: await describeChannels(stores, actor, page.items), next: page.next });
 }
 
 export async function findChannel(stores: ChannelStores, actor: Actor, id: string): Promise<Outcome<Channel>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [channel] = await describeChannels(stores, actor, [id]);
-  return channel === undefined ? noSuchChannel(id) : accept(channel);
+  return channel === undefined ? noSuchChannel(id) : successResult(channel);
 }
 
 async function describeChannels(
@@ -111,6 +111,7 @@ function describeConfiguration(
   // Success does not confirm delivery: Home Assistant returns 200 for unknown webhook ids, and Teams and Twilio respond
   // before delivering.
   const isUnconfirmed = kind === 'twilio' || settings.preset === 'home-assistant' || settings.preset === 'teams';
-  const url = 'url' in configuration ? configuration.url : (configuration.api_url ?? FIELD_POLICIES[kind].apiUrl);
+  const url =
+    'url' in configuration ? configuration.url : (configuration.api_url ?? SECRET_FIELDS_BY_CHANNEL_TYPE[kind].apiUrl);
   return { where: new URL(url ?? '').host, settings, ...(isUnconfirmed && { unconfirmed: true }) };
 }

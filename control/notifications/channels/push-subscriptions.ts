@@ -1,8 +1,12 @@
 import { createHash } from 'node:crypto';
 import type { Pool } from 'pg';
-import type { OwnPush } from '../../../contracts/api/notifications.ts';
-import { pushTargetSchema, type NewPushTarget, type PushTarget } from '../../../contracts/operations/channels.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { UserPushSettings } from '../../../contracts/api/notifications.ts';
+import {
+  webPushSubscriptionSchema,
+  type NewWebPushSubscription,
+  type WebPushSubscription,
+} from '../../../contracts/operations/channels.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -10,7 +14,7 @@ import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { ChannelStores } from './stored-channel.ts';
 
-export interface StoredPushTarget extends PushTarget {
+export interface StoredPushTarget extends WebPushSubscription {
   readonly id: string;
 }
 
@@ -34,20 +38,23 @@ export async function loadPushTargets(
 export const decryptPushTarget = (
   { id, sealed }: { readonly id: string; readonly sealed: string },
   keyRing: KeyRing,
-): StoredPushTarget => ({ id, ...pushTargetSchema.parse(JSON.parse(keyRing.open(sealed, sealContextOf(id)))) });
+): StoredPushTarget => ({
+  id,
+  ...webPushSubscriptionSchema.parse(JSON.parse(keyRing.open(sealed, sealContextOf(id)))),
+});
 
 export async function listOwnPushSubscriptions(
   { database }: DatabaseStore,
   { name }: Actor,
-): Promise<Outcome<OwnPush>> {
-  const { rows: channels } = await database.query<OwnPush['channels'][number]>(
+): Promise<Outcome<UserPushSettings>> {
+  const { rows: channels } = await database.query<UserPushSettings['channels'][number]>(
     `SELECT id, name, settings->>'public_key' AS public_key FROM channels WHERE kind = 'push' AND NOT disabled ORDER BY id`,
   );
   const { rows: devices } = await database.query<{ id: string; label: string; created_at: Date }>(
     `SELECT id, label, created_at FROM push_subscriptions WHERE ${IS_OWN_ACCOUNT} ORDER BY created_at DESC LIMIT $2`,
     [name, MAX_PUSH_TARGETS],
   );
-  return accept({
+  return successResult({
     channels,
     devices: devices.map((device) => ({ ...device, created_at: device.created_at.toISOString() })),
   });
@@ -57,7 +64,7 @@ export async function listOwnPushSubscriptions(
 export async function addPushTarget(
   { database, keyRing }: ChannelStores,
   actor: Actor,
-  { label, ...target }: NewPushTarget,
+  { label, ...target }: NewWebPushSubscription,
 ): Promise<Outcome<{ readonly id: string }>> {
   const id = idOf(target.endpoint);
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
@@ -68,7 +75,7 @@ export async function addPushTarget(
       [actor.name, id, keyRing.seal(JSON.stringify(target), sealContextOf(id)), label],
     );
     if (rowCount === 0) return rejectWith('forbidden', 'this requires a user account, not an API token');
-    return accept({
+    return successResult({
       result: { id },
       audit: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
     });
@@ -83,7 +90,7 @@ export async function removePushTarget({ database }: DatabaseStore, actor: Actor
     );
     const [removed] = rows;
     if (removed === undefined) return rejectWith('not-found', `you have no browser with the id ${id}`);
-    return accept({
+    return successResult({
       result: null,
       audit: [{ action: 'push.remove', subject: `push:${id}`, before: { ...removed }, after: null }],
     });

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -36,7 +36,7 @@ export async function sendTestNotification(
     await client.query(`INSERT INTO deliveries (id, purpose, channel_id, recipient) VALUES ($1, 'test', $2, $3)`, [
       ...[delivery, id, channel.recipient],
     ]);
-    return accept({
+    return successResult({
       result: { delivery },
       audit: [{ action: 'channel.try', subject: channelAuditSubject(id), before: null, after: { delivery } }],
     });

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { deliveriesQuerySchema, Delivery } from '../../../contracts/api/notifications.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { spansOtherZones } from '../../alerting/alerts/spans-other-zones.ts';
 import { alertVisibleSql, findStoredAlert } from '../../alerting/alerts/stored-alert.ts';
@@ -43,12 +43,12 @@ export async function listDeliveries(
     map: describeDelivery,
     sortKey: ({ created_us: createdUs, id }) => [createdUs, id],
   });
-  return accept(page);
+  return successResult(page);
 }
 
 export async function findDelivery({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<Delivery>> {
   const [row] = z.uuid().safeParse(id).success ? await loadDeliveries(database, actor, { id, limit: 1 }) : [];
-  return row === undefined ? noSuchDelivery(id) : accept(describeDelivery(row));
+  return row === undefined ? noSuchDelivery(id) : successResult(describeDelivery(row));
 }
 
 const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `no message has the id ${id}`);
@@ -127,7 +127,7 @@ export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: st
       [id],
     );
     if (rowCount === 0) return rejectWith('delivery-waits', 'the message is already queued');
-    return accept({
+    return successResult({
       result: null,
       audit: [
         {

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -24,7 +24,7 @@ export async function endDrill(stores: DatabaseStore, actor: Actor, id: string):
     await client.query('UPDATE drills SET ends_at = now(), starts_at = least(starts_at, now()) WHERE id::text = $1', [
       id,
     ]);
-    return accept({
+    return successResult({
       result: null,
       audit: [
         {

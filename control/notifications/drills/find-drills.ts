@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Drill, DrillReport, DrillParticipant } from '../../../contracts/api/drills.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -25,7 +25,9 @@ export async function listDrills(
   if (!place.ok) return place;
   const [beforeMs, beforeId] = place.value ?? [null, null];
   const rows = await loadDrills(database, actor, { beforeMs, beforeId, limit: limit + 1 });
-  return accept(pageOfRows(rows, limit, { map: describe, sortKey: ({ starts_at: at, id }) => [at.getTime(), id] }));
+  return successResult(
+    pageOfRows(rows, limit, { map: describe, sortKey: ({ starts_at: at, id }) => [at.getTime(), id] }),
+  );
 }
 
 /** The drill's report: who was reached, how quickly and through which channel. */
@@ -38,7 +40,7 @@ export async function findDrill({ database }: DatabaseStore, actor: Actor, id: s
   const [previous] = earlier.flatMap(({ id: earlierId, starts_at: at, half_within_s: half }) =>
     half === null ? [] : [{ id: earlierId, starts_at: at.toISOString(), half_within_s: half }],
   );
-  return accept({
+  return successResult({
     ...describe(drill),
     participants: await loadParticipants(database, actor, id),
     previous: previous ?? null,

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -55,7 +55,7 @@ export async function confirmDrillReceipt(
   if (participant === undefined) return rejectWith('not-found', 'this is not a valid drill link');
   const { name, person, after_s: afterS } = participant;
   const confirmation = { name, person, after_s: afterS };
-  if (participant.is_answered) return accept(confirmation);
+  if (participant.is_answered) return successResult(confirmation);
   if (participant.is_over) return rejectWith('drill-over', 'the drill has already ended');
   const actor: Actor = { name: `operator:${participant.handle}`, via: 'api', from, role: 'viewer', zones: [] };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
@@ -64,7 +64,7 @@ export async function confirmDrillReceipt(
        WHERE drill_id = $1 AND account_id = $2 AND answered_at IS NULL`,
       [participant.drill_id, participant.account_id, participant.channel_id],
     );
-    return accept({
+    return successResult({
       result: confirmation,
       audit: [
         {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { NewDrill } from '../../../contracts/operations/drills.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
@@ -60,7 +60,7 @@ export async function startDrill(
       [rows.map((row) => row.account_id), usable[0], usable.slice(1), JSON.stringify({ drill: id, name }), starts],
     );
     const after = { name, people: rows.length, starts_at: starts?.toISOString(), channels: usable };
-    return accept({
+    return successResult({
       result: { id },
       audit: [{ action: 'drill.add', subject: drillAuditSubject(id), before: null, after }],
     });

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
-import type { NewRoute, Route } from '../../../contracts/operations/routes.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { idFromName } from '../../../core/text/id-from-name.ts';
+import type { NewNotificationRoute, NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -21,10 +21,10 @@ import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 export async function addRoute(
   { database }: DatabaseStore,
   actor: Actor,
-  { id: given, ...fields }: NewRoute,
+  { id: given, ...fields }: NewNotificationRoute,
 ): Promise<Outcome<StoredRoute>> {
   const route = { ...fields, all_clear: fields.all_clear ?? true };
-  const id = given ?? idFromName(route.name);
+  const id = given ?? slugifyName(route.name);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     if (actor.zones?.length === 0)
       return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
@@ -35,7 +35,7 @@ export async function addRoute(
       [id, serialiseRouteDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
     );
     if (rowCount === 0) return rejectWith('route-exists', `the route ${id} already exists: choose another id`);
-    return accept({
+    return successResult({
       result: { id, route, reach: actor.zones, disabled: false, version: 1 },
       audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }],
     });
@@ -44,7 +44,7 @@ export async function addRoute(
 
 export interface RouteChange {
   /** Replaces the entire definition. */
-  readonly route?: Route | undefined;
+  readonly route?: NotificationRoute | undefined;
   readonly disabled?: boolean | undefined;
 }
 
@@ -67,17 +67,18 @@ export async function changeRoute(
     }
     const { route: fields = before.route, disabled = before.disabled } = change;
     const route = { ...fields, all_clear: fields.all_clear ?? before.route.all_clear };
-    const validated = change.route === undefined ? accept(undefined) : await validateReferences(client, actor, route);
+    const validated =
+      change.route === undefined ? successResult(undefined) : await validateReferences(client, actor, route);
     if (!validated.ok) return validated;
     const reach = change.route === undefined ? before.reach : actor.zones;
     const was: AuditedFields = { ...before.route, disabled: before.disabled };
     const compared = diffFields<AuditedFields>(was, { ...withRemovedAsNull(was, route), disabled });
-    if (compared === undefined) return accept({ result: before, audit: [] });
+    if (compared === undefined) return successResult({ result: before, audit: [] });
     await client.query(
       'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, min_intensity = $6, version = version + 1 WHERE id = $1',
       [id, serialiseRouteDefinition(route), reach, disabled, route.all_clear, route.min_intensity ?? null],
     );
-    return accept({
+    return successResult({
       result: { id, route, reach, disabled, version: before.version + 1 },
       audit: [{ action: 'route.change', subject: routeAuditSubject(id), ...compared }],
     });
@@ -98,7 +99,7 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
       [id],
     );
     const before = { ...route.route };
-    return accept({
+    return successResult({
       result: null,
       audit: [{ action: 'route.remove', subject: routeAuditSubject(id), before, after: null }],
     });
@@ -109,12 +110,16 @@ const rejectSharedRoute = (id: string): Outcome<never> =>
   rejectWith('forbidden', `the route ${id} also serves other zones: ask a global admin`);
 
 /** Sets removed fields to null, so that the audit log shows their removal. */
-function withRemovedAsNull(before: AuditedFields, after: Route): AuditedFields {
+function withRemovedAsNull(before: AuditedFields, after: NotificationRoute): AuditedFields {
   return { ...Object.fromEntries(Object.keys(before).map((name) => [name, null])), ...after };
 }
 
 /** Rejects unknown channels, users and zones: a typo would otherwise go unnoticed until an alert is missed. */
-async function validateReferences(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
+async function validateReferences(
+  client: PoolClient,
+  actor: Actor,
+  route: NotificationRoute,
+): Promise<Outcome<undefined>> {
   if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
     return rejectField('min_intensity', 'applies only to earthquakes: add quorum to kinds, or remove it');
   }
@@ -137,13 +142,17 @@ async function validateReferences(client: PoolClient, actor: Actor, route: Route
 }
 
 /** A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others. */
-async function validateChannelZones(client: PoolClient, actor: Actor, route: Route): Promise<Outcome<undefined>> {
+async function validateChannelZones(
+  client: PoolClient,
+  actor: Actor,
+  route: NotificationRoute,
+): Promise<Outcome<undefined>> {
   const { rows } = await client.query<{ id: string; zones: string[] | null }>(
     'SELECT id, zones FROM channels WHERE id = ANY($1) ORDER BY id FOR SHARE',
     [channelsUsedBy(route)],
   );
   const narrow = rows.find(({ zones }) => !coversZones(zones, zonesOfRoute({ route, reach: actor.zones })));
-  if (narrow === undefined) return accept(undefined);
+  if (narrow === undefined) return successResult(undefined);
   const detail = `the channel ${narrow.id} does not serve all zones of this route: limit the route to the channel's zones, or use a shared channel`;
   return rejectWith('schema-invalid', detail, [{ pointer: '/channels', detail }]);
 }

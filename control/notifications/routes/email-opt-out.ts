@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -42,7 +42,7 @@ export async function setRouteEmailsEnabled(
     const was = { [`mails_to_${handle}`]: !isEnabled };
     const is = { [`mails_to_${handle}`]: isEnabled };
     const event = { action: 'route.change', subject: routeAuditSubject(route), before: was, after: is } as const;
-    return accept({ result: null, audit: isChanged ? [event] : [] });
+    return successResult({ result: null, audit: isChanged ? [event] : [] });
   });
 }
 

@@ -1,9 +1,9 @@
 import type { ListedRoute } from '../../../contracts/api/notifications.ts';
-import type { Route } from '../../../contracts/operations/routes.ts';
+import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
 import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import type { Shaking } from '../../../core/seismology/shaking.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { WARNS_FROM_OUTSIDE_SQL } from '../../alerting/alerts/warned-alert.ts';
@@ -33,8 +33,10 @@ export async function listRoutes(
   const place = decodePageCursor(idCursorSchema, after);
   if (!place.ok) return place;
   const rows = await loadRoutes(database, { zones: actor.zones, after: place.value?.[0], limit: limit + 1 });
-  if (rows.length === 0) return accept({ items: [], next: null });
-  return accept(pageOfRows(rows, limit, { map: await loadDescriber(database, actor), sortKey: ({ id }) => [id] }));
+  if (rows.length === 0) return successResult({ items: [], next: null });
+  return successResult(
+    pageOfRows(rows, limit, { map: await loadDescriber(database, actor), sortKey: ({ id }) => [id] }),
+  );
 }
 
 export async function findRoute({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<ListedRoute>> {
@@ -43,11 +45,15 @@ export async function findRoute({ database }: DatabaseStore, actor: Actor, id: s
   const [row] = await loadRoutes(database, { zones: actor.zones, id });
   if (row === undefined) return noSuchRoute(id);
   const describe = await loadDescriber(database, actor);
-  return accept(describe(row));
+  return successResult(describe(row));
 }
 
 /** Counts the alerts of the last 30 days that an unsaved route would have matched. */
-export async function countRouteMatches({ database }: DatabaseStore, actor: Actor, route: Route): Promise<number> {
+export async function countRouteMatches(
+  { database }: DatabaseStore,
+  actor: Actor,
+  route: NotificationRoute,
+): Promise<number> {
   return countRouted(route, actor.zones, await loadPastAlerts(database, actor));
 }
 
@@ -70,11 +76,11 @@ async function loadDescriber(
   });
 }
 
-const countRouted = (route: Route, reach: readonly string[] | null, past: readonly PastAlert[]): number =>
+const countRouted = (route: NotificationRoute, reach: readonly string[] | null, past: readonly PastAlert[]): number =>
   past.filter((alert) => matchesRouteAt(route, reach, alert, alert.at_ms)).length;
 
 async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
-  const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: Shaking | null }>(
+  const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: ShakingEstimate | null }>(
     `SELECT rule_id AS rule, coalesce(rule_kind, '') AS rule_kind, severity, status, coalesce(zones, '{}') AS zones,
        ${unixMsSql('raised_at')} AS at_ms, shaking
      FROM alerts a LEFT JOIN LATERAL (

@@ -1,12 +1,17 @@
 import type { Pool } from 'pg';
-import type { Audience, Route } from '../../../contracts/operations/routes.ts';
+import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { intersectZones, sharesZoneSql, type ZoneScope } from '../../zone-scope.ts';
 
 /** Zones whose alerts a route delivers. Changing the route requires all of them. */
-export const zonesOfRoute = ({ route, reach }: { readonly route: Route; readonly reach: ZoneScope }): ZoneScope =>
-  intersectZones(route.zones ?? null, reach);
+export const zonesOfRoute = ({
+  route,
+  reach,
+}: {
+  readonly route: NotificationRoute;
+  readonly reach: ZoneScope;
+}): ZoneScope => intersectZones(route.zones ?? null, reach);
 
-export const channelsUsedBy = ({ channels, escalation }: Route): readonly string[] => [
+export const channelsUsedBy = ({ channels, escalation }: NotificationRoute): readonly string[] => [
   ...channels,
   ...escalation.flatMap((step) => step.channels ?? []),
 ];
@@ -27,9 +32,13 @@ export async function loadOtherZoneUsernames(database: Pool, zones: ZoneScope): 
 }
 
 /** Removes other zones and their users from a route, for a zone-limited reader. */
-export function redactRoute(route: Route, zones: ZoneScope, hiddenUsernames: ReadonlySet<string>): Route {
+export function redactRoute(
+  route: NotificationRoute,
+  zones: ZoneScope,
+  hiddenUsernames: ReadonlySet<string>,
+): NotificationRoute {
   if (zones === null) return route;
-  const redact = (to: Audience): Audience => ({
+  const redact = (to: RouteRecipients): RouteRecipients => ({
     ...to,
     people: to.people.filter((each) => !hiddenUsernames.has(each)),
   });

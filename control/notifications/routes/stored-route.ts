@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
-import { routeSchema, type Route } from '../../../contracts/operations/routes.ts';
+import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { routeVisibleSql } from './route-scope.ts';
 
 export interface StoredRoute {
   readonly id: string;
-  readonly route: Route & { readonly all_clear: boolean };
+  readonly route: NotificationRoute & { readonly all_clear: boolean };
   /** Zones that the route's author may access; null for all zones. */
   readonly reach: readonly string[] | null;
   readonly disabled: boolean;
@@ -22,7 +22,11 @@ export const ROUTE_COLUMNS = 'id, definition, all_clear, min_intensity, reach, d
 
 export const parseRouteRow = ({ definition, all_clear, min_intensity, ...row }: RouteRow): StoredRoute => ({
   ...row,
-  route: { ...routeSchema.parse(definition), all_clear, ...(typeof min_intensity === 'number' && { min_intensity }) },
+  route: {
+    ...notificationRouteSchema.parse(definition),
+    all_clear,
+    ...(typeof min_intensity === 'number' && { min_intensity }),
+  },
 });
 
 /** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
@@ -30,7 +34,7 @@ export const serialiseRouteDefinition = ({
   all_clear: _allClear,
   min_intensity: _minIntensity,
   ...definition
-}: Route): string => JSON.stringify(definition);
+}: NotificationRoute): string => JSON.stringify(definition);
 
 /**
  * Loads routes, ordered by id.

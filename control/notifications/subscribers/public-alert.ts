@@ -2,7 +2,7 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { toPublicView } from '../../../core/alerts/public-view.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { radiusOfClassM } from '../../../core/seismology/shaking.ts';
+import { intensityClassRadiusM } from '../../../core/seismology/shaking.ts';
 import { describeQuorum, describeWave } from '../../alerting/alerts/quorum-summary.ts';
 import { toTimestamp } from '../../alerting/alerts/wire.ts';
 import { describeNearbyPlace, describeShaking } from '../../alerting/places/alert-places.ts';
@@ -45,6 +45,6 @@ function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert[
 }
 
 function strongWithinKm({ evidence: { shaking } }: Transition): number {
-  const radiusM = shaking?.source && radiusOfClassM(shaking.source, STRONG_INTENSITY);
+  const radiusM = shaking?.source && intensityClassRadiusM(shaking.source, STRONG_INTENSITY);
   return Math.round((radiusM ?? 0) / 1000);
 }

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
-import { NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../../core/alerts/earthquake.ts';
-import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
+import { NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../../core/alerts/earthquake.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { PlaceDirectory, listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { ALERT_RULE_SQL } from '../../alerting/rules/rule-extensions.ts';
@@ -29,7 +29,7 @@ const SELECT_EARTHQUAKES = `
   LEFT JOIN rules r ON r.id = a.rule_id AND r.version = (located.evidence->>'rule_version')::integer
   CROSS JOIN LATERAL (SELECT ${ALERT_RULE_SQL} AS definition) used
   WHERE coalesce(a.rule_kind, 'quorum') = 'quorum' AND (used.definition IS NULL OR (
-    (used.definition#>>'{wave,fast_m_s}')::float8 BETWEEN ${SEISMIC_SPEED.min} AND ${SEISMIC_SPEED.max}
+    (used.definition#>>'{wave,fast_m_s}')::float8 BETWEEN ${P_WAVE_SPEED_RANGE.min} AND ${P_WAVE_SPEED_RANGE.max}
     AND coalesce(used.definition#>>'{cap,category}', '') <> ALL($1)))`;
 
 /** Actual earthquakes: active ones first, then the newest. */
@@ -52,7 +52,7 @@ const REFRESH_AFTER_MS = 3000;
 /** Maximum time that a request waits for the refresh it triggered. */
 const WAIT_MS = 200;
 
-interface History extends Pick<PublicPage, 'places'> {
+interface History extends Pick<PublicStatusPage, 'places'> {
   readonly alerts: readonly PublicAlert[];
   /** False before the first refresh and after a failed one. */
   readonly isComplete: boolean;
@@ -76,7 +76,7 @@ export class PublicHistory {
 
   /** Never rejects, and returns cached data if the database hangs. */
   async read(): Promise<History> {
-    if (performance.now() >= this.#refreshAtMs) await waitAtMost(WAIT_MS, this.#refresh());
+    if (performance.now() >= this.#refreshAtMs) await awaitWithTimeout(WAIT_MS, this.#refresh());
     return this.#history;
   }
 

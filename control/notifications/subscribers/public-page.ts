@@ -1,11 +1,11 @@
-import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { parseLatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
+import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { isEarthquake, isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/assess.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readNamedPlaces, readRules } from '../../../platform/redis/read-projection.ts';
 import { toPoint } from '../../alerting/alerts/wire.ts';
@@ -25,7 +25,7 @@ const MAX_AGE_MS = 30_000;
 
 const DETECTION = { yes: 'available', no: 'unavailable', unknown: 'unknown' } as const;
 
-type PublicState = Pick<PublicPage, 'detection' | 'proved_at' | 'stations_online'>;
+type PublicState = Pick<PublicStatusPage, 'detection' | 'proved_at' | 'stations_online'>;
 
 /** Detection status for the public page. Stale-while-revalidate, so no warning waits for a health check. */
 class PublicHealth {
@@ -41,7 +41,7 @@ class PublicHealth {
 
   async read(): Promise<PublicState> {
     if (!this.#isRefreshing && performance.now() - this.#readMs >= REFRESH_AFTER_MS)
-      await waitAtMost(WAIT_MS, this.#refresh());
+      await awaitWithTimeout(WAIT_MS, this.#refresh());
     return performance.now() - this.#readMs > MAX_AGE_MS
       ? { ...this.#state, detection: 'unknown', stations_online: null }
       : this.#state;
@@ -80,7 +80,7 @@ async function scanRule(redis: Redis, ruleId: string): Promise<readonly Transiti
   do {
     const [next, flat] = await redis.hscan(redisKeys.alertRecords, cursor, 'MATCH', `${ruleId}|*`, 'COUNT', SCAN_COUNT);
     const values = flat.filter((_, index) => index % 2 === 1);
-    transitions.push(...values.flatMap((json) => parseAlertRecord(json)?.transition ?? []));
+    transitions.push(...values.flatMap((json) => parseLatestAlertRecord(json)?.transition ?? []));
     cursor = next;
   } while (cursor !== '0');
   return transitions;
@@ -102,7 +102,7 @@ export class PublicPageService {
   }
 
   /** Rejects if Redis is down: without it, "no earthquake" would be a guess. */
-  async load(): Promise<PublicPage> {
+  async load(): Promise<PublicStatusPage> {
     const [history, named, health] = await Promise.all([
       this.#history.read(),
       readNamedPlaces(this.#stores.redis),
@@ -148,7 +148,7 @@ function mergeVersions(alerts: readonly PublicAlert[]): PublicAlert[] {
 }
 
 /** Countdowns need towns even if the process started during a database outage. */
-function placesAround(alerts: readonly PublicAlert[]): PublicPage['places'] {
+function placesAround(alerts: readonly PublicAlert[]): PublicStatusPage['places'] {
   const epicentres = alerts.flatMap(({ wave, shaking }) =>
     wave === null ? (shaking?.warned ?? []) : { lon: wave.origin.coordinates[0], lat: wave.origin.coordinates[1] },
   );

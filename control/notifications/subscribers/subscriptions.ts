@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import type { NewSubscription } from '../../../contracts/operations/subscriptions.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { findNearestTown } from '../../alerting/places/gazetteer.ts';
@@ -72,7 +72,7 @@ export async function subscribe(
     );
     const [pending = { own: 0, all: 0 }] = rows;
     // Respond as on success, so that the response does not reveal who has subscribed.
-    if (pending.own >= MAX_PENDING_PER_ADDRESS) return accept({ result: null, audit: [] });
+    if (pending.own >= MAX_PENDING_PER_ADDRESS) return successResult({ result: null, audit: [] });
     if (pending.all >= MAX_PENDING_PER_HOUR) {
       return {
         ok: false,
@@ -98,7 +98,7 @@ export async function subscribe(
       `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about) VALUES ($1, 'subscription', $2, $3, $4, $5)`,
       [randomUUID(), channels[0], channels.slice(1), `subscriber:${id}`, JSON.stringify(about)],
     );
-    return accept({
+    return successResult({
       result: null,
       audit: [
         { action: 'subscriber.add', subject: subjectOf(id), before: null, after: { place, radius_km: radiusKm } },
@@ -134,9 +134,9 @@ export async function confirmSubscription(
     if (id === undefined || subscriber === undefined) return noSuchSubscription();
     const { place, radius_km, minimum, email_hash: hash, was_confirmed: wasConfirmed } = subscriber;
     const result = { place, radius_km, ...(minimum !== null && { min_intensity: minimum }) };
-    if (wasConfirmed) return accept({ result, audit: [] });
+    if (wasConfirmed) return successResult({ result, audit: [] });
     await client.query('DELETE FROM subscribers WHERE email_hash = $1 AND id <> $2', [hash, id]);
-    return accept({
+    return successResult({
       result,
       audit: [{ action: 'subscriber.confirm', subject: subjectOf(id), before: null, after: { place, radius_km } }],
     });
@@ -155,7 +155,7 @@ export async function endSubscription(
     const { rows } = await client.query<{ place: string }>('DELETE FROM subscribers WHERE id = $1 RETURNING place', [
       id,
     ]);
-    return accept({
+    return successResult({
       result: null,
       audit: rows.map((before) => ({ action: 'subscriber.remove', subject: subjectOf(id), before, after: null })),
     });

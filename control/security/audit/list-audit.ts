@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
 import { type Outcome, rejectWith } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -44,7 +44,7 @@ export async function listAudit(
      ORDER BY seq DESC LIMIT $5`,
     [by ?? null, action ?? null, subject ?? null, before ?? null, limit],
   );
-  return accept(rows.map(({ entry }) => JSON.parse(entry) as AuditLogEntry));
+  return successResult(rows.map(({ entry }) => JSON.parse(entry) as AuditLogEntry));
 }
 
 /** Like `listAudit`, but also records the read in the audit log. */
@@ -58,7 +58,7 @@ export async function readAudit(
   if (!found.ok) return found;
   const audited = await changeWithAudit(stores.database, actor, 'admin', () => {
     const event = { action: 'audit.read', subject: 'audit:entries', before: null, after: { ...filter } } as const;
-    return Promise.resolve(accept({ result: undefined, audit: [event] }));
+    return Promise.resolve(successResult({ result: undefined, audit: [event] }));
   });
   return audited.ok ? found : audited;
 }

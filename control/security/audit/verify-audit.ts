@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { auditIntegritySchema, type AuditIntegrity } from '../../../contracts/api/security.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor, SYSTEM_ACTOR } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -57,7 +57,7 @@ export async function verifyAudit(
     const check = await followChain(database, ends, checkpoint);
     // If a partition was dropped during the scan, a break may be spurious: retry.
     const isSame = (await loadEnds(database)).anchorSeq === ends.anchorSeq;
-    if (check.broken === null || isSame) return accept(check);
+    if (check.broken === null || isSame) return successResult(check);
   }
 }
 

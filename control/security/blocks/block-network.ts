@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { newBlockSchema } from '../../../contracts/operations/blocks.ts';
+import { newIpBlockSchema } from '../../../contracts/operations/blocks.ts';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
-import type { BlockChange } from '../../../contracts/redis/source-block.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { SourceBlockChange } from '../../../contracts/redis/source-block.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
@@ -46,12 +46,12 @@ interface ParsedBlock {
 
 /** @param input see contracts/operations/blocks.ts */
 export function parseNewBlock(input: unknown): Outcome<ParsedBlock> {
-  const parsed = parseInput(newBlockSchema, input);
+  const parsed = parseInput(newIpBlockSchema, input);
   if (!parsed.ok) return parsed;
   const { network: text, reason, for_s: forS, even_wide: evenWide } = parsed.value;
   const network = parseBlockedNetwork(text);
   if (!network.ok) return network;
-  if (evenWide || !isWideNetwork(network.value)) return accept({ network: network.value, reason, forS });
+  if (evenWide || !isWideNetwork(network.value)) return successResult({ network: network.value, reason, forS });
   return rejectWith('network-too-wide', `${network.value.text} is very wide and may lock out your own devices`);
 }
 
@@ -82,7 +82,7 @@ export async function blockNetwork(
     const detail = forS === null ? {} : { seconds: forS };
     await insertSecurityEvents(client, [operatorBlockEvent('operator-blocked', name, null, detail)]);
     const after = { reason, expires_at: rows[0]?.expires_at?.toISOString() ?? null };
-    return accept({
+    return successResult({
       result: { network: name, ...after },
       audit: [{ action: 'network.block', subject: subjectOf(name), before: null, after }],
     });
@@ -116,14 +116,14 @@ export async function unblockNetwork(
       ...events,
     ]);
     const before = { sources: ended.map(({ address }) => address) };
-    return accept({
+    return successResult({
       result: { network: name, ended: ended.length },
       audit: [{ action: 'network.unblock', subject: subjectOf(name), before, after: null }],
     });
   });
 }
 
-async function endSourcesIn(redis: Redis, network: IpNetwork): Promise<readonly BlockChange[]> {
+async function endSourcesIn(redis: Redis, network: IpNetwork): Promise<readonly SourceBlockChange[]> {
   const blocks = (await new SourceBlockStore(redis).load()).filter(({ address }) => networkContains(network, address));
   await new SourceBlockStore(redis).end(blocks.map(({ address, claimant }) => ({ address, claimant })));
   return blocks.filter(({ until_ms: untilMs }) => untilMs > Date.now());

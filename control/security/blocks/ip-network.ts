@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
 
 /** Blocking a shorter prefix than this is usually a mistake and needs confirmation. */
 const MIN_PREFIX_BITS = { ipv4: 8, ipv6: 16 } as const;
@@ -21,7 +21,9 @@ export function parseNetwork(text: string): Result<IpNetwork, string> {
   if (!isIpv4 && !ipaddr.IPv6.isValid(addressText)) return notANetwork(text);
   const address = isIpv4 ? ipaddr.IPv4.parse(addressText) : ipaddr.IPv6.parse(addressText);
   if (address instanceof ipaddr.IPv6 && address.isIPv4MappedAddress()) {
-    return reject(`${text} is an IPv4 address that is written as IPv6: write ${address.toIPv4Address().toString()}`);
+    return failureResult(
+      `${text} is an IPv4 address that is written as IPv6: write ${address.toIPv4Address().toString()}`,
+    );
   }
   const all = isIpv4 ? 32 : 128;
   if (bitsText !== undefined && !/^(0|[1-9][0-9]{0,2})$/.test(bitsText)) return notANetwork(text);
@@ -31,12 +33,12 @@ export function parseNetwork(text: string): Result<IpNetwork, string> {
   const canonical = `${network.toString()}/${bits}`;
   if (!isIpv4 && bits > IPV6_SENDER_BITS) {
     const sender = networkOf(address, IPV6_SENDER_BITS).toString();
-    return reject(`all addresses of an IPv6 /64 count as one sender: write ${sender}/${IPV6_SENDER_BITS}`);
+    return failureResult(`all addresses of an IPv6 /64 count as one sender: write ${sender}/${IPV6_SENDER_BITS}`);
   }
   if (network.toString() !== address.toString()) {
-    return reject(`${text} has bits beyond its prefix: did you mean ${canonical}?`);
+    return failureResult(`${text} has bits beyond its prefix: did you mean ${canonical}?`);
   }
-  return accept({ text: canonical, address: network, bits });
+  return successResult({ text: canonical, address: network, bits });
 }
 
 export function isWideNetwork({ address, bits }: IpNetwork): boolean {
@@ -60,5 +62,5 @@ function networkOf(address: ipaddr.IPv4 | ipaddr.IPv6, bits: number): ipaddr.IPv
 }
 
 function notANetwork(text: string): Result<never, string> {
-  return reject(`${text} is not an address or network, such as 192.0.2.7, 10.0.0.0/8 or 2001:db8::/64`);
+  return failureResult(`${text} is not an address or network, such as 192.0.2.7, 10.0.0.0/8 or 2001:db8::/64`);
 }

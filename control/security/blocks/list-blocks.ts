@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { checkRole, type Actor } from '../../actor.ts';
@@ -36,7 +36,7 @@ export async function listIngestBlocks(
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const sources = stores.redis === undefined ? [] : await new SourceBlockStore(stores.redis).load();
-  return accept({
+  return successResult({
     networks: await listBlockedNetworks(stores.database),
     sources: sources
       .filter(({ until_ms: untilMs }) => untilMs > Date.now())

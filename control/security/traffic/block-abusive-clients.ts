@@ -2,14 +2,14 @@ import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import {
-  findAnomaly,
+  detectClientAnomaly,
   type Anomaly,
-  type AnomalyLimits,
+  type AnomalyThresholds,
   type ClientRejections,
 } from '../../../core/access/client-anomalies.ts';
-import { nextBlockTerm, type BlockPolicy, type BlockTerm } from '../../../core/limits/block-term.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import { nextBlockPeriod, type BlockBackoffPolicy, type BlockPeriod } from '../../../core/limits/block-period.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import type { AuditEvent } from '../audit/audit-entry.ts';
@@ -18,13 +18,13 @@ import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 export interface AutoBlockOptions {
-  readonly limits: AnomalyLimits;
-  readonly terms: BlockPolicy;
+  readonly limits: AnomalyThresholds;
+  readonly terms: BlockBackoffPolicy;
 }
 
 interface Suspect extends ClientRejections {
   readonly address: string;
-  readonly before: BlockTerm | undefined;
+  readonly before: BlockPeriod | undefined;
 }
 
 const HOUR_MS = 3_600_000;
@@ -44,13 +44,13 @@ export async function blockAbusiveClients(
   return await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
     const audit: AuditEvent[] = [];
     for (const suspect of await findSuspects(client, limits, nowMs)) {
-      const anomaly = findAnomaly(suspect, limits);
+      const anomaly = detectClientAnomaly(suspect, limits);
       if (anomaly === undefined) continue;
       // Only report the anomaly: blocking a shared address would lock out its legitimate users.
       if (suspect.isShared) await insertSecurityEvents(client, [eventOf(suspect, anomaly, undefined, nowMs)]);
-      else audit.push(await block(client, suspect, anomaly, nextBlockTerm(suspect.before, terms, nowMs), nowMs));
+      else audit.push(await block(client, suspect, anomaly, nextBlockPeriod(suspect.before, terms, nowMs), nowMs));
     }
-    return accept({ result: audit.length, audit });
+    return successResult({ result: audit.length, audit });
   });
 }
 
@@ -70,7 +70,7 @@ interface SuspectRow {
 /**
  * Finds clients with more rejections than the lowest limit since their last block ended. Loopback addresses are exempt.
  */
-async function findSuspects(client: PoolClient, limits: AnomalyLimits, nowMs: number): Promise<readonly Suspect[]> {
+async function findSuspects(client: PoolClient, limits: AnomalyThresholds, nowMs: number): Promise<readonly Suspect[]> {
   const { rows } = await client.query<SuspectRow>(
     `WITH blocked AS (
        SELECT DISTINCT ON (address, who) address, who, offence, coalesce(ended_at, expires_at, 'infinity') AS until
@@ -106,7 +106,7 @@ async function block(
   client: PoolClient,
   suspect: Suspect,
   anomaly: Anomaly,
-  { offence, untilMs }: BlockTerm,
+  { offence, untilMs }: BlockPeriod,
   nowMs: number,
 ): Promise<AuditEvent> {
   const { address, who } = suspect;
@@ -131,7 +131,7 @@ function eventOf(suspect: Suspect, anomaly: Anomaly, untilMs: number | undefined
     ...(untilMs !== undefined && { seconds: Math.round((untilMs - nowMs) / 1000) }),
   };
   return {
-    id: untilMs === undefined ? nameBasedId(`${anomaly}\n${address}\n${Math.floor(nowMs / HOUR_MS)}`) : randomUUID(),
+    id: untilMs === undefined ? nameBasedUuid(`${anomaly}\n${address}\n${Math.floor(nowMs / HOUR_MS)}`) : randomUUID(),
     ...{ at_ms: nowMs, kind: anomaly, device: null, address, who: who ?? null, code: null, actor: 'api', detail },
   };
 }

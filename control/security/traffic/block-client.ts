@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { NewClientBlock, ClientBlock } from '../../../contracts/api/security.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -41,7 +41,7 @@ export async function blockClient(
     if (address !== null)
       await insertSecurityEvents(client, [operatorBlockEvent('operator-blocked', address, null, detail)]);
     const after = { reason, expires_at: expires?.toISOString() ?? null };
-    return accept({
+    return successResult({
       result: { id, address, country, who: null, made_by: actor.name, created_at: created.toISOString(), ...after },
       audit: [{ action: 'visitor.block', subject: `visitor:${address ?? country ?? ''}`, before: null, after }],
     });
@@ -60,7 +60,10 @@ export async function unblockClient({ database }: DatabaseStore, actor: Actor, i
     const { address, country, reason } = ended;
     if (address !== null) await insertSecurityEvents(client, [operatorBlockEvent('operator-unblocked', address)]);
     const subject = `visitor:${address ?? country ?? ''}`;
-    return accept({ result: null, audit: [{ action: 'visitor.unblock', subject, before: { reason }, after: null }] });
+    return successResult({
+      result: null,
+      audit: [{ action: 'visitor.unblock', subject, before: { reason }, after: null }],
+    });
   });
 }
 
@@ -80,19 +83,19 @@ export async function liftAutomaticBlocks(
     const audit = rows.map(
       ({ reason }) => ({ action: 'visitor.unblock', subject, before: { reason }, after: null }) as const,
     );
-    return accept({ result: rows.length, audit });
+    return successResult({ result: rows.length, audit });
   });
 }
 
 function parseTarget(whom: string, { from }: Actor): Outcome<BlockTarget> {
   const invalid = (detail: string) => rejectWith('schema-invalid', detail, [{ pointer: '/whom', detail }]);
-  if (/^[A-Za-z]{2}$/.test(whom)) return accept({ country: whom.toUpperCase() });
+  if (/^[A-Za-z]{2}$/.test(whom)) return successResult({ country: whom.toUpperCase() });
   const network = parseBlockedNetwork(whom);
   if (!network.ok) return invalid(network.error.detail);
   if (isWideNetwork(network.value))
     return rejectWith('network-too-wide', `${whom} is very wide and may lock out your own users`);
   if (from !== null && networkContains(network.value, from)) return invalid(`${whom} includes your own address`);
-  return accept({ network: network.value });
+  return successResult({ network: network.value });
 }
 
 type Row = Omit<ClientBlock, 'created_at' | 'expires_at'> & {
@@ -107,7 +110,9 @@ export const formatAddressSql = (column: string): string =>
 /** Lists the active API blocks, newest first. Ingest has a separate list; see control/security/blocks. */
 export async function listClientBlocks(stores: DatabaseStore, actor: Actor): Promise<Outcome<readonly ClientBlock[]>> {
   const forbidden = checkRole('admin', actor);
-  return forbidden === undefined ? accept(await loadClientBlocks(stores.database)) : { ok: false, error: forbidden };
+  return forbidden === undefined
+    ? successResult(await loadClientBlocks(stores.database))
+    : { ok: false, error: forbidden };
 }
 
 /** Loads the active API blocks without a role check, for enforcement. */

@@ -1,14 +1,14 @@
 import { z } from 'zod';
-import type { listedEventSchema, securityEventQuerySchema } from '../../../contracts/api/security.ts';
+import type { securityEventListItemSchema, securityEventQuerySchema } from '../../../contracts/api/security.ts';
 import type { PageOf } from '../../../contracts/api/common.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
-type ListedEvent = z.output<typeof listedEventSchema>;
+type ListedEvent = z.output<typeof securityEventListItemSchema>;
 type Row = Omit<ListedEvent, 'at'> & { readonly at_ms: number };
 
 const cursorSchema = z.tuple([z.number(), z.uuid()]);
@@ -40,7 +40,7 @@ export async function listSecurityEvents(
       limit + 1,
     ],
   );
-  return accept(
+  return successResult(
     pageOfRows(rows, limit, {
       map: ({ at_ms: atMs, ...event }) => ({ at: new Date(atMs).toISOString(), ...event }),
       sortKey: ({ at_ms: atMs, id }) => [atMs, id],

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { LoggedRequest, RequestLogFilter } from '../../../contracts/api/security.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -30,14 +30,14 @@ export async function listRequests(
   const parsed = parseRequestFilter(filter);
   if (!parsed.ok) return parsed;
   const rows = await loadRequests(stores, parsed.value, cursor.value, limit + 1);
-  return accept(pageOfRows(rows, limit, { map: toLoggedRequest, sortKey: ({ at_ms: atMs, id }) => [atMs, id] }));
+  return successResult(pageOfRows(rows, limit, { map: toLoggedRequest, sortKey: ({ at_ms: atMs, id }) => [atMs, id] }));
 }
 
 /** Validates the filter's address and converts it to canonical CIDR form. */
 function parseRequestFilter(filter: RequestLogFilter): Outcome<RequestLogFilter> {
-  if (filter.address === undefined) return accept(filter);
+  if (filter.address === undefined) return successResult(filter);
   const network = parseBlockedNetwork(filter.address);
-  if (network.ok) return accept({ ...filter, address: network.value.text });
+  if (network.ok) return successResult({ ...filter, address: network.value.text });
   const errors = network.error.errors?.map(({ detail }) => ({ pointer: '/address', detail }));
   return { ok: false, error: { ...network.error, ...(errors !== undefined && { errors }) } };
 }
@@ -105,9 +105,9 @@ export async function exportRequests(
   const audited = await changeWithAudit(stores.database, actor, 'admin', () => {
     const after = Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== undefined));
     const event = { action: 'request.export', subject: 'request:*', before: null, after } as const;
-    return Promise.resolve(accept({ result: null, audit: [event] }));
+    return Promise.resolve(successResult({ result: null, audit: [event] }));
   });
-  return audited.ok ? accept(writeCsv(stores, parsed.value)) : audited;
+  return audited.ok ? successResult(writeCsv(stores, parsed.value)) : audited;
 }
 
 async function* writeCsv(stores: DatabaseStore, filter: RequestLogFilter): AsyncGenerator<string> {

@@ -1,6 +1,6 @@
-import type { Anomaly, SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
-import { ANOMALIES } from '../../../core/access/client-anomalies.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { SecurityAnomaly, SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
+import { CLIENT_ANOMALY_KINDS } from '../../../core/access/client-anomalies.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -24,7 +24,7 @@ export async function loadSecuritySummary(
   const since = new Date(firstHourMs);
   const hours = await loadHours({ database }, since);
   const blocks = await loadClientBlocks(database);
-  return accept({
+  return successResult({
     now: new Date(nowMs).toISOString(),
     anomalies: [...(await loadAnomalies({ database }, since))],
     hours: Array.from({ length: HOURS }, (_, index) => {
@@ -72,12 +72,12 @@ async function loadClients(
   return rows.map((row) => ({ ...row, block: blocks.find(({ address }) => address === row.address) ?? null }));
 }
 
-interface AnomalyRow extends Omit<Anomaly, 'at'> {
+interface AnomalyRow extends Omit<SecurityAnomaly, 'at'> {
   readonly at: Date;
 }
 
 /** Loads the detected anomalies, sign-ins from new countries, and stolen sessions. */
-async function loadAnomalies({ database }: DatabaseStore, since: Date): Promise<readonly Anomaly[]> {
+async function loadAnomalies({ database }: DatabaseStore, since: Date): Promise<readonly SecurityAnomaly[]> {
   const { rows } = await database.query<AnomalyRow>(
     `WITH found AS (
        SELECT kind, at, address, who, (detail->>'count')::float8 AS count, detail ? 'seconds' AS stopped, NULL::text AS country, '{}'::text[] AS before
@@ -98,7 +98,7 @@ async function loadAnomalies({ database }: DatabaseStore, since: Date): Promise<
          SELECT DISTINCT probe FROM api_requests r WHERE r.address = found.address AND r.time >= $1 AND r.probe IS NOT NULL ORDER BY probe LIMIT ${MAX_NAMES})
        ELSE '{}' END AS tried
      FROM found ORDER BY at DESC`,
-    [since, [...ANOMALIES]],
+    [since, [...CLIENT_ANOMALY_KINDS]],
   );
   return rows.map((row) => ({ ...row, at: row.at.toISOString() }));
 }

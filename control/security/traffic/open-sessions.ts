@@ -1,5 +1,5 @@
-import type { OpenSession } from '../../../contracts/api/security.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import type { ActiveSession } from '../../../contracts/api/security.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { accountNotFound, subjectOfAccount } from '../../identity/accounts/stored-account.ts';
@@ -9,7 +9,7 @@ import { coversZonesSql } from '../../zone-scope.ts';
 
 const MAX_SESSIONS = 500;
 
-type Row = Omit<OpenSession, 'created_at' | 'used_at' | 'country' | 'city'> & {
+type Row = Omit<ActiveSession, 'created_at' | 'used_at' | 'country' | 'city'> & {
   readonly created_at: Date;
   readonly used_at: Date;
 };
@@ -18,7 +18,7 @@ type Row = Omit<OpenSession, 'created_at' | 'used_at' | 'country' | 'city'> & {
 export async function listOpenSessions(
   { database }: DatabaseStore,
   actor: Actor,
-): Promise<Outcome<readonly Omit<OpenSession, 'country' | 'city'>[]>> {
+): Promise<Outcome<readonly Omit<ActiveSession, 'country' | 'city'>[]>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const { rows } = await database.query<Row>(
@@ -26,7 +26,7 @@ export async function listOpenSessions(
      FROM sessions s JOIN accounts a ON a.id = s.account_id
      WHERE s.ended_at IS NULL AND s.expires_at > now() ORDER BY s.refreshed_at DESC, s.id LIMIT ${MAX_SESSIONS}`,
   );
-  return accept(
+  return successResult(
     rows.map(({ created_at: createdAt, used_at: usedAt, ...session }) => ({
       ...session,
       created_at: createdAt.toISOString(),
@@ -55,6 +55,6 @@ export async function endAccountSessions(
     const audit = rows.map(
       ({ id: session }) => ({ action: 'session.end', subject, before: { session }, after: null }) as const,
     );
-    return accept({ result: rows.map(({ id }) => id), audit });
+    return successResult({ result: rows.map(({ id }) => id), audit });
   });
 }

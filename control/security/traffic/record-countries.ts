@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { queueAccountEmail } from '../../identity/accounts/account-email.ts';
 import { subjectOfAccount } from '../../identity/accounts/stored-account.ts';
@@ -34,6 +34,6 @@ export async function recordSignInCountries(
       if ((await queueAccountEmail(client, id, mail)) === undefined) continue;
       audit.push({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: mail } as const);
     }
-    return accept({ result: rows.map(({ handle }) => handle), audit });
+    return successResult({ result: rows.map(({ handle }) => handle), audit });
   });
 }

@@ -1,4 +1,4 @@
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -20,6 +20,6 @@ export async function setChunksEnabled(
     const { rowCount } = await client.query('UPDATE chunk_storage SET enabled = $1 WHERE enabled <> $1', [enabled]);
     const changed = rowCount !== 0;
     const change = { subject: 'storage:chunks', before: { enabled: !enabled }, after: { enabled } };
-    return accept({ result: { changed }, audit: changed ? [{ action: 'storage.change', ...change }] : [] });
+    return successResult({ result: { changed }, audit: changed ? [{ action: 'storage.change', ...change }] : [] });
   });
 }

@@ -1,15 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
-  nextQuakeMs,
+  nextSimulatedQuakeMs,
   parseDemoStatus,
-  SHAKE_NOW,
+  START_DEMO_QUAKE_COMMAND,
   MAX_QUAKE_START_DELAY_MS,
   STOP_DEMO,
   type DemoStatus,
 } from '../../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -24,13 +24,13 @@ export async function readDemoStatus({ redis }: Pick<Stores, 'redis'>): Promise<
 
 /** Asks the simulator to stop, if one is listening, and waits a short time until it has. */
 export async function stopDemoFleet({ redis }: Pick<Stores, 'redis'>): Promise<void> {
-  await redis.publish(scopedChannel(redis, redisChannels.demo), STOP_DEMO);
+  await redis.publish(databaseScopedChannel(redis, redisChannels.demo), STOP_DEMO);
   const deadlineMs = performance.now() + STOP_TIMEOUT_MS;
   while ((await redis.exists(redisKeys.demo)) === 1 && performance.now() < deadlineMs) await delay(POLL_MS);
 }
 
 /** Start time of the next scheduled demo earthquake, in Unix milliseconds. */
-export const nextDemoQuakeMs = nextQuakeMs;
+export const nextDemoQuakeMs = nextSimulatedQuakeMs;
 
 /**
  * Starts a simulated earthquake now, without changing stored data.
@@ -39,7 +39,7 @@ export const nextDemoQuakeMs = nextQuakeMs;
 export async function startDemoQuake({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const listeners = await redis.publish(scopedChannel(redis, redisChannels.demo), SHAKE_NOW);
+  const listeners = await redis.publish(databaseScopedChannel(redis, redisChannels.demo), START_DEMO_QUAKE_COMMAND);
   if (listeners === 0) return rejectWith('not-found', 'the demo is not running: start it with "npm start -- --demo"');
-  return accept(Date.now() + MAX_QUAKE_START_DELAY_MS);
+  return successResult(Date.now() + MAX_QUAKE_START_DELAY_MS);
 }

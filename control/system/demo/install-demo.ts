@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from '../../alerting/rules/rule-extensions.ts';
 import { writeRules } from '../../alerting/rules/write-rules.ts';
@@ -73,7 +73,7 @@ export async function installDemo(
     await setDemoState(client, 'installed');
     await client.query('UPDATE demo SET started_at = now()');
     const audit = [...rekeyed.value.audit, ...added.value.audit];
-    if (missing.length === 0) return accept({ result: {}, audit });
+    if (missing.length === 0) return successResult({ result: {}, audit });
 
     const own = (await listDemoRules(client)).filter(({ kept }) => kept === null);
     const { rows: taken } = await client.query<{ id: string }>('SELECT DISTINCT id FROM rules WHERE id <> ALL($1)', [
@@ -81,7 +81,7 @@ export async function installDemo(
     ]);
     const rules = manifest.rules.filter(({ id }) => !taken.some((rule) => rule.id === id));
     const written = await writeScopedRules(client, actor, rules, version);
-    return written.ok ? accept({ result: {}, audit: [...audit, ...written.value] }) : written;
+    return written.ok ? successResult({ result: {}, audit: [...audit, ...written.value] }) : written;
   });
 }
 
@@ -104,7 +104,7 @@ export async function adoptDemo(
     const unscoped =
       (await recordUnscopedRules(client, RELEASED_DEMO_RULES, isFirst)) +
       (await recordUnscopedRules(client, manifest.rules, isFirst));
-    if (adopted.rowCount === 0 && unscoped === 0) return accept({ result: {}, audit: [] });
+    if (adopted.rowCount === 0 && unscoped === 0) return successResult({ result: {}, audit: [] });
     if (record?.state !== 'removing') await setDemoState(client, 'installed');
     const stored = await listDemoRules(client);
     const rules = manifest.rules.flatMap((rule) => {
@@ -112,7 +112,7 @@ export async function adoptDemo(
       return found?.kept === null ? [{ ...rule, enabled: found.enabled }] : [];
     });
     const written = await writeScopedRules(client, actor, rules, version);
-    return written.ok ? accept({ result: {}, audit: written.value }) : written;
+    return written.ok ? successResult({ result: {}, audit: written.value }) : written;
   });
 }
 

@@ -1,5 +1,5 @@
 import type { DemoRemoval } from '../../../contracts/api/demo.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -24,7 +24,7 @@ export async function previewDemoRemoval({ database }: DatabaseStore, actor: Act
      FROM alerts a WHERE EXISTS (TABLE demo_devices) AND ${INVOLVES_DEMO_DEVICE}`,
   );
   const { simulated = 0, involved = 0 } = rows[0] ?? {};
-  return accept({
+  return successResult({
     state: record.state,
     devices: [...record.devices],
     rules: rules.flatMap(({ rule, kept }) => (kept === null ? [rule] : [])),
@@ -58,8 +58,11 @@ export async function removeDemo(stores: Stores, actor: Actor): Promise<Outcome<
       );
       const { devices, rules, alerts } = preview.value;
       const before = { devices: devices.length, rules, alerts };
-      return accept({ result: {}, audit: [{ action: 'demo.remove', subject: 'demo:fleet', before, after: null }] });
+      return successResult({
+        result: {},
+        audit: [{ action: 'demo.remove', subject: 'demo:fleet', before, after: null }],
+      });
     },
   );
-  return requested.ok ? accept({ ...preview.value, state: 'removing' }) : requested;
+  return requested.ok ? successResult({ ...preview.value, state: 'removing' }) : requested;
 }

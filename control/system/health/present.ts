@@ -1,6 +1,6 @@
 /** Converts a health report to the API's response formats. */
-import type { Health } from '../../../contracts/api/health.ts';
-import type { PlatformProblem } from '../../../contracts/api/platform.ts';
+import type { HealthResponse } from '../../../contracts/api/health.ts';
+import type { SystemProblem } from '../../../contracts/api/platform.ts';
 import type { ProbeStatus, PipelineStage } from '../../../contracts/api/probe.ts';
 import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
@@ -13,7 +13,7 @@ const toTimestamp = (ms: number | undefined): string | null => (ms === undefined
 export function toHealthResponse(
   { status, findings, rules, snapshot }: HealthReport,
   language: HealthLanguage,
-): Health {
+): HealthResponse {
   return {
     status,
     checked_at: new Date(snapshot.nowMs).toISOString(),
@@ -32,8 +32,8 @@ export function toHealthResponse(
 /** Findings that `way-broken` and `behind` already report. */
 const LEASE_CODES: ReadonlySet<FindingCode> = new Set(['no-worker', 'shards-unowned']);
 
-export function toPlatformProblems({ withSymptoms: findings }: HealthReport): PlatformProblem[] {
-  return findings.slice(0, MAX_FINDINGS).flatMap((finding): PlatformProblem[] => {
+export function toPlatformProblems({ withSymptoms: findings }: HealthReport): SystemProblem[] {
+  return findings.slice(0, MAX_FINDINGS).flatMap((finding): SystemProblem[] => {
     const legacy = toLegacyProblem(finding);
     if (legacy !== undefined) return [legacy];
     if (finding.level !== 'problem' || LEASE_CODES.has(finding.code)) return [];
@@ -41,7 +41,7 @@ export function toPlatformProblems({ withSymptoms: findings }: HealthReport): Pl
   });
 }
 
-function toLegacyProblem(finding: Finding): PlatformProblem | undefined {
+function toLegacyProblem(finding: Finding): SystemProblem | undefined {
   const since = toTimestamp(finding.sinceMs);
   if (finding.code === 'link-broken') return { kind: 'way-broken', since, ...finding.facts };
   if (finding.code === 'detection-behind')

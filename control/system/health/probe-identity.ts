@@ -1,7 +1,7 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
 import { PROBE_DEVICE_ID, PROBE_KEY_ID } from '../../../contracts/redis/probe-device.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';
@@ -84,6 +84,6 @@ async function createIdentity(stores: AccountStores, unreadable: StoredIdentity 
     );
     const after = { key: PROBE_KEY_ID, thumbprint };
     const event = { action: 'key.add', subject: deviceAuditSubject(PROBE_DEVICE_ID), before: null, after } as const;
-    return accept({ result: undefined, audit: rowCount === 0 ? [] : [event] });
+    return successResult({ result: undefined, audit: rowCount === 0 ? [] : [event] });
   });
 }

@@ -5,7 +5,7 @@ import { isQuarantined } from '../../../core/detection/quorum/quarantine.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
 import type { Finding, FleetDevice } from '../../../core/health/finding.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
-import type { SkipReason } from '../../../core/sensor-health/skipped-readings.ts';
+import type { ReadingSkipReason } from '../../../core/sensor-health/skipped-readings.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceReader } from '../../fleet/devices/presence.ts';
@@ -33,7 +33,7 @@ export async function readDeviceStates(
   const { states: quorums } = parseQuorumCheckpoint(associate);
   const [online, late] = [new Set(fleet.online), new Set(fleet.late)];
   const nowUs = Date.now() * 1000;
-  const skipped = new Map<string, { device: string; reason: SkipReason }[]>();
+  const skipped = new Map<string, { device: string; reason: ReadingSkipReason }[]>();
   const overdue = new Map<string, { metric: string; isPeriodic: boolean }[]>();
   for (const [device, own] of problems) {
     for (const problem of own) {

@@ -1,8 +1,8 @@
-import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { NOTIFY_CURSOR_FIELD, parseProbeRecord } from '../../../contracts/redis/probe-record.ts';
-import { ASSOCIATE_POSITION_FIELD } from '../../../contracts/redis/quorum-checkpoint.ts';
-import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
-import { PIPELINE_LINKS, WORKER_STREAMS } from '../../../core/health/finding.ts';
+import { QUORUM_CURSOR_FIELD } from '../../../contracts/redis/quorum-checkpoint.ts';
+import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
+import { PIPELINE_SERVICES, WORKER_STREAMS } from '../../../core/health/finding.ts';
 import type { PipelineState, ProbeResult } from '../../../core/health/pipeline.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { BacklogReader } from '../../../platform/redis/stream-backlog.ts';
@@ -20,7 +20,7 @@ export async function readRedisClockMs(redis: Redis): Promise<number> {
 export async function readPipelineState(redis: Redis, readBacklog: BacklogReader): Promise<PipelineState> {
   const [nowMs, count] = await Promise.all([readRedisClockMs(redis), redis.get(redisKeys.shardCount)]);
   const shards = Array.from({ length: Number(count) || 0 }, (_, shard) => shard);
-  const ownerOf = async (tag: LeaseTag): Promise<string | undefined> => {
+  const ownerOf = async (tag: LeaseName): Promise<string | undefined> => {
     const [owner, until] = await redis.hmget(redisKeys.lease(tag), 'owner', 'until');
     return Number(until ?? 0) > nowMs ? (owner ?? undefined) : undefined;
   };
@@ -41,12 +41,13 @@ export async function readPipelineState(redis: Redis, readBacklog: BacklogReader
       Promise.all(
         shards.map(
           async (shard) =>
-            await ageAfterS(redisKeys.readings(shard), await redis.hget(redisKeys.detect(shard), POSITION_FIELD)),
+            await ageAfterS(
+              redisKeys.readings(shard),
+              await redis.hget(redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD),
+            ),
         ),
       ),
-      redis
-        .hget(redisKeys.associate, ASSOCIATE_POSITION_FIELD)
-        .then((position) => ageAfterS(redisKeys.triggers, position)),
+      redis.hget(redisKeys.associate, QUORUM_CURSOR_FIELD).then((position) => ageAfterS(redisKeys.triggers, position)),
       readBacklog(redisKeys.alerts, consumerGroups.storeAlerts),
       redis.hget(redisKeys.notifyLog, NOTIFY_CURSOR_FIELD),
       redis.get(redisKeys.brokerFailure),
@@ -87,7 +88,7 @@ export async function readProbeResult(
     passedMs: passedMs > 0 && passedMs < Infinity ? passedMs : undefined,
     broken: isStale
       ? [{ link: 'notifier', failure: 'the notifier does not run' }]
-      : PIPELINE_LINKS.flatMap((link) => {
+      : PIPELINE_SERVICES.flatMap((link) => {
           const failure = links.find((each) => each.link === link)?.failure ?? null;
           return failure === null ? [] : [{ link, failure }];
         }),

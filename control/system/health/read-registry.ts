@@ -4,7 +4,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord, parseRuleRecord, parseZoneRecord } from '../../../contracts/redis/registry.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../core/health/finding.ts';
-import { RuleModel } from '../../../core/health/rule-model.ts';
+import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
@@ -75,14 +75,14 @@ export class RegistryReader {
   readonly #devices = new RecordCache(parseDevice);
   readonly #rules = new RecordCache<Rule>(parseRuleRecord);
   readonly #zones = new RecordCache(parseZoneRecord);
-  #last: { readonly version: string; readonly model: RuleModel } | undefined;
+  #last: { readonly version: string; readonly model: RuleCoverageAnalyser } | undefined;
 
   constructor(redis: Redis) {
     this.#redis = redis;
   }
 
   /** Returns the same object until the registry changes. */
-  async read(): Promise<RuleModel> {
+  async read(): Promise<RuleCoverageAnalyser> {
     const redis = this.#redis;
     const version = (await redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion)).join();
     if (this.#last?.version === version) return this.#last.model;
@@ -92,7 +92,7 @@ export class RegistryReader {
       scanHash(redis, redisKeys.zones).then((fields) => this.#zones.parse(fields)),
     ]);
     const fleet = devices.flatMap(([, { value }]) => value ?? []);
-    const model = new RuleModel({
+    const model = new RuleCoverageAnalyser({
       devices: fleet.filter(({ disabled }) => !disabled),
       disabledDevices: fleet.filter(({ disabled }) => disabled),
       rules: rules.flatMap(([, { value }]) => value ?? []),

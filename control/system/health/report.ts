@@ -5,7 +5,7 @@ import {
   type RuleHealth,
 } from '../../../core/health/assess.ts';
 import type { Finding, FindingLevel } from '../../../core/health/finding.ts';
-import { findOfflineZones } from '../../../core/health/offline-zones.ts';
+import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
@@ -124,7 +124,7 @@ async function checkDevices(
   const { model, lastStates: states, clockOffsetsMs } = snapshot;
   if (states === undefined) return [];
   const { devices } = ruleModelForZones(model, zones).registry;
-  const offline = findOfflineZones({
+  const offline = findZonesWithOfflineDevices({
     ...{ devices, zones, states },
     hasZones: model.registry.zones.size > 0,
     nameOfZone: (zone) => model.registry.zones.get(zone)?.name ?? zone,

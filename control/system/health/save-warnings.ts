@@ -1,10 +1,10 @@
 /** Health findings shown as warnings to the user who saves a change. They never block the change. */
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { DeliveryCheck } from '../../../core/health/delivery.ts';
+import { DeliverabilityChecker } from '../../../core/health/delivery.ts';
 import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
-import { RuleModel } from '../../../core/health/rule-model.ts';
-import type { RoutingRoute } from '../../../core/notifications/routing.ts';
+import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
+import type { RouteEntry } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
@@ -41,7 +41,7 @@ export async function findRuleWarnings(
   const others = (await loadActiveRules(database)).filter(
     (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
   );
-  const model = new RuleModel({ ...snapshot.model.registry, rules: [...others, ...saved] });
+  const model = new RuleCoverageAnalyser({ ...snapshot.model.registry, rules: [...others, ...saved] });
   const switches = await readBooleanMetrics(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const states = snapshot.states && { ...snapshot.states, switches };
   const warnings = new Map<string, readonly string[]>();
@@ -64,7 +64,7 @@ export async function findRuleWarnings(
 export async function findRouteWarnings(
   { database }: DatabaseStore,
   { zones }: Actor,
-  route: RoutingRoute,
+  route: RouteEntry,
   language?: HealthLanguage,
 ): Promise<string[]> {
   if (route.disabled) return [];
@@ -73,7 +73,7 @@ export async function findRouteWarnings(
        ARRAY(SELECT id FROM zones) AS zones`,
     [zones],
   );
-  const check = new DeliveryCheck(toRouting(await loadRoutingRows(database)), []);
+  const check = new DeliverabilityChecker(toRouting(await loadRoutingRows(database)), []);
   return check
     .checkRoute(route, new Set(rows[0]?.rules), rows[0]?.zones ?? [])
     .map((finding) => toWarning({ ...finding, subject: { type: 'route', id: route.id } }, language));

@@ -1,14 +1,14 @@
-import type { RuleContext } from '../../../core/health/assess.ts';
-import { DeliveryCheck, findClosedRoutes } from '../../../core/health/delivery.ts';
+import type { RuleHealthContext } from '../../../core/health/assess.ts';
+import { DeliverabilityChecker, findOffScheduleRoutes } from '../../../core/health/delivery.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
 import {
-  checkPlatform,
+  checkSystemHealth,
   capabilityStoppedBy,
   type PipelineState,
   type ProbeResult,
 } from '../../../core/health/pipeline.ts';
-import { RuleModel } from '../../../core/health/rule-model.ts';
-import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -28,7 +28,7 @@ import {
 const STORE_TIMEOUT_MS = 5000;
 /** Stored offsets change slowly, so those of a large fleet are loaded only every few reads. */
 const CLOCKS_PER_READ = 2500;
-const EMPTY_MODEL = new RuleModel({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
+const EMPTY_MODEL = new RuleCoverageAnalyser({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
 
 export interface HealthStores {
   /** Undefined if PostgreSQL is known to be down. */
@@ -36,7 +36,7 @@ export interface HealthStores {
   readonly redis: Redis;
 }
 
-export interface HealthSnapshot extends RuleContext {
+export interface HealthSnapshot extends RuleHealthContext {
   /** Undefined while Redis is down. */
   readonly pipeline: PipelineState | undefined;
   readonly probe: ProbeResult | undefined;
@@ -57,7 +57,7 @@ export class HealthSnapshotReader {
   #model = EMPTY_MODEL;
   #clockOffsetsMs: ReadonlyMap<string, number> = new Map();
   #routing: { readonly json: string; readonly routing: HealthRouting } | undefined;
-  #delivery: { readonly key: readonly unknown[]; readonly check: DeliveryCheck } | undefined;
+  #delivery: { readonly key: readonly unknown[]; readonly check: DeliverabilityChecker } | undefined;
 
   constructor(stores: HealthStores) {
     this.#stores = stores;
@@ -67,9 +67,9 @@ export class HealthSnapshotReader {
 
   /** Never rejects: a failing store becomes a finding. */
   async read(): Promise<HealthSnapshot> {
-    const stored = await waitAtMost(STORE_TIMEOUT_MS, this.#readDatabase());
+    const stored = await awaitWithTimeout(STORE_TIMEOUT_MS, this.#readDatabase());
     this.#clockOffsetsMs = stored?.clockOffsetsMs ?? this.#clockOffsetsMs;
-    const live = await waitAtMost(
+    const live = await awaitWithTimeout(
       STORE_TIMEOUT_MS,
       this.#readRedis(stored).catch(() => undefined),
     );
@@ -77,7 +77,7 @@ export class HealthSnapshotReader {
     this.#model = model;
     const nowMs = Date.now();
     const isDatabaseUp = stored !== undefined;
-    const platform = checkPlatform(
+    const platform = checkSystemHealth(
       { pipeline, probe, isDatabaseUp, stuckDeliveries: stored?.stuckDeliveries ?? 0 },
       nowMs,
     );
@@ -125,11 +125,11 @@ export class HealthSnapshotReader {
     return this.#routing.routing;
   }
 
-  #deliveryOf(routing: HealthRouting, nowMs: number): DeliveryCheck {
-    const closed = findClosedRoutes(routing, nowMs);
+  #deliveryOf(routing: HealthRouting, nowMs: number): DeliverabilityChecker {
+    const closed = findOffScheduleRoutes(routing, nowMs);
     const key = [routing, closed.map(({ id }) => id).join()];
     if (this.#delivery === undefined || this.#delivery.key.some((part, index) => part !== key[index])) {
-      this.#delivery = { key, check: new DeliveryCheck(routing, closed) };
+      this.#delivery = { key, check: new DeliverabilityChecker(routing, closed) };
     }
     return this.#delivery.check;
   }

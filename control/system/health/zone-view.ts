@@ -1,18 +1,18 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { assessRule, type RuleHealth } from '../../../core/health/assess.ts';
+import { assessRuleHealth, type RuleHealth } from '../../../core/health/assess.ts';
 import type { Finding } from '../../../core/health/finding.ts';
-import { RuleModel } from '../../../core/health/rule-model.ts';
+import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import type { HealthSnapshot } from './snapshot.ts';
 
 const MAX_VIEWS = 100;
-const views = new WeakMap<RuleModel, Map<string, RuleModel>>();
+const views = new WeakMap<RuleCoverageAnalyser, Map<string, RuleCoverageAnalyser>>();
 
 /** The registry as users of these zones see it: their devices, and the rules that may concern them. */
-export function ruleModelForZones(full: RuleModel, zones: ZoneScope): RuleModel {
+export function ruleModelForZones(full: RuleCoverageAnalyser, zones: ZoneScope): RuleCoverageAnalyser {
   if (zones === null) return full;
-  const cache = views.get(full) ?? new Map<string, RuleModel>();
+  const cache = views.get(full) ?? new Map<string, RuleCoverageAnalyser>();
   views.set(full, cache);
   const key = JSON.stringify(zones);
   let model = cache.get(key);
@@ -21,7 +21,7 @@ export function ruleModelForZones(full: RuleModel, zones: ZoneScope): RuleModel 
     const ids = new Set(devices.map(({ id }) => id));
     const rules = full.registry.rules.filter((rule) => isVisible(rule, zones, ids));
     const disabledDevices = full.registry.disabledDevices?.filter((device) => overlapsZones(zones, device.zones));
-    model = new RuleModel({ ...full.registry, devices, disabledDevices, rules, unreadableRules: [] });
+    model = new RuleCoverageAnalyser({ ...full.registry, devices, disabledDevices, rules, unreadableRules: [] });
     if (cache.size >= MAX_VIEWS) cache.clear();
     cache.set(key, model);
   }
@@ -40,12 +40,12 @@ function isVisible(rule: Rule, zones: readonly string[], devices: ReadonlySet<st
 /** The health of each rule, derived only from devices in these zones. Quorums are global, so only their outcome is shown. */
 export function assessRules(snapshot: HealthSnapshot, zones: ZoneScope): readonly RuleHealth[] {
   const model = ruleModelForZones(snapshot.model, zones);
-  if (zones === null) return model.alerting.map((rule) => assessRule(rule, snapshot));
+  if (zones === null) return model.alerting.map((rule) => assessRuleHealth(rule, snapshot));
   return model.alerting.flatMap((rule) => {
-    if (rule.kind === 'quorum') return [redactQuorum(assessRule(rule, snapshot))];
+    if (rule.kind === 'quorum') return [redactQuorum(assessRuleHealth(rule, snapshot))];
     // An unscoped rule need not have devices in these zones.
     if (!model.hasDevices(rule) && rule.scope.zones === undefined && rule.scope.devices === undefined) return [];
-    const health = assessRule(rule, { ...snapshot, model });
+    const health = assessRuleHealth(rule, { ...snapshot, model });
     return [{ ...health, findings: health.findings.map((finding) => withOwnZones(finding, zones)) }];
   });
 }

@@ -6,7 +6,7 @@ import {
   type JobKind,
   type JobState,
 } from '../../../contracts/api/jobs.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { Job as QueuedJob, JobsOptions, Queue } from '../../../platform/jobs/job-queues.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -58,7 +58,7 @@ export class JobService {
     const id = randomUUID();
     await this.#payloads.write('input', id, input);
     const job = await this.#queue.add(kind, { kind, about, by, stopped: false }, { jobId: id });
-    return accept(describe(job, 'waiting'));
+    return successResult(describe(job, 'waiting'));
   }
 
   /** Lists the jobs visible to the actor, newest first. */
@@ -81,7 +81,7 @@ export class JobService {
     if (!job.ok) return job;
     const described = describe(job.value, stateOf(await job.value.getState()));
     const result = described.state === 'done' ? await this.#payloads.read('result', id) : undefined;
-    return accept(jobDetailsSchema.parse({ ...described, result: result ?? null }));
+    return successResult(jobDetailsSchema.parse({ ...described, result: result ?? null }));
   }
 
   /** Requests a stop. A running job ends within a second or two. */
@@ -95,7 +95,7 @@ export class JobService {
       }
       await job.value.updateData({ ...job.value.data, stopped: true });
     }
-    return accept(describe(job.value, state));
+    return successResult(describe(job.value, state));
   }
 
   /** Re-encrypts all job payloads with the newest key. Returns how many were re-encrypted. */
@@ -107,7 +107,9 @@ export class JobService {
 
   async #find(actor: Actor, id: string): Promise<Outcome<QueuedJob<JobData>>> {
     const job = await this.#queue.getJob(id);
-    return job !== undefined && isVisible(job, actor) ? accept(job) : rejectWith('not-found', `there is no job ${id}`);
+    return job !== undefined && isVisible(job, actor)
+      ? successResult(job)
+      : rejectWith('not-found', `there is no job ${id}`);
   }
 }
 

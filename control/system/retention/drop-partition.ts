@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import {
   listPartitions,
   type Partition,
@@ -47,7 +47,7 @@ export async function dropPartition(
     const before = { bytes, ...anchor };
     await appendAudit(client, actor, [{ action: 'partition.drop', subject: `partition:${name}`, before, after: null }]);
   });
-  return accept({ dropped: name });
+  return successResult({ dropped: name });
 }
 
 /** Saves the last dropped entry's hash as the anchor from which the remaining audit chain is verified. */

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { NamedRef } from '../../../contracts/api/common.ts';
-import type { Statistics } from '../../../contracts/api/statistics.ts';
+import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import type { IngestStatsBucket } from './intake-statistics.ts';
 import type { RejectionBucket } from './rejection-statistics.ts';
@@ -16,7 +16,7 @@ export async function findAnnotations(
   database: Pool,
   scope: StatisticsScope,
   { intake, refused, zones }: Counted,
-): Promise<Statistics['notes']> {
+): Promise<StatisticsResponse['notes']> {
   return {
     silent: scope.device === undefined ? findOfflinePeak(scope, intake, zones) : null,
     refused: await findRejectionPeak(database, scope, refused),
@@ -32,7 +32,7 @@ export function findOfflinePeak(
   { stepsS }: Pick<StatisticsScope, 'stepsS'>,
   intake: readonly IngestStatsBucket[],
   zones: readonly (NamedRef | null)[],
-): Statistics['notes']['silent'] {
+): StatisticsResponse['notes']['silent'] {
   const offline = stepsS.map((_, index) => averageOffline(intake.filter(({ step }) => step === index + 1)));
   const peak = Math.max(0, ...offline);
   const median = [...offline].sort((a, b) => a - b)[Math.floor(offline.length / 2)] ?? 0;
@@ -63,7 +63,7 @@ async function findRejectionPeak(
   database: Pool,
   { stepsS, toS, zones, device }: StatisticsScope,
   refused: readonly RejectionBucket[],
-): Promise<Statistics['notes']['refused']> {
+): Promise<StatisticsResponse['notes']['refused']> {
   const sums = stepsS.map((_, index) =>
     refused.reduce((sum, each) => sum + (each.step === index + 1 ? each.refused : 0), 0),
   );

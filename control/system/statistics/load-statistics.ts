@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { CoverageReport } from '../../../contracts/api/coverage.ts';
-import type { Statistics } from '../../../contracts/api/statistics.ts';
+import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { QUARTER_HOUR_S } from '../../../contracts/redis/ingest-counts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
-import { openTimeZone, bucketSizeForRange, type LocalTime } from '../../../core/time/local-steps.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { createZonedCalendar, bucketSizeForRange, type ZonedCalendar } from '../../../core/time/zoned-calendar.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
@@ -24,7 +24,7 @@ import { loadIngestStats, type IngestStatsBucket } from './intake-statistics.ts'
 import { countRejections, type RejectionBucket, countRejectionsByDevice } from './rejection-statistics.ts';
 import { resolveStatisticsScope, type StatisticsScope } from './statistics-scope.ts';
 
-type ZoneStatistics = Statistics['zones'][number];
+type ZoneStatistics = StatisticsResponse['zones'][number];
 
 const MAX_ZONES = 500;
 
@@ -75,10 +75,10 @@ function availabilityOf(intake: readonly Pick<IngestStatsBucket, 'devices' | 'he
 /** More points would be indistinguishable on a chart. */
 const MAX_ALERTS = 500;
 
-const NO_NOTIFICATION_DELAYS: Statistics['told'] = { median_s: null, slowest_s: null, alerts: [] };
+const NO_NOTIFICATION_DELAYS: StatisticsResponse['told'] = { median_s: null, slowest_s: null, alerts: [] };
 
 /** Loads the median notification delay of each recent alert. */
-async function loadNotificationDelays(database: Pool, scope: StatisticsScope): Promise<Statistics['told']> {
+async function loadNotificationDelays(database: Pool, scope: StatisticsScope): Promise<StatisticsResponse['told']> {
   const { rows } = await database.query<{ at: Date; half_s: number }>(
     `SELECT a.raised_at AS at, told.half_s
      FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${COUNTED_ALERTS_SQL} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
@@ -102,7 +102,7 @@ const SECOND_US = 1e6;
 async function loadCurrentStatistics(
   { database, contacts }: DeviceStores,
   { zones, device }: Pick<StatisticsScope, 'zones' | 'device'>,
-): Promise<Statistics['now']> {
+): Promise<StatisticsResponse['now']> {
   const fleet = await contacts.read();
   const { rows } = await database.query<{ devices: number; online: readonly string[] }>(
     `SELECT count(*)::int AS devices, coalesce(array_agg(d.id) FILTER (WHERE NOT d.disabled AND d.id = ANY($3::text[])), '{}') AS online
@@ -143,8 +143,8 @@ const LONG_RANGE_MS = 8 * 86_400_000;
 /** Computes ingest, uptime and alert statistics for a time range, which is widened to multiples of 15 minutes. */
 export class StatisticsService {
   readonly #stores: StatisticsStores;
-  readonly #short = new TtlCache<Omit<Statistics, 'noticed'>>(1000);
-  readonly #long = new TtlCache<Omit<Statistics, 'noticed'>>(60_000);
+  readonly #short = new TtlCache<Omit<StatisticsResponse, 'noticed'>>(1000);
+  readonly #long = new TtlCache<Omit<StatisticsResponse, 'noticed'>>(60_000);
 
   constructor(stores: StatisticsStores) {
     this.#stores = stores;
@@ -153,8 +153,8 @@ export class StatisticsService {
   async load(
     actor: Actor,
     { from, to, time_zone: timeZone, ...narrowed }: StatisticsQuery,
-  ): Promise<Outcome<Statistics>> {
-    const localTime = openTimeZone(timeZone);
+  ): Promise<Outcome<StatisticsResponse>> {
+    const localTime = createZonedCalendar(timeZone);
     if (localTime === undefined) {
       return rejectField('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
     }
@@ -168,7 +168,7 @@ export class StatisticsService {
     const range = { fromMs, toMs, timeZone, localTime };
     const statistics = await cache.get(key, async () => await computeStatistics(this.#stores, scope.value, range));
     const isUnfiltered = narrowed.zone === undefined && narrowed.device === undefined;
-    return accept({
+    return successResult({
       ...statistics,
       noticed: isUnfiltered ? coverageShares(await this.#stores.coverage.find(actor)) : null,
     });
@@ -179,14 +179,14 @@ interface Range {
   readonly fromMs: number;
   readonly toMs: number;
   readonly timeZone: string;
-  readonly localTime: LocalTime;
+  readonly localTime: ZonedCalendar;
 }
 
 async function computeStatistics(
   stores: StatisticsStores,
   { zones, device }: Pick<StatisticsScope, 'zones' | 'device'>,
   { fromMs, toMs, timeZone, localTime }: Range,
-): Promise<Omit<Statistics, 'noticed'>> {
+): Promise<Omit<StatisticsResponse, 'noticed'>> {
   const { database } = stores;
   const step = bucketSizeForRange(fromMs, toMs);
   const stepsMs = localTime.bucketStarts(fromMs, toMs, step);
@@ -222,7 +222,7 @@ async function computeStatistics(
   };
 }
 
-function coverageShares({ area_km2: { soon, late, never } }: CoverageReport): Statistics['noticed'] {
+function coverageShares({ area_km2: { soon, late, never } }: CoverageReport): StatisticsResponse['noticed'] {
   const all = soon + late + never;
   return all === 0 ? null : { share: (soon + late) / all, soon_share: soon / all };
 }
@@ -233,7 +233,7 @@ interface Counted {
   readonly refused: readonly RejectionBucket[];
 }
 
-function describeStep(fromMs: number, number: number, counted: Counted): Statistics['steps'][number] {
+function describeStep(fromMs: number, number: number, counted: Counted): StatisticsResponse['steps'][number] {
   const isOwn = ({ step }: { readonly step: number }): boolean => step === number;
   const intake = counted.intake.filter(isOwn);
   // All devices are sampled together, so the maximum is the bucket's number of samples.

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -32,7 +32,7 @@ export async function resolveStatisticsScope(
     ]);
     if (rowCount === 0) return deviceNotFound(device);
   }
-  return accept({ device, zones });
+  return successResult({ device, zones });
 }
 
 /** SQL expression for the 1-based bucket number of a time; $1 is `stepsS`. */

@@ -8,14 +8,14 @@
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
-import { applyMeasure, type HysteresisState } from '../kinds/hysteresis.ts';
+import { advanceHysteresis, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
-import { nextActiveUs } from '../rules/next-active-time.ts';
+import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import type { MeasureResult, RuleTransition } from './reading-evaluation.ts';
+import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
 
 /** Alert state that is stored with a rule's condition state. The field names are part of the checkpoint format. */
-export interface AlertState {
+export interface AlertLifecycleState {
   /** The condition holds, but the alert is suppressed by a mute or by the rule's schedule. */
   readonly held?: true | undefined;
   /** Condition state of each severity level, in the order of `rule.levels`. */
@@ -39,9 +39,9 @@ const SEVERITIES: readonly Severity[] = ['Unknown', 'Minor', 'Moderate', 'Severe
 const NOT_RAISED: HysteresisState = { raised: false, metrics: {} };
 
 /** Seconds that the condition must stay clear. A flapping alert must stay clear for the whole flapping window. */
-export function clearAfterS(
+export function effectiveClearDelayS(
   rule: Extract<DeviceRule, { readonly flapping?: unknown; readonly clear_after_s: number }>,
-  { raises = [] }: AlertState,
+  { raises = [] }: AlertLifecycleState,
 ): number {
   const { flapping, clear_after_s: clearAfter } = rule;
   if (flapping === undefined || raises.length < flapping.raises) return clearAfter;
@@ -55,25 +55,25 @@ export function clearAfterS(
 export function nextDecisionUs(
   rule: Extract<DeviceRule, { readonly levels: unknown }>,
   device: string,
-  { raised, held, toldUs, toldSeverity }: Condition & AlertState,
+  { raised, held, toldUs, toldSeverity }: Condition & AlertLifecycleState,
   fromUs: number,
 ): number {
   if (rule.levels.length > 0) return fromUs;
   if (!raised) return Infinity;
   // One microsecond early, so that rounding cannot make either result late.
-  if (held === true) return (nextActiveUs(rule, device, fromUs) ?? Infinity) - 1;
+  if (held === true) return (nextRuleActiveTimeUs(rule, device, fromUs) ?? Infinity) - 1;
   if (toldUs === undefined || toldSeverity !== undefined) return fromUs;
   return toldUs + (rule.repeat_every_s ?? Infinity) * 1e6 - 1;
 }
 
 /** Returns the alert state after a measure has been evaluated, and the transition to publish, if any. */
-export function decideAlert(
+export function advanceAlertLifecycle(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   device: string,
-  before: Condition & AlertState,
+  before: Condition & AlertLifecycleState,
   after: Condition,
-  measured: MeasureResult,
-): { readonly alert: AlertState; readonly transition?: RuleTransition | undefined } {
+  measured: LimitCheckResult,
+): { readonly alert: AlertLifecycleState; readonly transition?: RuleTransition | undefined } {
   const { measure, isStronger = false } = measured;
   const { timeUs } = measure;
   const wasPublished = before.raised && before.held !== true;
@@ -107,7 +107,7 @@ function buildTransition(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   kind: RuleTransition['kind'],
   severity: Severity,
-  measured: MeasureResult,
+  measured: LimitCheckResult,
 ): RuleTransition {
   const { measure, burst } = measured;
   const transition = { kind, atUs: measure.timeUs, severity, evidence: evidenceOf(rule, kind, severity, measured) };
@@ -128,15 +128,15 @@ function nextRaises(
 /** Each severity level has its own hysteresis state machine. */
 function nextLevels(
   rule: DeviceRule,
-  before: AlertState,
+  before: AlertLifecycleState,
   after: Condition,
-  { measure, names }: MeasureResult,
+  { measure, names }: LimitCheckResult,
 ): readonly HysteresisState[] | undefined {
   if (!('levels' in rule) || rule.levels.length === 0) return undefined;
   const { duration_s, clear_after_s, when } = rule;
   return rule.levels.map((level, index) => {
     const state = before.levels?.[index] ?? NOT_RAISED;
-    const next = applyMeasure({ when, duration_s, clear_after_s, ...level }, state, measure, names);
+    const next = advanceHysteresis({ when, duration_s, clear_after_s, ...level }, state, measure, names);
     // Levels reset when the alert clears, so that the next alert starts at the base severity.
     return next.raised && !after.raised ? { ...next, raised: false } : next;
   });
@@ -156,7 +156,7 @@ function evidenceOf(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   kind: RuleTransition['kind'],
   severity: Severity,
-  { readings, computedValue }: MeasureResult,
+  { readings, computedValue }: LimitCheckResult,
 ): Evidence {
   // Assigned field by field: spreading several objects is many times slower.
   const evidence: { -readonly [Field in keyof Omit<Evidence, 'readings'>]: Evidence[Field] } = {

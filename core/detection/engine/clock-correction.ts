@@ -1,10 +1,10 @@
 /** Repairs a rule's ordering state after a device's clock, or one of its readings, was in the future. */
 import type { ConditionState } from '../kinds/condition-state.ts';
-import { ownProperty, type HysteresisState, type MetricState } from '../kinds/hysteresis.ts';
+import { ownProperty, type HysteresisState, type MetricHysteresisState } from '../kinds/hysteresis.ts';
 import type { ReorderBuffer } from './reorder-buffer.ts';
-import type { AlertState } from './alert-lifecycle.ts';
+import type { AlertLifecycleState } from './alert-lifecycle.ts';
 
-type OrderedState = ConditionState & AlertState & ReorderBuffer;
+type OrderedState = ConditionState & AlertLifecycleState & ReorderBuffer;
 
 /**
  * Lowers each metric's newest time to `reachedUs`, so that a reading dated after its envelope does not block later
@@ -17,7 +17,7 @@ export function clampNewestTimes<State extends OrderedState>(
   reachedUs: number,
   before?: OrderedState,
 ): State {
-  const newestOf = (name: string, { newestUs }: MetricState): number =>
+  const newestOf = (name: string, { newestUs }: MetricHysteresisState): number =>
     Math.min(newestUs, Math.max(reachedUs, ownProperty(before?.metrics ?? {}, name)?.newestUs ?? -Infinity));
   if (Object.entries(state.metrics).every(([name, metric]) => metric.newestUs <= newestOf(name, metric))) return state;
   const metrics = mapMetrics(state, (metric, name) => ({ ...metric, newestUs: newestOf(name, metric) }));
@@ -31,8 +31,8 @@ export function clampNewestTimes<State extends OrderedState>(
  * @param atUs current time by the device's clock
  * @param countsUs current time by the log's clock
  */
-export function resetOrdering<State extends OrderedState>(state: State, atUs: number, countsUs: number): State {
-  const resetMetric = (metric: MetricState): MetricState => ({
+export function resetReadingOrder<State extends OrderedState>(state: State, atUs: number, countsUs: number): State {
+  const resetMetric = (metric: MetricHysteresisState): MetricHysteresisState => ({
     ...metric,
     newestUs: 0,
     ...(metric.beyondSinceUs !== undefined && { beyondSinceUs: atUs }),
@@ -62,7 +62,7 @@ export function withoutRetainedReadings<State extends HysteresisState>(state: St
 
 function mapMetrics(
   { metrics }: HysteresisState,
-  change: (metric: MetricState, name: string) => MetricState,
+  change: (metric: MetricHysteresisState, name: string) => MetricHysteresisState,
 ): HysteresisState['metrics'] {
   return Object.fromEntries(Object.entries(metrics).map(([name, metric]) => [name, change(metric, name)]));
 }

@@ -1,8 +1,8 @@
-import type { MonitorState } from '../../seismology/motion-monitor.ts';
-import type { SensorMonitor } from '../../sensor-health/sensor-monitor.ts';
-import { SensorMonitors } from '../../sensor-health/sensor-monitors.ts';
-import { LATE_AFTER_US } from '../../telemetry/reading.ts';
-import { updatePresence, type LocatedDevice, type Presence } from '../quorum/presence.ts';
+import type { MotionMonitorState } from '../../seismology/motion-monitor.ts';
+import type { SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
+import { SensorHealthMonitors } from '../../sensor-health/sensor-monitors.ts';
+import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
+import { updatePresence, type LocatedDevice, type DevicePresence } from '../quorum/presence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
@@ -10,12 +10,12 @@ import type { CausedTransition } from './evaluate-message.ts';
 import { liveFromUs, readingAgeOf } from './reading-age.ts';
 import type { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
-import type { RuleIndex, RuleTarget } from './rule-index.ts';
-import type { RuleStates, TimedTransition } from './rule-states.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
+import type { DeviceRuleEngine, TimerCausedTransition } from './device-rule-engine.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
 
 /** One message of a device as detection receives it. Times are Unix microseconds. */
-export interface ArrivedPack {
+export interface IncomingPack {
   /** Time of the log entry. Timers count from it. */
   readonly arrivedUs: number;
   readonly receivedUs: number;
@@ -35,7 +35,7 @@ export interface ArrivedPack {
 
 interface DetectionResult {
   /** Transitions caused by a change of the device's zones or tags, or by its clock being set back. */
-  readonly timed: readonly TimedTransition[];
+  readonly timed: readonly TimerCausedTransition[];
   /** Transitions caused by the readings. */
   readonly caused: readonly CausedTransition[];
   readonly reports: readonly RuleMotionReport[];
@@ -53,18 +53,18 @@ const MAX_AHEAD_US = 1_000_000;
 
 /** Runs rules, ground-motion monitors and sensor-health monitors over messages. Shared by the worker and backtests. */
 export class Detector {
-  readonly states: RuleStates;
+  readonly states: DeviceRuleEngine;
   readonly motion: GroundMotionMonitors;
-  readonly sensors: SensorMonitors;
+  readonly sensors: SensorHealthMonitors;
   readonly #clocks: Map<string, SenderClock>;
   readonly #changedClocks = new Set<string>();
 
   /** @param clocks last known sender clocks, by device */
   constructor(
-    states: RuleStates,
+    states: DeviceRuleEngine,
     clocks: Iterable<readonly [string, SenderClock]> = [],
-    sensors = new SensorMonitors(),
-    motion: Iterable<readonly [string, MonitorState]> = [],
+    sensors = new SensorHealthMonitors(),
+    motion: Iterable<readonly [string, MotionMonitorState]> = [],
   ) {
     this.motion = new GroundMotionMonitors(motion);
     this.states = states;
@@ -72,7 +72,7 @@ export class Detector {
     this.#clocks = new Map(clocks);
   }
 
-  receive(target: RuleTarget, rules: RuleIndex, pack: ArrivedPack): DetectionResult {
+  receive(target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): DetectionResult {
     const { arrivedUs, createdUs, seenUs, readings } = pack;
     const cancelled = this.states.cancelOutOfScope(target, rules, arrivedUs);
     const { newestUs, wasSetBack } = this.#trackClock(target.device, pack);
@@ -99,7 +99,7 @@ export class Detector {
   *advanceTime(
     rules: RuleIndex,
     passedUs: number,
-  ): Generator<string, readonly TimedTransition[], RuleTarget | undefined> {
+  ): Generator<string, readonly TimerCausedTransition[], RuleTargetDevice | undefined> {
     const transitions = [...this.states.applyRules(rules, passedUs)];
     for (const due of this.states.takeExpiredTimers(rules, passedUs)) {
       const target = yield due.device;
@@ -119,7 +119,7 @@ export class Detector {
     return changed;
   }
 
-  #monitorHealth(sensor: SensorMonitor, target: RuleTarget, rules: RuleIndex, pack: ArrivedPack): void {
+  #monitorHealth(sensor: SensorHealthMonitor, target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): void {
     for (const metric of pack.nonNumeric ?? []) {
       for (const { id } of rules.rulesFor(metric, target)) sensor.skips.skip(id, 'not_a_number', metric);
     }
@@ -135,7 +135,7 @@ export class Detector {
    * `newestUs` is the device's latest clock reading. It is before this envelope's `created` if the envelope predates a
    * backward clock step.
    */
-  #trackClock(device: string, { clock: given, createdUs }: ArrivedPack) {
+  #trackClock(device: string, { clock: given, createdUs }: IncomingPack) {
     if (given === undefined) return { newestUs: createdUs, wasSetBack: false };
     const before = this.#clocks.get(device);
     const { clock, wasSetBack } = trackSenderClock(before, given);
@@ -157,20 +157,20 @@ export function updatedPresence(
   device: LocatedDevice | undefined,
   activity: TriggerActivity | undefined,
   seenUs: number,
-  before: (rule: string) => Presence | undefined,
-): readonly (readonly [rule: string, presence: Presence])[] {
+  before: (rule: string) => DevicePresence | undefined,
+): readonly (readonly [rule: string, presence: DevicePresence])[] {
   if (device === undefined || activity === undefined) return [];
   return activity.rules.map(({ id }) => [id, updatePresence(before(id), device, activity.untilUs, seenUs)]);
 }
 
 /** Undefined if no trigger rule received a live reading. */
 export function triggerActivityOf(
-  target: RuleTarget,
+  target: RuleTargetDevice,
   rules: RuleIndex,
-  pack: ArrivedPack,
+  pack: IncomingPack,
 ): TriggerActivity | undefined {
   if (!rules.hasTriggerRules) return undefined;
   const { readings, seenUs } = pack;
-  const active = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_AFTER_US), target);
+  const active = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_READING_THRESHOLD_US), target);
   return active.length === 0 ? undefined : { rules: active, untilUs: readings.newestUs };
 }

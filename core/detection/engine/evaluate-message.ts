@@ -1,16 +1,16 @@
-import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
+import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import { DEVIATION_MEASURE } from '../kinds/deviation.ts';
+import { DEVIATION_METRIC_KEY } from '../kinds/deviation.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { alignAxes, needsAlignment } from '../signal/align-axes.ts';
+import { alignAxes, needsAxisAlignment } from '../signal/align-axes.ts';
 import { clampNewestTimes } from './clock-correction.ts';
 import { evaluateRecordReading, recordLiveAlerts, type FoundPastAlert } from './evaluate-record.ts';
-import { evaluateRange } from './evaluate.ts';
-import { acceptsAge, type ReadingAge } from './reading-age.ts';
+import { evaluateReadingRange } from './evaluate.ts';
+import { acceptsReadingAge, type ReadingAge } from './reading-age.ts';
 import { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC, type RuleTransition } from './reading-evaluation.ts';
-import type { RuleRecord } from './rule-state-store.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
 import type { EvaluationContext, RuleState } from './state.ts';
 
 export interface CausedTransition {
@@ -26,7 +26,7 @@ export interface MessageContext extends EvaluationContext {
   readonly reachedUs: number;
   /** Returns undefined for a time that is recent enough for every rule. */
   readonly ageOf: (timeUs: number) => ReadingAge | undefined;
-  readonly skips: SkipRecorder | undefined;
+  readonly skips: SkippedReadingRecorder | undefined;
   /** Receives the past alerts that late readings reveal. */
   readonly past: FoundPastAlert[];
 }
@@ -37,17 +37,17 @@ export interface MessageContext extends EvaluationContext {
  */
 export function evaluateMessage(
   rule: DeviceRule,
-  record: RuleRecord,
+  record: RuleStateRecord,
   before: RuleState,
   message: ReadingColumns,
   context: MessageContext,
 ): { readonly state: RuleState; readonly transitions: readonly CausedTransition[] | undefined } {
   const { reachedUs, ageOf, skips, past } = context;
-  const isAligned = needsAlignment(rule);
+  const isAligned = needsAxisAlignment(rule);
   let given: ReadingColumns;
   if (isAligned) {
     const evaluatedUs =
-      (before.kind === 'deviation' ? before.metrics[DEVIATION_MEASURE]?.newestUs : undefined) ?? -Infinity;
+      (before.kind === 'deviation' ? before.metrics[DEVIATION_METRIC_KEY]?.newestUs : undefined) ?? -Infinity;
     const aligned = alignAxes(rule, record.axes, message, { evaluatedUs, reachedUs, ageOf, skips });
     given = aligned.readings;
     record.axes = aligned.pending;
@@ -69,14 +69,14 @@ export function evaluateMessage(
     if (next === aheadFrom) beforeAhead = state;
     // Alignment has already dropped the readings that are too old.
     const age = isAligned ? undefined : ageOf(timesUs[next] ?? 0);
-    if (age !== undefined && !acceptsAge(rule, age)) {
+    if (age !== undefined && !acceptsReadingAge(rule, age)) {
       skips?.skip(rule.id, 'late', given.metricAt(next));
       next += 1;
       continue;
     }
     const isLive = input !== undefined && age?.isLate !== true && record.late?.catchUp === undefined;
     const range = isLive
-      ? evaluateRange(rule, state, input, next, next < aheadFrom ? aheadFrom : length, context)
+      ? evaluateReadingRange(rule, state, input, next, next < aheadFrom ? aheadFrom : length, context)
       : undefined;
     const evaluation =
       range === undefined

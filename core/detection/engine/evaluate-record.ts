@@ -2,14 +2,14 @@
  * Evaluates one reading or timer of a rule and device. Late readings of rules that raise alerts go through
  * late/late-evaluation.ts, whose state these functions update in the record.
  */
-import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
+import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import type { PastAlert } from '../late/excursions.ts';
-import { lateDueUs, LateEvaluation, raisesAlerts } from '../late/late-evaluation.ts';
+import { lateTimerDueUs, LateReadingEvaluator, raisesAlerts } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { evaluateTimer, nextDueUs } from './evaluate-timer.ts';
 import { evaluateRule } from './evaluate.ts';
 import type { ArrivedReading } from './reading-age.ts';
-import type { RuleRecord } from './rule-state-store.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
 import { hasDroppedSample, skipReasonOf } from './skip-reason.ts';
 import type { EvaluationContext, RuleEvaluation, RuleState } from './state.ts';
 
@@ -21,17 +21,17 @@ export interface FoundPastAlert extends PastAlert {
 /** Evaluates one reading, and reports it to `skips` if the rule ignores it. */
 export function evaluateRecordReading(
   rule: DeviceRule,
-  record: RuleRecord,
+  record: RuleStateRecord,
   state: RuleState,
   reading: ArrivedReading,
-  context: EvaluationContext & { readonly skips: SkipRecorder | undefined; readonly past: FoundPastAlert[] },
+  context: EvaluationContext & { readonly skips: SkippedReadingRecorder | undefined; readonly past: FoundPastAlert[] },
 ): RuleEvaluation {
   const { age, metric } = reading;
   const { skips, past } = context;
   let evaluation: RuleEvaluation;
   let isEvaluated: boolean;
   if (raisesAlerts(rule) && (age?.isLate === true || (record.late?.catchUp ?? record.late?.backfill) !== undefined)) {
-    const step = new LateEvaluation(rule, record.device, state, record.late);
+    const step = new LateReadingEvaluator(rule, record.device, state, record.late);
     isEvaluated = step.evaluate(reading, context);
     evaluation = adopt(rule, record, step, past);
   } else {
@@ -45,23 +45,27 @@ export function evaluateRecordReading(
 }
 
 /** When the record's next timer is due, Unix microseconds by the server's clock. */
-export function earliestDueUs({ device, late }: RuleRecord, rule: DeviceRule, state: RuleState): number | undefined {
+export function earliestDueUs(
+  { device, late }: RuleStateRecord,
+  rule: DeviceRule,
+  state: RuleState,
+): number | undefined {
   return late !== undefined && raisesAlerts(rule)
-    ? lateDueUs(rule, device, state, late)
+    ? lateTimerDueUs(rule, device, state, late)
     : nextDueUs(rule, device, state);
 }
 
 /** Fires the timer that was due at `atUs`. No reading has arrived up to `nowUs`. */
 export function fireRecordTimer(
   rule: DeviceRule,
-  record: RuleRecord,
+  record: RuleStateRecord,
   state: RuleState,
   atUs: number,
   nowUs: number,
   { areaOf, past }: Pick<EvaluationContext, 'areaOf'> & { readonly past: FoundPastAlert[] },
 ): RuleEvaluation & { readonly dueUs: number } {
   if (raisesAlerts(rule) && record.late !== undefined) {
-    const step = new LateEvaluation(rule, record.device, state, record.late);
+    const step = new LateReadingEvaluator(rule, record.device, state, record.late);
     const dueUs = step.fireTimer(atUs, nowUs, areaOf);
     return { ...adopt(rule, record, step, past), dueUs };
   }
@@ -72,14 +76,14 @@ export function fireRecordTimer(
 /** Drops the record's pending axes and late-reading state after the device's clock was set back. */
 export function restartRecord(
   rule: DeviceRule,
-  record: RuleRecord,
+  record: RuleStateRecord,
   before: RuleState,
   evaluation: RuleEvaluation,
   past: FoundPastAlert[],
 ): RuleEvaluation {
   record.axes = undefined;
   if (!raisesAlerts(rule) || record.late === undefined) return evaluation;
-  const step = new LateEvaluation(rule, record.device, before, record.late);
+  const step = new LateReadingEvaluator(rule, record.device, before, record.late);
   step.apply(evaluation);
   step.restart();
   return adopt(rule, record, step, past);
@@ -88,18 +92,23 @@ export function restartRecord(
 /** Records when live alerts were active, so that a backlog of the same period is not reported again. */
 export function recordLiveAlerts(
   rule: DeviceRule,
-  record: RuleRecord,
+  record: RuleStateRecord,
   before: RuleState,
   evaluation: RuleEvaluation,
   past: FoundPastAlert[],
 ): RuleEvaluation {
   if (evaluation.transitions.length === 0 || !raisesAlerts(rule)) return evaluation;
-  const step = new LateEvaluation(rule, record.device, before, record.late);
+  const step = new LateReadingEvaluator(rule, record.device, before, record.late);
   step.apply(evaluation);
   return adopt(rule, record, step, past);
 }
 
-function adopt(rule: DeviceRule, record: RuleRecord, step: LateEvaluation, past: FoundPastAlert[]): RuleEvaluation {
+function adopt(
+  rule: DeviceRule,
+  record: RuleStateRecord,
+  step: LateReadingEvaluator,
+  past: FoundPastAlert[],
+): RuleEvaluation {
   record.late = step.late;
   for (const alert of step.past) past.push({ rule, device: record.device, ...alert });
   return { state: step.state, transitions: step.transitions };

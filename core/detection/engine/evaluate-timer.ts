@@ -4,9 +4,9 @@
 import { absenceDueUs, fireAbsenceTimer } from '../kinds/absence.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { resetOrdering } from './clock-correction.ts';
-import { evaluateReleased, reorderDelayUs } from './evaluate.ts';
-import { flushBuffer, flushDueUs } from './reorder-buffer.ts';
+import { resetReadingOrder } from './clock-correction.ts';
+import { evaluateReleasedReadings, reorderDelayUs } from './evaluate.ts';
+import { flushReorderBuffer, reorderFlushDueUs } from './reorder-buffer.ts';
 import {
   asOnlyTransition,
   withOrdinal,
@@ -22,7 +22,7 @@ import {
   fireRuleTimer,
   hasTimers,
   nextRuleTimer,
-  type QuietUntil,
+  type NoReadingUntilFn,
   type RuleTimer,
   type TimerRule,
 } from './timers.ts';
@@ -31,7 +31,7 @@ import {
 export function nextDueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
   if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
   if (state.kind === 'absence') return undefined;
-  const flushUs = flushDueUs(state, reorderDelayUs(rule));
+  const flushUs = reorderFlushDueUs(state, reorderDelayUs(rule));
   const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : undefined;
   return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
 }
@@ -61,7 +61,7 @@ export function evaluateTimer(
     return { state, transitions: asOnlyTransition(transition), dueUs: transition?.atUs ?? atUs };
   }
   if (before.kind === 'absence') return { state: before, transitions: [], dueUs: atUs };
-  const flushUs = flushDueUs(before, reorderDelayUs(rule)) ?? Infinity;
+  const flushUs = reorderFlushDueUs(before, reorderDelayUs(rule)) ?? Infinity;
   if (hasTimers(rule)) {
     const untilUs = Math.min(nowUs, flushUs);
     const timer = nextTimerOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + untilUs - countsUs);
@@ -70,7 +70,10 @@ export function evaluateTimer(
       return { state, transitions: transitions.map(withOrdinal), dueUs: timer.dueUs };
     }
   }
-  return { ...evaluateReleased(rule, before, flushBuffer(before, device), { arrivedUs: atUs, areaOf }), dueUs: atUs };
+  return {
+    ...evaluateReleasedReadings(rule, before, flushReorderBuffer(before, device), { arrivedUs: atUs, areaOf }),
+    dueUs: atUs,
+  };
 }
 
 /** Fires the timers that fall due before `untilUs` (device clock), assuming that the last readings still hold. */
@@ -94,8 +97,8 @@ export function resetAfterClockStep(
   context: EvaluationContext,
 ): RuleEvaluation {
   if (before.kind === 'absence' || rule.kind === 'absence') return { state: before, transitions: [] };
-  const { state, transitions } = evaluateReleased(rule, before, flushBuffer(before, device), context);
-  return { state: resetOrdering(state, atUs, context.arrivedUs), transitions };
+  const { state, transitions } = evaluateReleasedReadings(rule, before, flushReorderBuffer(before, device), context);
+  return { state: resetReadingOrder(state, atUs, context.arrivedUs), transitions };
 }
 
 /** The next timer, unless a buffered reading precedes it. */
@@ -103,7 +106,7 @@ function nextTimerOf(
   rule: TimerRule,
   device: string,
   state: ConditionRuleState,
-  reached?: QuietUntil,
+  reached?: NoReadingUntilFn,
 ): RuleTimer | undefined {
   if (state.unit !== ruleUnitOf(rule)) return undefined;
   const untilUs = (state.waiting?.[0]?.timeUs ?? Infinity) - ARRIVAL_GRACE_US;

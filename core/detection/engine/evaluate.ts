@@ -7,16 +7,21 @@ import { evaluateAbsence } from '../kinds/absence.ts';
 import type { ConditionState } from '../kinds/condition-state.ts';
 import { evaluateDeviation, gatherDeviation } from '../kinds/deviation.ts';
 import { evaluateGeofence } from '../kinds/geofence.ts';
-import { isNewerReading, ownProperty, type Measure, type MetricState } from '../kinds/hysteresis.ts';
+import { isNewerReading, ownProperty, type ObservedValue, type MetricHysteresisState } from '../kinds/hysteresis.ts';
 import { evaluateRate } from '../kinds/rate.ts';
 import { evaluateThreshold } from '../kinds/threshold.ts';
-import { inRuleUnit, ruleUnitOf, triggerStrengthOf } from '../rules/rule-unit.ts';
+import { convertToRuleUnit, ruleUnitOf, triggerStrengthOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { clearAfterS, decideAlert, nextDecisionUs, type AlertState } from './alert-lifecycle.ts';
+import {
+  effectiveClearDelayS,
+  advanceAlertLifecycle,
+  nextDecisionUs,
+  type AlertLifecycleState,
+} from './alert-lifecycle.ts';
 import { clampNewestTimes, withoutRetainedReadings } from './clock-correction.ts';
 import type { ArrivedReading } from './reading-age.ts';
 import { allOf, ReadingColumns } from './reading-columns.ts';
-import type { KindEvaluation, MeasureResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
+import type { ConditionEvaluation, LimitCheckResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
 import { bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
 import {
   asOnlyTransition,
@@ -58,7 +63,7 @@ export function evaluateRule(
   }
   const released = bufferReading(before, reading, reorderDelayUs(rule), context);
   if (released.buffer === undefined) return { state: known, transitions: [] };
-  return evaluateReleased(rule, before, released, context);
+  return evaluateReleasedReadings(rule, before, released, context);
 }
 
 /**
@@ -69,7 +74,7 @@ export function evaluateRule(
  * @param given the rule's readings as the device sent them
  * @param converted the same in the rule's unit
  */
-export function evaluateRange(
+export function evaluateReadingRange(
   rule: DeviceRule,
   before: RuleState,
   { given, converted }: { readonly given: ReadingColumns; readonly converted: ReadingColumns },
@@ -144,7 +149,7 @@ export function reorderDelayUs({ lateness_s: latenessS }: ConditionRule): number
 }
 
 /** Evaluates the readings that the reorder buffer has released. */
-export function evaluateReleased(
+export function evaluateReleasedReadings(
   rule: ConditionRule,
   before: ConditionRuleState,
   { readings, buffer, delayUs }: ReleasedReadings,
@@ -174,7 +179,7 @@ function evaluateInOrder(
   let transitions: RuleTransition[] | undefined;
   const timedRule = hasTimers(rule) ? rule : undefined;
   for (const given of readings) {
-    const reading = inRuleUnit(rule, given);
+    const reading = convertToRuleUnit(rule, given);
     if (reading === undefined) continue;
     const countsUs = countsAfterUs === undefined ? arrivedUs : reading.timeUs + countsAfterUs;
     let known = withoutOtherUnit(rule, state);
@@ -207,8 +212,8 @@ type Mutable<State> = { -readonly [Field in keyof State]: State[Field] };
  */
 function withoutOtherUnit(
   rule: ConditionRule,
-  state: ConditionState & AlertState & ReorderBuffer,
-): ConditionState & AlertState & ReorderBuffer {
+  state: ConditionState & AlertLifecycleState & ReorderBuffer,
+): ConditionState & AlertLifecycleState & ReorderBuffer {
   const unit = ruleUnitOf(rule);
   if (state.unit === unit) return state;
   if (state.kind === 'rate') return { ...state, unit, samples: {}, newest: undefined };
@@ -227,11 +232,11 @@ function applyLifecycle(
   rule: ConditionRule,
   before: ConditionRuleState,
   created: ConditionState,
-  measured: MeasureResult,
+  measured: LimitCheckResult,
   given: NumericReading,
   countsUs: number,
 ): { readonly state: ConditionRuleState; readonly transition: RuleTransition | undefined } {
-  const { alert, transition } = decideAlert(rule, given.device, before, created, measured);
+  const { alert, transition } = advanceAlertLifecycle(rule, given.device, before, created, measured);
   const state: Mutable<ConditionRuleState> = created;
   if (alert.held !== undefined) state.held = alert.held;
   if (alert.levels !== undefined) state.levels = alert.levels;
@@ -252,28 +257,28 @@ function applyLifecycle(
 function retainReading(
   state: ConditionRuleState,
   isRaised: boolean,
-  { metric, timeUs, value }: Measure,
+  { metric, timeUs, value }: ObservedValue,
   countsUs: number,
   position?: Position,
 ): void {
-  const known: Mutable<MetricState> | undefined = ownProperty(state.metrics, metric);
+  const known: Mutable<MetricHysteresisState> | undefined = ownProperty(state.metrics, metric);
   if (known === undefined || value === undefined || (!isRaised && known.beyondSinceUs === undefined)) return;
   known.lasting = position === undefined ? { timeUs, countsUs, value } : { timeUs, countsUs, value, position };
 }
 
-function withFlappingDelay<Rule extends ConditionRule>(rule: Rule, state: AlertState): Rule {
-  return rule.flapping === undefined ? rule : { ...rule, clear_after_s: clearAfterS(rule, state) };
+function withFlappingDelay<Rule extends ConditionRule>(rule: Rule, state: AlertLifecycleState): Rule {
+  return rule.flapping === undefined ? rule : { ...rule, clear_after_s: effectiveClearDelayS(rule, state) };
 }
 
 const single = new ReadingColumns();
 
 function evaluateKind(
   given: ConditionRule,
-  before: ConditionState & AlertState,
+  before: ConditionState & AlertLifecycleState,
   reading: NumericReading,
   areaOf: EvaluationContext['areaOf'],
   reachedUs: number,
-): KindEvaluation<ConditionState> {
+): ConditionEvaluation<ConditionState> {
   const rule = withFlappingDelay(given, before);
   if (rule.kind === 'threshold' && before.kind === 'threshold') {
     return evaluateThreshold(rule, before, allOf(single.load([reading]))) ?? { state: before };

@@ -2,7 +2,7 @@ import {
   isDelayedEnvelope,
   isLateReading,
   isStaleReading,
-  LATE_AFTER_US,
+  LATE_READING_THRESHOLD_US,
   type EnvelopeTimes,
 } from '../../telemetry/reading.ts';
 import type { DeviceRule } from '../rules/rule.ts';
@@ -48,11 +48,11 @@ export function readingAgeOf(timeUs: number, envelope: EnvelopeTimes, seenUs: nu
 
 /** The earliest reading time for which `readingAgeOf` returns undefined. */
 export function liveFromUs(envelope: EnvelopeTimes, seenUs: number): number {
-  return isDelayedEnvelope(envelope) ? Infinity : Math.max(envelope.createdUs, seenUs) - LATE_AFTER_US;
+  return isDelayedEnvelope(envelope) ? Infinity : Math.max(envelope.createdUs, seenUs) - LATE_READING_THRESHOLD_US;
 }
 
 /** Whether the rule evaluates a reading of this age. A rule that accepts a reading accepts all newer ones of its message. */
-export function acceptsAge(rule: DeviceRule, age: ReadingAge): boolean {
+export function acceptsReadingAge(rule: DeviceRule, age: ReadingAge): boolean {
   if (rule.kind === 'absence') return !age.isHeld;
   if (rule.emits === 'trigger') {
     // With a reorder buffer the decision must not depend on the evaluation time, or a replay would buffer other

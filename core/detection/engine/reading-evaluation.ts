@@ -1,7 +1,7 @@
 import type { CapStatus, Evidence, Severity } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
-import type { Measure } from '../kinds/hysteresis.ts';
+import type { ObservedValue } from '../kinds/hysteresis.ts';
 
 /** A reading with a numeric value that rules can evaluate. */
 export interface NumericReading {
@@ -33,7 +33,7 @@ export interface RuleTransition {
   /** Status of the cancelled alert, if the rule or device has since been given another status. */
   readonly status?: CapStatus | undefined;
   /** Onset and peak of the signal. Only deviation rules provide them. */
-  readonly burst?: Burst | undefined;
+  readonly burst?: MotionBurst | undefined;
   /** Peak amplitude in the metric's unit, for quorums. Only trigger rules provide it. */
   readonly strength?: TriggerStrength | undefined;
   /** Ground motion up to the end of the message that caused the transition. */
@@ -42,7 +42,7 @@ export interface RuleTransition {
   readonly position?: Position | undefined;
 }
 
-export interface Burst {
+export interface MotionBurst {
   /** Start of the burst, Unix microseconds by the device's clock. */
   readonly onsetUs: number;
   /** Largest amplitude since the onset. */
@@ -58,31 +58,31 @@ export interface TriggerStrength {
 }
 
 /** The result of comparing one measure with a rule's limits. */
-export interface MeasureResult {
-  readonly measure: Measure;
+export interface LimitCheckResult {
+  readonly measure: ObservedValue;
   /** Names of all measures of the rule. */
   readonly names: readonly string[];
   /** Returns the readings from which the measure was computed, for the alert's evidence. */
   readonly readings: () => readonly NumericReading[];
   /** The computed value to put into the evidence, if it is not a reading's own value. */
   readonly computedValue?: number | undefined;
-  readonly burst?: Burst | undefined;
+  readonly burst?: MotionBurst | undefined;
   /** The peak has grown enough for an `updated` trigger. */
   readonly isStronger?: boolean | undefined;
 }
 
 /** The result of evaluating one reading. `state` is the input state itself if nothing changed. */
-export interface KindEvaluation<State> {
+export interface ConditionEvaluation<State> {
   readonly state: State;
   /** Undefined if the reading produced no measure. */
-  readonly measured?: MeasureResult | undefined;
+  readonly measured?: LimitCheckResult | undefined;
 }
 
 /** The result of evaluating consecutive readings. `measured` is that of the last one. */
-export interface RangeEvaluation<State> extends KindEvaluation<State> {
-  readonly measured: MeasureResult;
+export interface RangeEvaluation<State> extends ConditionEvaluation<State> {
+  readonly measured: LimitCheckResult;
   /** Index of the first reading that was not evaluated. */
   readonly next: number;
   /** For a threshold rule with several metrics: the newest measure of each metric that was evaluated. */
-  readonly latest?: readonly Measure[] | undefined;
+  readonly latest?: readonly ObservedValue[] | undefined;
 }

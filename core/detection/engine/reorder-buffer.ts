@@ -74,7 +74,7 @@ export function bufferReading(
 }
 
 /** Releases all buffered readings. Called when nothing has arrived for the whole lateness. */
-export function flushBuffer(before: ReorderBuffer, device: string): ReleasedReadings {
+export function flushReorderBuffer(before: ReorderBuffer, device: string): ReleasedReadings {
   const { waiting = [], arrivedUs, reachedUs = Infinity } = before;
   const last = waiting.at(-1);
   if (last === undefined) return NOTHING_RELEASED;
@@ -86,7 +86,7 @@ export function flushBuffer(before: ReorderBuffer, device: string): ReleasedRead
 }
 
 /** When the buffer is due to be flushed, Unix microseconds by the server's clock. */
-export function flushDueUs({ waiting, arrivedUs }: ReorderBuffer, latenessUs: number): number | undefined {
+export function reorderFlushDueUs({ waiting, arrivedUs }: ReorderBuffer, latenessUs: number): number | undefined {
   return waiting === undefined || arrivedUs === undefined ? undefined : arrivedUs + Math.round(latenessUs);
 }
 

@@ -3,7 +3,7 @@ import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 
-export interface RuleTarget {
+export interface RuleTargetDevice {
   readonly device: string;
   readonly zones: readonly string[];
   readonly tags: readonly string[];
@@ -74,7 +74,7 @@ export class RuleIndex {
   }
 
   /** The enabled trigger rules that read any of these metrics of the device. */
-  triggerRulesFor(metrics: Iterable<string>, target: RuleTarget): readonly DeviceRule[] {
+  triggerRulesFor(metrics: Iterable<string>, target: RuleTargetDevice): readonly DeviceRule[] {
     if (!this.hasTriggerRules) return NO_RULES;
     const found: DeviceRule[] = [];
     for (const metric of metrics) {
@@ -85,7 +85,7 @@ export class RuleIndex {
     return found;
   }
 
-  rulesFor(metric: string, target: RuleTarget): readonly DeviceRule[] {
+  rulesFor(metric: string, target: RuleTargetDevice): readonly DeviceRule[] {
     // Checked first so that metrics without rules do not grow the cache.
     if (!this.#byMetric.has(metric)) return NO_RULES;
     const { device, zones, tags } = target;
@@ -98,7 +98,7 @@ export class RuleIndex {
     return rules;
   }
 
-  #findRules(metric: string, target: RuleTarget): readonly DeviceRule[] {
+  #findRules(metric: string, target: RuleTargetDevice): readonly DeviceRule[] {
     const scoped = this.#byMetric.get(metric);
     if (scoped === undefined) return [];
     const { everywhere, byDevice, byZone, byTag } = scoped;
@@ -145,7 +145,7 @@ function addToIndex(rules: Map<string, DeviceRule[]>, names: readonly string[], 
   }
 }
 
-export function isInScope({ scope }: DeviceRule, target: RuleTarget): boolean {
+export function isInScope({ scope }: DeviceRule, target: RuleTargetDevice): boolean {
   if (scope.devices !== undefined && !scope.devices.includes(target.device)) return false;
   if (scope.zones !== undefined && !scope.zones.some((zone) => target.zones.includes(zone))) return false;
   return scope.tags === undefined || scope.tags.some((tag) => target.tags.includes(tag));

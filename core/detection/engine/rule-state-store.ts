@@ -1,28 +1,28 @@
 import type { CapStatus } from '../../alerts/alert.ts';
-import { withActivePeriodClosed } from '../late/late-evaluation.ts';
-import type { LateState } from '../late/late-state.ts';
+import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
+import type { LateReadingState } from '../late/late-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import type { PendingAxes } from '../signal/align-axes.ts';
-import type { RuleIndex, RuleTarget } from './rule-index.ts';
+import type { PendingAxisReadings } from '../signal/align-axes.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleState } from './state.ts';
 
 /** A rule's state as it is checkpointed. Release 38b2dba ignores the three extra fields. */
 export type SavedRuleState = RuleState & {
-  readonly axes?: PendingAxes | undefined;
-  readonly late?: LateState | undefined;
+  readonly axes?: PendingAxisReadings | undefined;
+  readonly late?: LateReadingState | undefined;
   readonly raisedAs?: CapStatus | undefined;
 };
 
 /** The mutable record of one rule and one device. */
-export interface RuleRecord {
+export interface RuleStateRecord {
   readonly rule: string;
   readonly device: string;
   /** `<rule>|<device>` */
   readonly key: string;
   /** Undefined before the first reading. */
   state: RuleState | undefined;
-  axes: PendingAxes | undefined;
-  late: LateState | undefined;
+  axes: PendingAxisReadings | undefined;
+  late: LateReadingState | undefined;
   /** Status of the last raised alert, unless it was `Actual`. */
   raisedAs: CapStatus | undefined;
   /** An alert is active, but no state was restored for it. */
@@ -36,23 +36,23 @@ export interface RuleRecord {
 /** A rule that applies to a device, with its record for that device. */
 export interface ApplicableRule {
   readonly rule: DeviceRule;
-  readonly record: RuleRecord;
+  readonly record: RuleStateRecord;
 }
 
 /** Cached rules for the metrics of a device's last message. Valid while its zones, tags and the rules are unchanged. */
-interface CachedRules extends Pick<RuleTarget, 'zones' | 'tags'> {
+interface CachedRules extends Pick<RuleTargetDevice, 'zones' | 'tags'> {
   readonly rules: RuleIndex;
   readonly metrics: readonly string[];
   readonly applicable: readonly ApplicableRule[];
 }
 
 interface DeviceRecords {
-  readonly byRule: Map<string, RuleRecord>;
+  readonly byRule: Map<string, RuleStateRecord>;
   cached: CachedRules | undefined;
 }
 
 /** Splits `<rule>|<device>`. Rule ids cannot contain `|`. */
-export function splitStateKey(key: string): { readonly rule: string; readonly device: string } {
+export function parseRuleStateKey(key: string): { readonly rule: string; readonly device: string } {
   const at = key.indexOf('|');
   return { rule: key.slice(0, at), device: key.slice(at + 1) };
 }
@@ -60,11 +60,11 @@ export function splitStateKey(key: string): { readonly rule: string; readonly de
 /** Rule states by device and rule. Records are mutated in place, because every message changes them. */
 export class RuleStateStore {
   readonly #byDevice = new Map<string, DeviceRecords>();
-  #changed: RuleRecord[] = [];
+  #changed: RuleStateRecord[] = [];
 
   constructor(states: Iterable<readonly [key: string, state: SavedRuleState]>) {
     for (const [key, { axes, late, raisedAs, ...state }] of states) {
-      const { rule, device } = splitStateKey(key);
+      const { rule, device } = parseRuleStateKey(key);
       const record = this.getOrCreate(rule, device);
       record.state = state;
       record.axes = axes;
@@ -73,12 +73,12 @@ export class RuleStateStore {
     }
   }
 
-  find(rule: string, device: string): RuleRecord | undefined {
+  find(rule: string, device: string): RuleStateRecord | undefined {
     return this.#byDevice.get(device)?.byRule.get(rule);
   }
 
   /** Returns the record, creating it if necessary. */
-  getOrCreate(rule: string, device: string): RuleRecord {
+  getOrCreate(rule: string, device: string): RuleStateRecord {
     return recordOf(this.#deviceOf(device), rule, device);
   }
 
@@ -86,7 +86,7 @@ export class RuleStateStore {
    * The distinct rules that read any of these metrics. Cached per device, because consecutive messages usually have the
    * same metrics.
    */
-  applicableRules(target: RuleTarget, rules: RuleIndex, metrics: readonly string[]): readonly ApplicableRule[] {
+  applicableRules(target: RuleTargetDevice, rules: RuleIndex, metrics: readonly string[]): readonly ApplicableRule[] {
     const { device, zones, tags } = target;
     const known = this.#deviceOf(device);
     const { cached } = known;
@@ -104,11 +104,11 @@ export class RuleStateStore {
     return applicable;
   }
 
-  *all(): Generator<RuleRecord> {
+  *all(): Generator<RuleStateRecord> {
     for (const { byRule } of this.#byDevice.values()) yield* byRule.values();
   }
 
-  markChanged(record: RuleRecord): void {
+  markChanged(record: RuleStateRecord): void {
     if (record.isChanged) return;
     record.isChanged = true;
     this.#changed.push(record);
@@ -136,7 +136,7 @@ export class RuleStateStore {
   }
 }
 
-function recordOf({ byRule }: DeviceRecords, rule: string, device: string): RuleRecord {
+function recordOf({ byRule }: DeviceRecords, rule: string, device: string): RuleStateRecord {
   let record = byRule.get(rule);
   if (record === undefined) {
     const key = `${rule}|${device}`;

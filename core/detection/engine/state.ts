@@ -5,16 +5,16 @@ import type { ZoneArea } from '../../geo/zone-area.ts';
 import type { AbsenceState } from '../kinds/absence.ts';
 import type { ConditionState } from '../kinds/condition-state.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
-import type { AlertState } from './alert-lifecycle.ts';
+import type { AlertLifecycleState } from './alert-lifecycle.ts';
 import type { RuleTransition } from './reading-evaluation.ts';
 import type { ReorderBuffer } from './reorder-buffer.ts';
 
 export type ConditionRule = Exclude<DeviceRule, AbsenceRule>;
 
-export type ConditionRuleState = ConditionState & AlertState & ReorderBuffer;
+export type ConditionRuleState = ConditionState & AlertLifecycleState & ReorderBuffer;
 
 /** The state of one rule for one device. */
-export type RuleState = ConditionRuleState | (AbsenceState & AlertState);
+export type RuleState = ConditionRuleState | (AbsenceState & AlertLifecycleState);
 
 export interface RuleEvaluation {
   /** The input state itself (same reference) if nothing changed. */

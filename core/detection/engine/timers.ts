@@ -9,20 +9,20 @@
  */
 import { geofenceLimits } from '../kinds/geofence.ts';
 import {
-  applyMeasure,
-  hasAlarmed,
+  advanceHysteresis,
+  hasBreachedThreshold,
   ownProperty,
   type HysteresisState,
   type RetainedReading,
 } from '../kinds/hysteresis.ts';
-import { lastRepeatUs, nextActiveUs } from '../rules/next-active-time.ts';
+import { lastRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { DeviceRule, GeofenceRule, ThresholdRule } from '../rules/rule.ts';
-import { clearAfterS, decideAlert, type AlertState } from './alert-lifecycle.ts';
+import { effectiveClearDelayS, advanceAlertLifecycle, type AlertLifecycleState } from './alert-lifecycle.ts';
 import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
 import { isSameState, type ConditionRuleState } from './state.ts';
 
 export type TimerRule = ThresholdRule | GeofenceRule;
-type TimerState = HysteresisState & AlertState;
+type TimerState = HysteresisState & AlertLifecycleState;
 
 export interface RuleTimer {
   /** Event time of the timer, Unix microseconds by the device's clock. */
@@ -52,7 +52,7 @@ export function hasTimers(rule: DeviceRule): rule is TimerRule {
 }
 
 /** Returns the time (device clock) up to which no reading has arrived, extrapolated from the last reading. */
-export type QuietUntil = (last: RetainedReading) => number;
+export type NoReadingUntilFn = (last: RetainedReading) => number;
 
 /**
  * The next timer of a state.
@@ -63,7 +63,7 @@ export function nextRuleTimer(
   rule: TimerRule,
   device: string,
   state: TimerState,
-  reached: QuietUntil = () => -Infinity,
+  reached: NoReadingUntilFn = () => -Infinity,
 ): RuleTimer | undefined {
   const next = conditionTimer(rule, state, state);
   if (!state.raised) return next;
@@ -87,14 +87,14 @@ function conditionTimer(rule: TimerRule, condition: HysteresisState, state: Time
     return next;
   }
   // Flapping delays the clearing of the alert, but not of a severity level.
-  const quietS = condition === state ? clearAfterS(rule, state) : rule.clear_after_s;
+  const quietS = condition === state ? effectiveClearDelayS(rule, state) : rule.clear_after_s;
   let alarmed = false;
-  for (const name of measureNamesOf(rule)) alarmed ||= hasAlarmed(ownProperty(condition.metrics, name));
+  for (const name of measureNamesOf(rule)) alarmed ||= hasBreachedThreshold(ownProperty(condition.metrics, name));
   // All metrics that alarmed must be clear. If none is known to have alarmed (a restored alert), any clear metric
   // suffices.
   for (const name of measureNamesOf(rule)) {
     const known = ownProperty(condition.metrics, name);
-    if (known === undefined || (alarmed && !hasAlarmed(known))) continue;
+    if (known === undefined || (alarmed && !hasBreachedThreshold(known))) continue;
     const sinceUs = known.withinSinceUs;
     const timer = sinceUs === undefined ? undefined : durationTimer(state, name, sinceUs, quietS);
     if (!alarmed) next = earlierTimer(rule, next, timer);
@@ -117,7 +117,7 @@ function repeatTimer(
   if (updateUs === undefined && everyUs !== undefined) {
     updateUs = lastRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
-  const atUs = updateUs === undefined ? undefined : nextActiveUs(rule, device, updateUs);
+  const atUs = updateUs === undefined ? undefined : nextRuleActiveTimeUs(rule, device, updateUs);
   return atUs === undefined ? undefined : { atUs, dueUs: last.countsUs + atUs - last.timeUs };
 }
 
@@ -160,7 +160,7 @@ export function fireRuleTimer<State extends TimerState>(
   atUs: number,
 ): { readonly state: State; readonly transitions: readonly RuleTransition[] } {
   const names = measureNamesOf(rule);
-  const clearAfter = clearAfterS(rule, before);
+  const clearAfter = effectiveClearDelayS(rule, before);
   const limits = { ...(rule.kind === 'geofence' ? geofenceLimits(rule) : rule), clear_after_s: clearAfter };
   const transitions: RuleTransition[] = [];
   let state = before;
@@ -170,9 +170,9 @@ export function fireRuleTimer<State extends TimerState>(
     const { lasting, newestUs } = known;
     const { value, position } = lasting;
     const measure = { metric: name, timeUs: atUs, value };
-    const { raised, metrics } = applyMeasure(limits, state, measure, names);
+    const { raised, metrics } = advanceHysteresis(limits, state, measure, names);
     const readings = () => evidenceReadingsOf(device, name, lasting);
-    const { alert, transition } = decideAlert(rule, device, state, { raised }, { measure, names, readings });
+    const { alert, transition } = advanceAlertLifecycle(rule, device, state, { raised }, { measure, names, readings });
     const next = { ...(ownProperty(metrics, name) ?? known), newestUs, lasting };
     state = { ...state, ...EMPTY_ALERT_STATE, ...alert, raised, metrics: { ...metrics, [name]: next } };
     if (transition !== undefined) transitions.push(position === undefined ? transition : { ...transition, position });
@@ -199,7 +199,7 @@ export function fireDueTimers(
   }
 }
 
-const EMPTY_ALERT_STATE: AlertState = {
+const EMPTY_ALERT_STATE: AlertLifecycleState = {
   held: undefined,
   levels: undefined,
   raises: undefined,

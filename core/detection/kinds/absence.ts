@@ -10,10 +10,10 @@
  * A reading that arrives exactly at the deadline is in time. A device that has never sent a reading raises no alert.
  */
 import type { Evidence } from '../../alerts/alert.ts';
-import type { AlertState } from '../engine/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../engine/alert-lifecycle.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
-import { lastRepeatUs, nextActiveUs } from '../rules/next-active-time.ts';
+import { lastRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
 
 export interface AbsenceState {
@@ -26,14 +26,14 @@ export interface AbsenceState {
 }
 
 interface AbsenceEvaluation {
-  readonly state: AbsenceState & AlertState;
+  readonly state: AbsenceState & AlertLifecycleState;
   readonly transition?: RuleTransition | undefined;
 }
 
 /** Records the arrival of a reading, and clears the alert if it is raised. */
 export function evaluateAbsence(
   rule: AbsenceRule,
-  before: AbsenceState & AlertState,
+  before: AbsenceState & AlertLifecycleState,
   { device, metric, timeUs, value }: NumericReading,
   arrivedUs: number,
 ): AbsenceEvaluation {
@@ -51,20 +51,20 @@ export function evaluateAbsence(
 export function absenceDueUs(
   rule: AbsenceRule,
   device: string,
-  { raised, held, heardUs, toldUs }: AbsenceState & AlertState,
+  { raised, held, heardUs, toldUs }: AbsenceState & AlertLifecycleState,
 ): number | undefined {
   if (heardUs === undefined) return undefined;
   if (!raised) return heardUs + Math.round(rule.absent_s * 1e6);
-  if (held === true) return nextActiveUs(rule, device, toldUs ?? heardUs);
+  if (held === true) return nextRuleActiveTimeUs(rule, device, toldUs ?? heardUs);
   if (rule.repeat_every_s === undefined) return undefined;
-  return nextActiveUs(rule, device, (toldUs ?? heardUs) + Math.round(rule.repeat_every_s * 1e6));
+  return nextRuleActiveTimeUs(rule, device, (toldUs ?? heardUs) + Math.round(rule.repeat_every_s * 1e6));
 }
 
 /** Fires the timer that was due at `dueUs`. No reading has arrived up to `nowUs`. */
 export function fireAbsenceTimer(
   rule: AbsenceRule,
   device: string,
-  before: AbsenceState & AlertState,
+  before: AbsenceState & AlertLifecycleState,
   dueUs: number,
   nowUs: number,
 ): AbsenceEvaluation {

@@ -8,11 +8,11 @@
  * the last sample is ignored.
  */
 import { allOf, ReadingColumns, type ReadingRange } from '../engine/reading-columns.ts';
-import type { KindEvaluation, NumericReading, RangeEvaluation } from '../engine/reading-evaluation.ts';
+import type { ConditionEvaluation, NumericReading, RangeEvaluation } from '../engine/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 import { BaselineTracker, type Baseline } from '../signal/baseline.ts';
 import { BurstTracker, type BurstState } from '../signal/burst.ts';
-import { InputFilter, type InputState } from '../signal/input-conditioning.ts';
+import { InputFilter, type InputFilterState } from '../signal/input-conditioning.ts';
 import { Hysteresis, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
 
 export interface DeviationState extends HysteresisState {
@@ -20,7 +20,7 @@ export interface DeviationState extends HysteresisState {
   /** The incomplete sample: readings of the newest time, while other metrics are still missing. */
   readonly gathered?: PartialSample | undefined;
   /** Input filter state, by metric. */
-  readonly inputs: Readonly<Record<string, InputState>>;
+  readonly inputs: Readonly<Record<string, InputFilterState>>;
   readonly baseline?: Baseline | undefined;
   readonly burst?: BurstState | undefined;
 }
@@ -31,12 +31,12 @@ interface PartialSample {
 }
 
 /** Key of a deviation rule's single measure in `metrics`. */
-export const DEVIATION_MEASURE = 'deviation';
+export const DEVIATION_METRIC_KEY = 'deviation';
 /** Values are clamped to this, so that their squares stay finite and the state can be written as JSON. */
 const MAX_VALUE = 1e100;
 /** Readings of different axes that are further apart are not one sample. */
 export const MAX_AXIS_SKEW_US = 50_000;
-const MEASURES = [DEVIATION_MEASURE];
+const MEASURES = [DEVIATION_METRIC_KEY];
 
 const clamp = (value: number): number => Math.max(-MAX_VALUE, Math.min(MAX_VALUE, value));
 
@@ -66,7 +66,7 @@ export function evaluateDeviation(
   }));
   const baseline = new BaselineTracker(rule, before.baseline);
   const hysteresis = new Hysteresis(rule, before, MEASURES);
-  const tracker = hysteresis.trackerOf(DEVIATION_MEASURE);
+  const tracker = hysteresis.trackerOf(DEVIATION_METRIC_KEY);
   const burst = new BurstTracker(rule, before.burst);
   let next = from;
   while (next < to) {
@@ -92,7 +92,7 @@ export function evaluateDeviation(
   }
   if (next === from) return undefined;
 
-  const inputs: Record<string, InputState> = {};
+  const inputs: Record<string, InputFilterState> = {};
   for (const { metric, filter } of channels) inputs[metric] = filter.state;
   const { newestUs: timeUs } = tracker;
   const value = baseline.isSettled ? tracker.value : undefined;
@@ -107,7 +107,7 @@ export function evaluateDeviation(
       burst: burst.state,
     },
     measured: {
-      measure: { metric: DEVIATION_MEASURE, timeUs, value },
+      measure: { metric: DEVIATION_METRIC_KEY, timeUs, value },
       names: MEASURES,
       readings: () =>
         channels.map(({ metric, axis }) => ({ device, metric, timeUs, value: clamp(values[last + axis] ?? 0) })),
@@ -131,7 +131,7 @@ export function gatherDeviation(
   before: DeviationState,
   reading: NumericReading,
   reachedUs: number,
-): KindEvaluation<DeviationState> {
+): ConditionEvaluation<DeviationState> {
   const gathered = gather(before, reading, reachedUs, skewUsOf(rule, before));
   if (gathered === undefined) return { state: before };
   const axes = axesOf(rule);
@@ -155,7 +155,7 @@ function gather(
   skewUs: number,
 ): PartialSample | undefined {
   const value = clamp(given);
-  if (!isNewerReading(before, { metric: DEVIATION_MEASURE, timeUs }) || timeUs === before.baseline?.atUs)
+  if (!isNewerReading(before, { metric: DEVIATION_METRIC_KEY, timeUs }) || timeUs === before.baseline?.atUs)
     return undefined;
   const { gathered } = before;
   if (

@@ -2,9 +2,9 @@
  * A geofence rule tests whether the positions that a device reports are inside or outside a zone. See hysteresis.ts for
  * the state machine. A position that is not newer than the previous one is ignored.
  */
-import { areaCovers, type ZoneArea } from '../../geo/zone-area.ts';
-import { isNewerReading, applyMeasure, type HysteresisState, type HysteresisLimits } from './hysteresis.ts';
-import { POSITION_METRIC, type KindEvaluation, type NumericReading } from '../engine/reading-evaluation.ts';
+import { areaContainsPoint, type ZoneArea } from '../../geo/zone-area.ts';
+import { isNewerReading, advanceHysteresis, type HysteresisState, type HysteresisLimits } from './hysteresis.ts';
+import { POSITION_METRIC, type ConditionEvaluation, type NumericReading } from '../engine/reading-evaluation.ts';
 import type { GeofenceRule } from '../rules/rule.ts';
 
 export interface GeofenceState extends HysteresisState {
@@ -19,12 +19,12 @@ export function evaluateGeofence(
   before: GeofenceState,
   reading: NumericReading,
   area: ZoneArea | undefined,
-): KindEvaluation<GeofenceState> {
+): ConditionEvaluation<GeofenceState> {
   const { device, timeUs, position } = reading;
   if (area === undefined || position === undefined || !isNewerReading(before, reading)) return { state: before };
-  const isMatch = areaCovers(area, position) === (rule.when === 'inside');
+  const isMatch = areaContainsPoint(area, position) === (rule.when === 'inside');
   const measure = { metric: POSITION_METRIC, timeUs, value: isMatch ? 1 : 0 };
-  const state: GeofenceState = { kind: 'geofence', ...applyMeasure(geofenceLimits(rule), before, measure, NAMES) };
+  const state: GeofenceState = { kind: 'geofence', ...advanceHysteresis(geofenceLimits(rule), before, measure, NAMES) };
   const readings = (): readonly NumericReading[] => [
     { device, metric: 'lat', timeUs, value: position.lat },
     { device, metric: 'lon', timeUs, value: position.lon },

@@ -32,7 +32,7 @@ export interface RetainedReading {
   readonly position?: Position | undefined;
 }
 
-export interface MetricState {
+export interface MetricHysteresisState {
   /** Time of the newest evaluated measure. Readings up to this time are ignored. */
   readonly newestUs: number;
   /** Start of the current run of measures beyond the limit. */
@@ -47,11 +47,11 @@ export interface MetricState {
 
 export interface HysteresisState {
   readonly raised: boolean;
-  readonly metrics: Readonly<Record<string, MetricState>>;
+  readonly metrics: Readonly<Record<string, MetricHysteresisState>>;
 }
 
 /** A value that a rule compares with its limits. */
-export interface Measure {
+export interface ObservedValue {
   readonly metric: string;
   readonly timeUs: number;
   /** Undefined if the value cannot be computed yet. */
@@ -61,7 +61,7 @@ export interface Measure {
 /** Whether the reading is newer than the metric's newest evaluated one. This check makes evaluation idempotent. */
 export function isNewerReading(
   state: HysteresisState,
-  { metric, timeUs }: Pick<Measure, 'metric' | 'timeUs'>,
+  { metric, timeUs }: Pick<ObservedValue, 'metric' | 'timeUs'>,
 ): boolean {
   const before = ownProperty(state.metrics, metric);
   return before === undefined || timeUs > before.newestUs;
@@ -72,7 +72,7 @@ export function ownProperty<T>(byMetric: Readonly<Record<string, T>>, metric: st
   return Object.hasOwn(byMetric, metric) ? byMetric[metric] : undefined;
 }
 
-export const hasAlarmed = (metric: MetricState | undefined): boolean =>
+export const hasBreachedThreshold = (metric: MetricHysteresisState | undefined): boolean =>
   metric !== undefined && (metric.alarmed === true || metric.beyondSinceUs !== undefined);
 
 /** The mutable form of a MetricState. NaN stands for an absent time, so that V8 stores the fields as doubles. */
@@ -86,7 +86,7 @@ export class MetricTracker {
   value = NaN;
   isChanged = false;
 
-  constructor(metric: string, state: MetricState | undefined) {
+  constructor(metric: string, state: MetricHysteresisState | undefined) {
     this.metric = metric;
     this.newestUs = state?.newestUs ?? -Infinity;
     this.beyondSinceUs = state?.beyondSinceUs ?? NaN;
@@ -98,7 +98,7 @@ export class MetricTracker {
     return this.alarmed || !Number.isNaN(this.beyondSinceUs);
   }
 
-  get state(): MetricState {
+  get state(): MetricHysteresisState {
     const { newestUs, beyondSinceUs, withinSinceUs } = this;
     const alarmed = this.alarmed || undefined;
     if (!Number.isNaN(beyondSinceUs)) return { newestUs, alarmed, beyondSinceUs };
@@ -154,7 +154,7 @@ export class Hysteresis {
   }
 
   get metrics(): HysteresisState['metrics'] {
-    const metrics: Record<string, MetricState> = { ...this.#before.metrics };
+    const metrics: Record<string, MetricHysteresisState> = { ...this.#before.metrics };
     for (const tracker of this.#trackers) if (tracker.isChanged) metrics[tracker.metric] = tracker.state;
     if (this.#before.raised && !this.raised) {
       // The `alarmed` flags apply to one alert only.
@@ -164,7 +164,7 @@ export class Hysteresis {
   }
 
   /** The newest measure of each metric that `add` has seen. */
-  get latestMeasures(): readonly Measure[] {
+  get latestMeasures(): readonly ObservedValue[] {
     return this.#trackers
       .filter(({ isChanged }) => isChanged)
       .map(({ metric, newestUs, value }) => ({ metric, timeUs: newestUs, value }));
@@ -182,10 +182,10 @@ export class Hysteresis {
 const earlier = (sinceUs: number, timeUs: number): number => (sinceUs < timeUs ? sinceUs : timeUs);
 
 /** Advances a stored state by one measure, which must be newer than the newest of its metric. */
-export function applyMeasure(
+export function advanceHysteresis(
   limits: HysteresisLimits,
   state: HysteresisState,
-  { metric, timeUs, value = NaN }: Measure,
+  { metric, timeUs, value = NaN }: ObservedValue,
   names: readonly string[],
 ): HysteresisState {
   const hysteresis = new Hysteresis(limits, state, names);

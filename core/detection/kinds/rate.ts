@@ -11,9 +11,9 @@
  * A counter's decrease is a reset, whose duration and drop are excluded. The rate is unknown if resets take up most of
  * the window. A reading that is not newer than the previous one of its metric is ignored.
  */
-import type { KindEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
+import type { ConditionEvaluation, NumericReading } from '../engine/reading-evaluation.ts';
 import type { RateRule } from '../rules/rule.ts';
-import { applyMeasure, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
+import { advanceHysteresis, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
 
 /**
  * A reading's time (Unix microseconds) and value. For a counter, also the cumulative duration and drop of its resets.
@@ -35,7 +35,11 @@ const MAX_REFERENCE_AGE = 2;
 /** Fraction of `over_s` that must remain after counter resets are excluded. */
 const MIN_COUNTED_FRACTION = 1 / 2;
 
-export function evaluateRate(rule: RateRule, before: RateState, reading: NumericReading): KindEvaluation<RateState> {
+export function evaluateRate(
+  rule: RateRule,
+  before: RateState,
+  reading: NumericReading,
+): ConditionEvaluation<RateState> {
   if (!isNewerReading(before, reading)) return { state: before };
   const { metric, timeUs, value } = reading;
   const overUs = Math.round(rule.over_s * 1e6);
@@ -51,7 +55,7 @@ export function evaluateRate(rule: RateRule, before: RateState, reading: Numeric
   const { metrics: names } = rule.scope;
   const state: RateState = {
     kind: 'rate',
-    ...applyMeasure(rule, before, measure, names),
+    ...advanceHysteresis(rule, before, measure, names),
     samples: { ...before.samples, [metric]: withReading(needed, sample, overUs) },
     ...(rule.counter === true && { newest: { ...before.newest, [metric]: sample } }),
   };

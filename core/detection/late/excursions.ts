@@ -2,10 +2,10 @@
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import type { ConditionRule, RuleState } from '../engine/state.ts';
-import { inRuleUnit } from '../rules/rule-unit.ts';
+import { convertToRuleUnit } from '../rules/rule-unit.ts';
 
 /** An alert that late readings have raised and that has not been published. Times are by the device's clock. */
-export interface Excursion {
+export interface LateExcursion {
   /** When the limit was crossed. */
   readonly sinceUs: number;
   /** The `raised` transition, with the highest severity and the most extreme reading so far. */
@@ -24,25 +24,25 @@ export interface PastAlert {
 type Span = readonly [fromUs: number, toUs: number];
 
 /** Periods already covered by an alert. Prevents a second report when readings are uploaded again. */
-export interface ReportedPeriods {
+export interface AlertedPeriods {
   /** Periods of the most recent live and past alerts. */
   readonly spans: readonly Span[];
   /** Start of the active live alert. */
   readonly activeSinceUs?: number | undefined;
 }
 
-export const NOTHING_REPORTED: ReportedPeriods = { spans: [] };
+export const NO_ALERTED_PERIODS: AlertedPeriods = { spans: [] };
 const MAX_SPANS = 16;
 
 /** @param before the rule's state before the alert was raised */
-export function beginExcursion(rule: ConditionRule, before: RuleState, raised: RuleTransition): Excursion {
+export function beginExcursion(rule: ConditionRule, before: RuleState, raised: RuleTransition): LateExcursion {
   const metrics = before.kind === 'absence' ? [] : Object.values(before.metrics);
   const crossings = metrics.map(({ beyondSinceUs = Infinity }) => beyondSinceUs);
   const sinceUs = Math.min(raised.atUs - Math.round(rule.duration_s * 1e6), ...crossings);
   return { sinceUs, peak: raised, current: raised };
 }
 
-export function updateExcursion(excursion: Excursion, updated: RuleTransition): Excursion {
+export function updateExcursion(excursion: LateExcursion, updated: RuleTransition): LateExcursion {
   const current = { ...updated, kind: 'raised', atUs: excursion.peak.atUs } as const;
   return {
     ...excursion,
@@ -52,10 +52,14 @@ export function updateExcursion(excursion: Excursion, updated: RuleTransition): 
 }
 
 /** For threshold rules, makes the most extreme reading the excursion's evidence. */
-export function withExtremeReading(rule: ConditionRule, excursion: Excursion, given: NumericReading): Excursion {
+export function withExtremeReading(
+  rule: ConditionRule,
+  excursion: LateExcursion,
+  given: NumericReading,
+): LateExcursion {
   const { peak } = excursion;
   const [known] = peak.evidence.readings;
-  const reading = inRuleUnit(rule, given);
+  const reading = convertToRuleUnit(rule, given);
   if (rule.kind !== 'threshold' || known === undefined || reading === undefined) return excursion;
   const excess = (value: number): number =>
     rule.when === 'beyond' ? Math.abs(value) : rule.when === 'above' ? value : -value;
@@ -65,17 +69,17 @@ export function withExtremeReading(rule: ConditionRule, excursion: Excursion, gi
   return { ...excursion, peak: { ...peak, evidence } };
 }
 
-export function isReported({ spans, activeSinceUs = Infinity }: ReportedPeriods, [fromUs, toUs]: Span): boolean {
+export function isPeriodAlerted({ spans, activeSinceUs = Infinity }: AlertedPeriods, [fromUs, toUs]: Span): boolean {
   return toUs >= activeSinceUs || spans.some((span) => fromUs <= span[1] && toUs >= span[0]);
 }
 
-export function addReportedSpan(reported: ReportedPeriods, span: Span): ReportedPeriods {
+export function addAlertedPeriod(reported: AlertedPeriods, span: Span): AlertedPeriods {
   return { ...reported, spans: [...reported.spans, span].slice(-MAX_SPANS) };
 }
 
-export function endActivePeriod(reported: ReportedPeriods, atUs: number): ReportedPeriods {
+export function endActivePeriod(reported: AlertedPeriods, atUs: number): AlertedPeriods {
   const { spans, activeSinceUs } = reported;
   return activeSinceUs === undefined
     ? reported
-    : addReportedSpan({ spans }, [activeSinceUs, Math.max(activeSinceUs, atUs)]);
+    : addAlertedPeriod({ spans }, [activeSinceUs, Math.max(activeSinceUs, atUs)]);
 }

@@ -1,8 +1,8 @@
 import type { RuleState } from '../engine/state.ts';
-import type { Excursion, ReportedPeriods } from './excursions.ts';
+import type { LateExcursion, AlertedPeriods } from './excursions.ts';
 
 /** An upload in progress: late readings are arriving that are still the newest of their metric. */
-export interface CatchUp {
+export interface CatchUpState {
   /** When the upload is considered finished, by the log's clock. */
   readonly untilUs: number;
   /** Time of the reading that last extended `untilUs`. `arrivedUs` is its arrival by the log's clock. */
@@ -10,23 +10,23 @@ export interface CatchUp {
   readonly arrivedUs: number;
   /** Time of the first live reading after the upload. */
   readonly liveFromUs?: number | undefined;
-  readonly excursion?: Excursion | undefined;
+  readonly excursion?: LateExcursion | undefined;
 }
 
 /** A separate rule state for a backlog that arrives after newer readings. */
-export interface Backfill {
+export interface BackfillState {
   readonly state: RuleState;
   /** Times of the backlog's first and newest readings. */
   readonly fromUs: number;
   readonly newestUs: number;
   /** When the open excursion is closed, or without one, when the backfill expires. By the log's clock. */
   readonly untilUs: number;
-  readonly excursion?: Excursion | undefined;
+  readonly excursion?: LateExcursion | undefined;
 }
 
 /** Late-reading state of one rule and device. Release 38b2dba ignores it. */
-export interface LateState {
-  readonly catchUp?: CatchUp | undefined;
-  readonly backfill?: Backfill | undefined;
-  readonly reported: ReportedPeriods;
+export interface LateReadingState {
+  readonly catchUp?: CatchUpState | undefined;
+  readonly backfill?: BackfillState | undefined;
+  readonly reported: AlertedPeriods;
 }

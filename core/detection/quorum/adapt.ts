@@ -33,7 +33,7 @@ const BEFORE_US = 1e6;
  * The rule with `k`, `window_s` and `fraction` adapted to the station spacing around a position.
  * @param stations eligible stations; must include the nearest ones
  */
-export function effectiveQuorum(rule: QuorumRule, around: Position, stations: Iterable<Station>): QuorumRule {
+export function adaptQuorumToDensity(rule: QuorumRule, around: Position, stations: Iterable<Station>): QuorumRule {
   if (rule.adaptive !== true) return rule;
   const nearest = nearestVoters(around, stations);
   // The distance that contains a quorum plus one spare station.
@@ -48,18 +48,18 @@ export function effectiveQuorum(rule: QuorumRule, around: Position, stations: It
 }
 
 /** `effectiveQuorum` for the stations that are online. */
-export function quorumAround(rule: QuorumRule, around: Position, network: StationNetwork): QuorumRule {
+export function adaptQuorumToOnlineStations(rule: QuorumRule, around: Position, network: StationNetwork): QuorumRule {
   if (rule.adaptive !== true) return rule;
   // Try small radii first: in a dense network the largest contains thousands of stations.
   for (const radiusM of [EXTRA_VOTE_RADIUS_M, DENSE_M]) {
     const stations = [...network.onlineStations(around, radiusM)];
-    if (independentVoters(stations).length > rule.k + 1) return effectiveQuorum(rule, around, stations);
+    if (independentVoters(stations).length > rule.k + 1) return adaptQuorumToDensity(rule, around, stations);
   }
-  return effectiveQuorum(rule, around, network.onlineStations(around, SPARSE_M));
+  return adaptQuorumToDensity(rule, around, network.onlineStations(around, SPARSE_M));
 }
 
 /** Whether there are enough stations around a position to require more evidence without losing much time. */
-export function isDense(rule: QuorumRule, around: Position, network: StationNetwork): boolean {
+export function isNetworkDense(rule: QuorumRule, around: Position, network: StationNetwork): boolean {
   return (
     rule.adaptive === true &&
     independentVoters([...network.onlineStations(around, SPARSE_M)]).length >= rule.k + SPARE_STATIONS
@@ -73,14 +73,14 @@ export function isDense(rule: QuorumRule, around: Position, network: StationNetw
  * @param group sorted by onset
  * @param open all triggers that belong to no event
  */
-export function votesAgainstNoise(
+export function requiredVotesUnderNoise(
   rule: QuorumRule,
   group: readonly Trigger[],
   open: readonly Trigger[],
   network: StationNetwork,
 ): number {
   const [first] = group;
-  if (first === undefined || !isDense(rule, first.position, network)) return rule.k;
+  if (first === undefined || !isNetworkDense(rule, first.position, network)) return rule.k;
   const moving = [...(network.moving?.values() ?? [])].map(({ trigger, whole }) => ({
     ...trigger,
     onsetUs: whole.onsetUs,

@@ -12,16 +12,21 @@
  */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { quorumAround } from './adapt.ts';
-import { expectsAftershocks, withAftershocksOf } from './earthquake/aftershock-areas.ts';
+import { adaptQuorumToOnlineStations } from './adapt.ts';
+import { expectsAftershocks, addAftershockArea } from './earthquake/aftershock-areas.ts';
 import { applyMotionReport } from './earthquake/apply-motion-report.ts';
 import { shakingEndsUs } from './earthquake/estimate.ts';
 import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
-import { joinEvents, MANY_MEMBERS, mergePendingMembers, updateTriggerPeak } from './join-event.ts';
-import { expireFalseTriggers, isQuarantined, withFalseTrigger, type FalseTriggers } from './quarantine.ts';
+import {
+  attachTriggersToEvents,
+  BATCH_MERGE_MIN_TRIGGERS,
+  mergePendingTriggers,
+  updateTriggerPeak,
+} from './join-event.ts';
+import { expireFalseTriggers, isQuarantined, withFalseTrigger, type FalseTriggerTimesByDevice } from './quarantine.ts';
 import { buildQuorumTransition, eventCentreOf, triggeredFraction, type QuorumTransition } from './quorum-event.ts';
-import type { Association, QuorumState } from './quorum-state.ts';
-import { raiseEvent } from './raise-event.ts';
+import type { AssociationResult, QuorumState } from './quorum-state.ts';
+import { raiseEventIfQuorumMet } from './raise-event.ts';
 import { independentVoters, type StationNetwork, type Trigger, type TriggerMessage } from './trigger.ts';
 import { triggerRetentionS } from './window.ts';
 
@@ -52,10 +57,10 @@ export function associateTrigger(
   { kind, trigger, motion }: TriggerMessage,
   network: StationNetwork,
   nowUs: number,
-): Association {
+): AssociationResult {
   const station = motion && isEarthquakeRule(rule) ? network.moving?.get(trigger.device) : undefined;
-  let result: Association = { state: before, transitions: [] };
-  const apply = ({ state, transitions }: Association): void => {
+  let result: AssociationResult = { state: before, transitions: [] };
+  const apply = ({ state, transitions }: AssociationResult): void => {
     result = { state, transitions: [...result.transitions, ...transitions] };
   };
   if (kind === 'updated') {
@@ -67,7 +72,7 @@ export function associateTrigger(
       result.state.open.findLast(({ device }) => device === trigger.device);
     if (grown)
       apply(
-        raiseEvent(
+        raiseEventIfQuorumMet(
           rule,
           result.state,
           grown,
@@ -95,7 +100,7 @@ function addVote(
   { trigger, isPick }: { readonly trigger: Trigger; readonly isPick: boolean },
   network: StationNetwork,
   nowUs: number,
-): Association {
+): AssociationResult {
   // Ignore stale triggers, such as the backlog after an hour without an associator.
   const isPast = nowUs - trigger.onsetUs > triggerRetentionS(rule) * 1e6;
   if (isPast || isKnown(before, trigger, 0)) return { state: before, transitions: [] };
@@ -114,14 +119,14 @@ function addVote(
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const state = { ...before, open: withOpen(rule, before.open, trigger), falseTriggers };
   // The locally adapted window separates a new event from a second one nearby. Large events skip this expensive lookup.
-  const isYoung = state.events.some(({ members }) => members.length < MANY_MEMBERS);
-  const { window_s: windowS } = isYoung ? quorumAround(rule, trigger.position, healthy) : rule;
-  const joined = joinEvents({ ...rule, window_s: windowS }, state, healthy) ?? { state, transitions: [] };
+  const isYoung = state.events.some(({ members }) => members.length < BATCH_MERGE_MIN_TRIGGERS);
+  const { window_s: windowS } = isYoung ? adaptQuorumToOnlineStations(rule, trigger.position, healthy) : rule;
+  const joined = attachTriggersToEvents({ ...rule, window_s: windowS }, state, healthy) ?? { state, transitions: [] };
   // The new trigger may still be open even if older ones have joined an event.
   const newest = joined.state.open.findLast(
     ({ device, onsetUs }) => device === trigger.device && onsetUs === trigger.onsetUs,
   );
-  const raised = newest && raiseEvent(rule, joined.state, newest, healthy, nowUs);
+  const raised = newest && raiseEventIfQuorumMet(rule, joined.state, newest, healthy, nowUs);
   return raised === undefined ? joined : { ...raised, transitions: [...joined.transitions, ...raised.transitions] };
 }
 
@@ -143,7 +148,7 @@ export function advanceQuorum(
   before: QuorumState,
   network: StationNetwork,
   nowUs: number,
-): Association {
+): AssociationResult {
   let falseTriggers = expireFalseTriggers(rule.quarantine, before.falseTriggers, nowUs);
   const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
   const transitions: QuorumTransition[] = [];
@@ -152,7 +157,7 @@ export function advanceQuorum(
     ? areas.filter(({ untilUs }) => untilUs >= nowUs)
     : areas;
   const merged = before.events.map((event) =>
-    event.pendingMembers ? mergePendingMembers(rule, event, healthy, transitions) : event,
+    event.pendingMembers ? mergePendingTriggers(rule, event, healthy, transitions) : event,
   );
   const events = merged.filter((event) => {
     const voters = independentVoters(event.members);
@@ -161,7 +166,7 @@ export function advanceQuorum(
     const fraction = triggeredFraction(rule, voters, event.origin, healthy);
     if (!hasEnded && (fraction >= rule.fraction * CANCELLED_BELOW || isConfirmedByMotion(event))) return true;
     transitions.push(buildQuorumTransition(rule, event, hasEnded ? 'cleared' : 'cancelled', fraction));
-    if (hasEnded && event.shaking !== undefined) aftershockAreas = withAftershocksOf(aftershockAreas, event);
+    if (hasEnded && event.shaking !== undefined) aftershockAreas = addAftershockArea(aftershockAreas, event);
     if (
       !hasEnded &&
       !expectsAftershocks({ events: merged.filter((other) => other !== event), aftershockAreas }, eventCentreOf(event))
@@ -196,7 +201,7 @@ function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger, sa
 function withoutQuarantined(
   rule: QuorumRule,
   network: StationNetwork,
-  known: FalseTriggers,
+  known: FalseTriggerTimesByDevice,
   nowUs: number,
 ): StationNetwork {
   return {

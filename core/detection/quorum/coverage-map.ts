@@ -1,7 +1,7 @@
 import { distanceM, type Position } from '../../geo/position.ts';
-import type { PossibleSource } from '../../places/warning-times.ts';
+import type { CandidateEpicentre } from '../../places/warning-times.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { NearestVoters, shareSiteOrOwner, type NearVoter } from './nearest-voters.ts';
+import { NearestStationFinder, shareSiteOrOwner, type StationWithDistance } from './nearest-station-finder.ts';
 import { travelTimeS, type EligibleStation } from './detection-time.ts';
 
 /** One cell of the area whose coverage is evaluated. */
@@ -10,7 +10,7 @@ export interface CoverageCell {
   readonly km2: number;
 }
 
-export interface CoverageAreas {
+export interface CoverageAreaTotals {
   readonly soon: number;
   readonly late: number;
   readonly never: number;
@@ -25,7 +25,7 @@ type Rule = Pick<QuorumRule, 'k' | 'within_m' | 'wave'>;
 
 interface MappedCell extends CoverageCell {
   /** Up to `k` stations, nearest first. */
-  readonly voters: readonly NearVoter[];
+  readonly voters: readonly StationWithDistance[];
   /** Detection time in seconds; Infinity if an event here is never detected. */
   readonly s: number;
 }
@@ -41,18 +41,18 @@ export class CoverageMap {
     this.#rule = rule;
     this.#soonS = soonS;
     this.#devices = devices;
-    const nearest = new NearestVoters(devices);
+    const nearest = new NearestStationFinder(devices);
     this.#cells = cells.map(({ position, km2 }) => {
       const voters = nearest.find(position, rule.k, rule.within_m);
       return { position, km2, voters, s: this.#timeOf(voters) };
     });
   }
 
-  get sources(): readonly PossibleSource[] {
+  get sources(): readonly CandidateEpicentre[] {
     return this.#cells.map(({ position, s }) => ({ position, detectedS: s }));
   }
 
-  get areas(): CoverageAreas {
+  get areas(): CoverageAreaTotals {
     const sum = { soon: 0, late: 0, never: 0 };
     for (const { s, km2 } of this.#cells) sum[s <= this.#soonS ? 'soon' : s < Infinity ? 'late' : 'never'] += km2;
     return sum;
@@ -61,7 +61,7 @@ export class CoverageMap {
   gainOf(device: EligibleStation): CoverageGain {
     const { k, within_m: withinM } = this.#rule;
     const gain = { soon: 0, noticed: 0 };
-    let withDevice: NearestVoters | undefined;
+    let withDevice: NearestStationFinder | undefined;
     for (const { position, km2, voters, s } of this.#cells) {
       // One more device adds at most one vote.
       if (s <= this.#soonS || voters.length < k - 1) continue;
@@ -73,7 +73,7 @@ export class CoverageMap {
       if (rivals.some((rival) => rival.awayM <= awayM)) continue;
       if (rivals.length > 0) {
         // The new device replaces a station of the same site or owner, which may make other stations eligible.
-        withDevice ??= new NearestVoters([...this.#devices, device]);
+        withDevice ??= new NearestStationFinder([...this.#devices, device]);
         newTimeS = this.#timeOf(withDevice.find(position, k, withinM));
       }
       if (newTimeS <= this.#soonS) gain.soon += km2;
@@ -82,7 +82,7 @@ export class CoverageMap {
     return gain;
   }
 
-  #timeOf(voters: readonly NearVoter[]): number {
+  #timeOf(voters: readonly StationWithDistance[]): number {
     const last = voters[this.#rule.k - 1];
     return last === undefined ? Infinity : travelTimeS(this.#rule, last.awayM);
   }

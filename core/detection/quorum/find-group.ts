@@ -2,8 +2,8 @@
 import { distanceM } from '../../geo/position.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import type { Origin } from './origin.ts';
-import { phaseDelaysS, triggeredFraction, locateOrigin, arrivalToleranceS } from './quorum-event.ts';
+import type { EventOrigin } from './origin.ts';
+import { phaseResidualsS, triggeredFraction, locateOrigin, arrivalToleranceS } from './quorum-event.ts';
 import { independentVoters, type StationNetwork, type Trigger } from './trigger.ts';
 import { coincidenceWindowS } from './window.ts';
 
@@ -43,7 +43,7 @@ export function areTriggersCompatible(rule: QuorumRule, a: Trigger, b: Trigger):
 
 interface LocatedTriggers {
   readonly members: readonly Trigger[];
-  readonly origin: Origin | undefined;
+  readonly origin: EventOrigin | undefined;
 }
 
 export interface TriggerGroup extends LocatedTriggers {
@@ -98,7 +98,7 @@ function groupsByOrigin(
     const origin = locateOrigin(rule, voters, network);
     if (origin === undefined) return [];
     const residualS = (trigger: Trigger): number => {
-      const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
+      const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
       const isNear = distanceM(origin.position, trigger.position) <= rule.within_m;
       return isNear ? Math.min(Math.abs(fastS), Math.abs(slowS)) : Infinity;
     };

@@ -1,17 +1,23 @@
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { eventsExplaining, areWavesPassing, isPhaseOf, isTooStrongFor, mayTriggerAt } from './earthquake/wavefield.ts';
-import { publishChange } from './publish-event.ts';
+import {
+  eventsExplainingTrigger,
+  areWavesPassing,
+  isSeismicPhaseOf,
+  isMotionTooStrongForEvent,
+  canTriggerStationAt,
+} from './earthquake/wavefield.ts';
+import { emitUpdateIfChanged } from './publish-event.ts';
 import { withoutNewestFalseTrigger } from './quarantine.ts';
 import {
   eventCentreOf,
-  phaseDelaysS,
+  phaseResidualsS,
   arrivalToleranceS,
   type QuorumEvent,
   type QuorumTransition,
 } from './quorum-event.ts';
-import type { Association, QuorumState } from './quorum-state.ts';
+import type { AssociationResult, QuorumState } from './quorum-state.ts';
 import { relocateEvent } from './relocate.ts';
 import { sortedByOnset, type StationNetwork, type Trigger } from './trigger.ts';
 import { coincidenceWindowS } from './window.ts';
@@ -23,7 +29,7 @@ const CODA_S = 15;
 /** An earthquake with measurements explains triggers up to this distance, beyond the rule's `within_m`. */
 const EARTHQUAKE_REACH_M = 1_000_000;
 /** Merging is linear in the number of members. Above this many, new members are merged in batches or once a second. */
-export const MANY_MEMBERS = 100;
+export const BATCH_MERGE_MIN_TRIGGERS = 100;
 const BATCH_SHARE = 0.2;
 
 /** Raises the peak of a known trigger, and publishes an update if that changes its event enough. */
@@ -32,7 +38,7 @@ export function updateTriggerPeak(
   before: QuorumState,
   trigger: Trigger,
   network: StationNetwork,
-): Association {
+): AssociationResult {
   const { device, peak } = trigger;
   const grow = (triggers: readonly Trigger[]): readonly Trigger[] => {
     const newest = triggers.findLast((known) => known.device === device);
@@ -42,10 +48,11 @@ export function updateTriggerPeak(
   const transitions: QuorumTransition[] = [];
   const events = before.events.map((event) => {
     const members = grow(event.members);
-    if (members === event.members || (event.measurements && isTooStrongFor(rule, event, trigger))) return event;
+    if (members === event.members || (event.measurements && isMotionTooStrongForEvent(rule, event, trigger)))
+      return event;
     const isEarly =
-      !isEarthquakeRule(rule) || members.slice(0, MANY_MEMBERS).some((member) => member.device === device);
-    return isEarly ? publishChange(rule, { ...event, members }, network, transitions) : { ...event, members };
+      !isEarthquakeRule(rule) || members.slice(0, BATCH_MERGE_MIN_TRIGGERS).some((member) => member.device === device);
+    return isEarly ? emitUpdateIfChanged(rule, { ...event, members }, network, transitions) : { ...event, members };
   });
   return { state: { ...before, open: grow(before.open), events }, transitions };
 }
@@ -54,7 +61,11 @@ export function updateTriggerPeak(
  * Adds open triggers to the events whose waves explain them. Triggers in an event's coda prolong it and may raise its
  * peak; for earthquakes they also stay open, because they may be the next one. Undefined if no trigger joins.
  */
-export function joinEvents(rule: QuorumRule, before: QuorumState, network: StationNetwork): Association | undefined {
+export function attachTriggersToEvents(
+  rule: QuorumRule,
+  before: QuorumState,
+  network: StationNetwork,
+): AssociationResult | undefined {
   const joining = new Map<QuorumEvent, Trigger[]>();
   const isEarthquake = isEarthquakeRule(rule);
   const latest = before.events.at(-1)?.subject;
@@ -62,11 +73,12 @@ export function joinEvents(rule: QuorumRule, before: QuorumState, network: Stati
     if (latest === undefined || trigger.codaOf === latest) return [trigger];
     const event = bestEvent(
       rule,
-      isEarthquake ? eventsExplaining(rule, before.events, trigger.status) : before.events,
+      isEarthquake ? eventsExplainingTrigger(rule, before.events, trigger.status) : before.events,
       trigger,
     );
     if (event === undefined) return [trigger];
-    const isCoda = isEarthquake && !(isPhaseOf(rule, event, trigger) && mayTriggerAt(rule, event, trigger));
+    const isCoda =
+      isEarthquake && !(isSeismicPhaseOf(rule, event, trigger) && canTriggerStationAt(rule, event, trigger));
     if (isCoda && (trigger.isInCoda === true || trigger.codaOf !== undefined)) return [trigger];
     joining.set(event, [...(joining.get(event) ?? []), trigger]);
     return isCoda ? [{ ...trigger, codaOf: latest }] : [];
@@ -79,10 +91,10 @@ export function joinEvents(rule: QuorumRule, before: QuorumState, network: Stati
     const pendingMembers = [...(event.pendingMembers ?? []), ...joined];
     const isBatchFull =
       !isEarthquake ||
-      event.members.length < MANY_MEMBERS ||
+      event.members.length < BATCH_MERGE_MIN_TRIGGERS ||
       pendingMembers.length >= event.members.length * BATCH_SHARE;
     return isBatchFull
-      ? mergePendingMembers(rule, { ...event, pendingMembers }, network, transitions)
+      ? mergePendingTriggers(rule, { ...event, pendingMembers }, network, transitions)
       : { ...event, pendingMembers };
   });
   const explained = [...joining.values()].flat().filter(({ codaOf }) => codaOf === undefined);
@@ -91,13 +103,13 @@ export function joinEvents(rule: QuorumRule, before: QuorumState, network: Stati
 }
 
 /** Merges the pending members. Appends an update to `transitions` if they change the event enough. */
-export function mergePendingMembers(
+export function mergePendingTriggers(
   rule: QuorumRule,
   { pendingMembers = [], ...event }: QuorumEvent,
   network: StationNetwork,
   transitions: QuorumTransition[],
 ): QuorumEvent {
-  return publishChange(rule, withMembers(rule, event, pendingMembers, network), network, transitions);
+  return emitUpdateIfChanged(rule, withMembers(rule, event, pendingMembers, network), network, transitions);
 }
 
 function bestEvent(rule: QuorumRule, events: readonly QuorumEvent[], trigger: Trigger): QuorumEvent | undefined {
@@ -118,7 +130,7 @@ function residualOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): num
   const isEarthquake = isEarthquakeRule(rule);
   const awayM = distanceM(eventCentreOf(event), trigger.position);
   if (awayM > Math.max(rule.within_m, event.measurements ? EARTHQUAKE_REACH_M : 0)) return undefined;
-  if (isEarthquake && isTooStrongFor(rule, event, trigger)) return undefined;
+  if (isEarthquake && isMotionTooStrongForEvent(rule, event, trigger)) return undefined;
   const isMember = members.some(({ device }) => device === trigger.device);
   if (origin === undefined) {
     const lastUs = Math.max(...members.map(({ onsetUs }) => onsetUs));
@@ -126,7 +138,7 @@ function residualOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): num
     if (isEarthquake) return areWavesPassing(rule, event, trigger.position, trigger.onsetUs) ? offS : undefined;
     return offS <= (isMember ? rule.clear_after_s : coincidenceWindowS(rule, 0)) ? offS : undefined;
   }
-  const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
+  const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
   const shakesForS = isMember ? rule.clear_after_s : Math.min(CODA_S, rule.clear_after_s);
   const isExplained =
     (fastS >= -arrivalToleranceS(rule, origin) && slowS <= shakesForS) ||

@@ -1,18 +1,18 @@
 import { distanceM, type Position } from '../../geo/position.ts';
 import { independentVoters, type Trigger } from './trigger.ts';
-import type { Wave } from './wave.ts';
+import type { WaveVelocityModel } from './wave.ts';
 
 type Vote = Pick<Trigger, 'device' | 'site' | 'owner' | 'position' | 'onsetUs'>;
 
 export interface RaisedQuorum {
   /** Number of votes required. */
   readonly needed: number;
-  readonly wave: Pick<Wave, 'fast_m_s'>;
+  readonly wave: Pick<WaveVelocityModel, 'fast_m_s'>;
   readonly origin: { readonly position: Position; readonly depthM: number; readonly timeUs: number };
   readonly votes: readonly Vote[];
 }
 
-export interface OfflineDelay {
+export interface OfflineStationDelay {
   readonly devices: readonly string[];
   readonly s: number;
 }
@@ -24,10 +24,10 @@ const MIN_DELAY_S = 1;
  * Estimates how much sooner the quorum would have been reached if the offline stations had triggered, with the median
  * delay after the wave's arrival. Undefined if they would have made no difference.
  */
-export function estimateOfflineDelay(
+export function estimateOfflineStationDelay(
   { needed, wave, origin, votes }: RaisedQuorum,
   offline: readonly Omit<Vote, 'onsetUs'>[],
-): OfflineDelay | undefined {
+): OfflineStationDelay | undefined {
   const arrivalUs = (position: Position): number =>
     origin.timeUs + (Math.hypot(distanceM(origin.position, position), origin.depthM) / wave.fast_m_s) * 1e6;
   const lags = votes.map(({ position, onsetUs }) => Math.max(0, onsetUs - arrivalUs(position))).sort((a, b) => a - b);

@@ -5,7 +5,7 @@
  * station that should have triggered and has not is evidence against the cell, more so the nearer it is. Sources far
  * from all stations have a low prior, because only rare large events are felt that far.
  */
-import type { Point, Wave } from './wave.ts';
+import type { PlanePoint, WaveVelocityModel } from './wave.ts';
 
 /**
  * `first` and `later` are a station's first and second sharp onset; `emergent` is motion that rose slowly; `coda` is an onset
@@ -13,12 +13,12 @@ import type { Point, Wave } from './wave.ts';
  */
 export type OnsetKind = 'first' | 'later' | 'emergent' | 'coda';
 
-export interface GridCell extends Point {
+export interface GridCell extends PlanePoint {
   /** Side length of the cell, in metres. */
   readonly sizeM: number;
 }
 
-export interface CellFit {
+export interface GridCellLikelihood {
   /** Log of the cell's posterior mass. */
   readonly logWeight: number;
   /** Upper bound of `logWeight`, as if the whole cell fitted like its best point. Decides which cell is split next. */
@@ -26,7 +26,7 @@ export interface CellFit {
   readonly depthM: number;
 }
 
-interface TimedPoint extends Point {
+interface TimedPoint extends PlanePoint {
   /** Seconds after the first arrival. */
   readonly timeS: number;
 }
@@ -79,14 +79,14 @@ interface Onset extends TimedPoint {
 export class OriginLikelihood {
   readonly #onsets: readonly Onset[];
   readonly #untriggered: readonly TimedPoint[];
-  readonly #wave: Wave;
+  readonly #wave: WaveVelocityModel;
   readonly #arrivalErrorS: number;
   readonly #originTimes: Float64Array;
 
   constructor(
     arrivals: readonly (TimedPoint & { readonly kind: OnsetKind })[],
     untriggered: readonly TimedPoint[],
-    { wave, arrivalErrorS }: { readonly wave: Wave; readonly arrivalErrorS: number },
+    { wave, arrivalErrorS }: { readonly wave: WaveVelocityModel; readonly arrivalErrorS: number },
   ) {
     this.#onsets = arrivals.map(({ x, y, timeS, kind }) => {
       return { x, y, timeS, odds: ODDS[kind], fastS: 0, slowS: 0, fastErrorS: 0, slowErrorS: 0 };
@@ -97,7 +97,7 @@ export class OriginLikelihood {
     this.#originTimes = new Float64Array(arrivals.length);
   }
 
-  fit(cell: GridCell): CellFit {
+  fit(cell: GridCell): GridCellLikelihood {
     const spreadS = (CELL_SPREAD * cell.sizeM) / this.#wave.fast_m_s;
     let [weight, depthSum] = [0, 0];
     for (const depthM of this.#wave.depths_m) {
@@ -115,13 +115,13 @@ export class OriginLikelihood {
   }
 
   /** Best origin time for a source, in seconds after the first arrival. */
-  originTimeS(source: Point & { readonly depthM: number }): number {
+  originTimeS(source: PlanePoint & { readonly depthM: number }): number {
     this.#computeTravelTimes(source, source.depthM, 0);
     return this.#bestTime().timeS;
   }
 
   /** Residual of each arrival from the nearer of its two phases, in seconds. */
-  residualsS(source: Point & { readonly depthM: number }): readonly number[] {
+  residualsS(source: PlanePoint & { readonly depthM: number }): readonly number[] {
     const originS = this.originTimeS(source);
     return this.#onsets.map(({ timeS, fastS, slowS }) =>
       Math.min(Math.abs(timeS - originS - fastS), Math.abs(timeS - originS - slowS)),
@@ -129,7 +129,7 @@ export class OriginLikelihood {
   }
 
   /** Computes each onset's travel times and errors for a candidate source. */
-  #computeTravelTimes(source: Point, depthM: number, spreadS: number) {
+  #computeTravelTimes(source: PlanePoint, depthM: number, spreadS: number) {
     const { fast_m_s: fast, slow_m_s: slow } = this.#wave;
     let [nearestM, farthestM] = [Infinity, 1];
     for (const onset of this.#onsets) {
@@ -183,7 +183,7 @@ export class OriginLikelihood {
     return likelihood;
   }
 
-  #untriggeredLikelihood(source: Point, depthM: number, originS: number, farthestM: number): number {
+  #untriggeredLikelihood(source: PlanePoint, depthM: number, originS: number, farthestM: number): number {
     const { fast_m_s: fast, slow_m_s: slow } = this.#wave;
     let likelihood = 1;
     for (const station of this.#untriggered) {
@@ -202,7 +202,7 @@ export class OriginLikelihood {
 }
 
 /** Avoids Math.hypot, which is ten times slower. */
-function slantBetween(a: Point, b: Point, depthM: number): number {
+function slantBetween(a: PlanePoint, b: PlanePoint, depthM: number): number {
   return Math.sqrt((a.x - b.x) ** 2 + (a.y - b.y) ** 2 + depthM * depthM);
 }
 

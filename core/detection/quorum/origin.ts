@@ -5,12 +5,12 @@
  * posterior is sampled on a grid whose most promising cells are split recursively (Lomax and Curtis 2001), which
  * resolves both a narrow peak inside a network and a long ridge outside it.
  */
-import { LocalPlane } from '../../geo/local-plane.ts';
+import { LocalPlaneProjection } from '../../geo/local-plane.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
-import { OriginLikelihood, type GridCell, type CellFit, type OnsetKind } from './origin-likelihood.ts';
-import type { Point, Wave } from './wave.ts';
+import { OriginLikelihood, type GridCell, type GridCellLikelihood, type OnsetKind } from './origin-likelihood.ts';
+import type { PlanePoint, WaveVelocityModel } from './wave.ts';
 
-export interface Arrival {
+export interface WaveArrival {
   readonly position: Position;
   /** Unix microseconds. */
   readonly timeUs: number;
@@ -25,7 +25,7 @@ export interface UntriggeredStation {
   readonly heardUntilUs: number;
 }
 
-export interface Origin {
+export interface EventOrigin {
   readonly position: Position;
   /** Unix microseconds. */
   readonly timeUs: number;
@@ -34,8 +34,8 @@ export interface Origin {
   readonly errorM: number;
 }
 
-export interface OriginOptions {
-  readonly wave: Wave;
+export interface OriginSearchOptions {
+  readonly wave: WaveVelocityModel;
   /** Standard deviation of an arrival time in seconds, from clock error and pick error. */
   readonly arrivalErrorS: number;
   /** Search radius around the first station, in metres. */
@@ -56,18 +56,18 @@ const MIN_ARRIVAL_ERROR_S = 0.25;
 /** Added error as a fraction of the distance to the nearest station: in full at an azimuthal gap of 270°, 0 at 90°. */
 const EXTRAPOLATION_ERROR = 0.75;
 
-type FittedCell = GridCell & CellFit;
+type FittedCell = GridCell & GridCellLikelihood;
 
 /** @param arrivals at least one, all from the same source */
 export function estimateOrigin(
-  arrivals: readonly Arrival[],
+  arrivals: readonly WaveArrival[],
   untriggered: readonly UntriggeredStation[],
-  options: OriginOptions,
-): Origin {
+  options: OriginSearchOptions,
+): EventOrigin {
   const byTime = [...arrivals].sort((a, b) => a.timeUs - b.timeUs);
   const [first] = byTime;
   if (first === undefined) throw new Error('an origin is estimated from arrivals');
-  const plane = new LocalPlane(first.position);
+  const plane = new LocalPlaneProjection(first.position);
   const relative = (position: Position, timeUs: number) => ({
     ...plane.toPoint(position),
     timeS: (timeUs - first.timeUs) / 1e6,
@@ -109,7 +109,7 @@ function errorOf(residualsS: readonly number[]): number {
  * Extra error for an origin outside the network, where wrong speeds or a misidentified phase move it without spoiling
  * the fit.
  */
-function extrapolationErrorM(source: Point, stations: readonly Point[]): number {
+function extrapolationErrorM(source: PlanePoint, stations: readonly PlanePoint[]): number {
   const bearings = stations.map(({ x, y }) => Math.atan2(y - source.y, x - source.x)).sort((a, b) => a - b);
   const gap = Math.max(
     ...bearings.map((bearing, i) => (bearings[i + 1] ?? (bearings[0] ?? 0) + 2 * Math.PI) - bearing),
@@ -126,7 +126,10 @@ function nearestTo(centre: Position, untriggered: readonly UntriggeredStation[])
     .map(({ silence }) => silence);
 }
 
-function sample(likelihood: OriginLikelihood, { wave, arrivalErrorS, reachM }: OriginOptions): readonly FittedCell[] {
+function sample(
+  likelihood: OriginLikelihood,
+  { wave, arrivalErrorS, reachM }: OriginSearchOptions,
+): readonly FittedCell[] {
   const fitted = (x: number, y: number, sizeM: number): FittedCell => {
     const { logWeight, logBound, depthM } = likelihood.fit({ x, y, sizeM });
     return { x, y, sizeM, logWeight, logBound, depthM };

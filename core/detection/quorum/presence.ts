@@ -7,7 +7,7 @@ import type { OnlineStation, StationNetwork } from './trigger.ts';
 export type LocatedDevice = Omit<OnlineStation, 'heardUntilUs'>;
 
 /** When a trigger rule last received readings from a device. The field names are stored in Redis. */
-export interface Presence extends LocatedDevice {
+export interface DevicePresence extends LocatedDevice {
   /** Time of the device's newest reading, Unix microseconds by its own clock. */
   readonly untilUs: number;
   /** When the device's newest message was evaluated, Unix microseconds by the server's clock. */
@@ -23,11 +23,11 @@ export interface Presence extends LocatedDevice {
 const SMOOTHING = 1 / 8;
 
 export function updatePresence(
-  before: Presence | undefined,
+  before: DevicePresence | undefined,
   located: LocatedDevice,
   untilUs: number,
   atUs: number,
-): Presence {
+): DevicePresence {
   const { device, site, owner, position } = located;
   if (before === undefined) return { device, site, owner, position, untilUs, atUs };
   // Several messages may end at the same time, for example one per axis.
@@ -52,10 +52,10 @@ function nextPeriodUs(beforeUs: number | undefined, gapUs: number): number {
  * Spatial index of online stations. Presence records may be updated in place; new or moved devices need a new index.
  */
 export class PresenceIndex {
-  readonly #index: SpatialIndex<() => Presence | undefined>;
+  readonly #index: SpatialIndex<() => DevicePresence | undefined>;
 
   /** @param sources presence records, one per device in each map; the keys are arbitrary */
-  constructor(sources: readonly ReadonlyMap<string, Presence>[], cellM: number) {
+  constructor(sources: readonly ReadonlyMap<string, DevicePresence>[], cellM: number) {
     this.#index = new SpatialIndex(
       sources.flatMap((presence) =>
         [...presence].map(([key, { position }]) => [position, () => presence.get(key)] as const),

@@ -4,7 +4,7 @@ import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { estimateEventShaking, hasShakingChanged, isUrgentUpdate } from './earthquake/estimate.ts';
 import { withStationMotion } from './earthquake/measurement.ts';
-import { eventsExplaining, areWavesPassing, hasPWaveArrived } from './earthquake/wavefield.ts';
+import { eventsExplainingTrigger, areWavesPassing, hasPWaveArrived } from './earthquake/wavefield.ts';
 import { withoutNewestFalseTrigger } from './quarantine.ts';
 import {
   eventCentreOf,
@@ -14,9 +14,9 @@ import {
   eventStatusOf,
   type QuorumEvent,
   type QuorumTransition,
-  type PublishedSummary,
+  type LastPublishedEventState,
 } from './quorum-event.ts';
-import type { Association, QuorumState } from './quorum-state.ts';
+import type { AssociationResult, QuorumState } from './quorum-state.ts';
 import { relocateEvent } from './relocate.ts';
 import { independentVoters, type StationNetwork } from './trigger.ts';
 
@@ -31,18 +31,19 @@ const ESTIMATE_INTERVAL_US = 250_000;
 const PUBLISH_INTERVAL_US = 1_000_000;
 
 /** Adds a new event with what its stations have measured so far, and raises its alert. */
-export function publishRaised(
+export function addRaisedEvent(
   rule: QuorumRule,
   before: QuorumState,
   found: Omit<QuorumEvent, 'told'>,
   network: StationNetwork,
   fraction: number,
-): Association {
+): AssociationResult {
   let event: QuorumEvent = { ...found, told: { severity: rule.severity, voters: 0, position: eventCentreOf(found) } };
   if (isEarthquakeRule(rule)) {
     for (const station of network.moving?.values() ?? []) {
       const { position, device, status } = station.trigger;
-      if (network.isExcluded?.(device) === true || eventsExplaining(rule, [event], status).length === 0) continue;
+      if (network.isExcluded?.(device) === true || eventsExplainingTrigger(rule, [event], status).length === 0)
+        continue;
       if (
         isMember(event, device) ||
         (hasPWaveArrived(rule, event, position, station.onsetUs) &&
@@ -72,7 +73,7 @@ export function publishRaised(
  *
  * @param atUs time of the motion report that changed the event; undefined for a trigger
  */
-export function publishChange(
+export function emitUpdateIfChanged(
   rule: QuorumRule,
   before: QuorumEvent,
   network: StationNetwork,
@@ -114,7 +115,7 @@ function needsUpdate(rule: QuorumRule, event: QuorumEvent): boolean {
   );
 }
 
-function summaryOf(rule: QuorumRule, event: QuorumEvent): PublishedSummary {
+function summaryOf(rule: QuorumRule, event: QuorumEvent): LastPublishedEventState {
   const voters = independentVoters(event.members).length;
   return {
     severity: severityOfEvent(rule, event),

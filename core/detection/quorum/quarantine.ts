@@ -2,31 +2,39 @@
  * A device that keeps triggering on its own is faulty or malicious. While it has more than `triggers` false triggers
  * within `within_s`, it cannot vote and does not count as an untriggered station.
  */
-export interface QuarantineRule {
+export interface QuarantinePolicy {
   readonly triggers: number;
   readonly within_s: number;
 }
 
 /** Times of the triggers that led to no alert, by device. Unix microseconds, oldest first. */
-export type FalseTriggers = Readonly<Record<string, readonly number[]>>;
+export type FalseTriggerTimesByDevice = Readonly<Record<string, readonly number[]>>;
 
-export function isQuarantined(rule: QuarantineRule, known: FalseTriggers, device: string, nowUs: number): boolean {
+export function isQuarantined(
+  rule: QuarantinePolicy,
+  known: FalseTriggerTimesByDevice,
+  device: string,
+  nowUs: number,
+): boolean {
   const times = Object.hasOwn(known, device) ? known[device] : undefined;
   return times !== undefined && times.filter((timeUs) => isRecent(rule, timeUs, nowUs)).length > rule.triggers;
 }
 
 export function withFalseTrigger(
-  rule: QuarantineRule,
-  known: FalseTriggers,
+  rule: QuarantinePolicy,
+  known: FalseTriggerTimesByDevice,
   device: string,
   nowUs: number,
-): FalseTriggers {
+): FalseTriggerTimesByDevice {
   const times = Object.hasOwn(known, device) ? (known[device] ?? []) : [];
   return { ...known, [device]: [...times, nowUs].slice(-(rule.triggers + 1)) };
 }
 
 /** Removes the newest false trigger of each device, because it became part of an alert. */
-export function withoutNewestFalseTrigger(known: FalseTriggers, devices: ReadonlySet<string>): FalseTriggers {
+export function withoutNewestFalseTrigger(
+  known: FalseTriggerTimesByDevice,
+  devices: ReadonlySet<string>,
+): FalseTriggerTimesByDevice {
   if (![...devices].some((device) => Object.hasOwn(known, device))) return known;
   const entries = Object.entries(known).map(
     ([device, times]) => [device, devices.has(device) ? times.slice(0, -1) : times] as const,
@@ -34,13 +42,17 @@ export function withoutNewestFalseTrigger(known: FalseTriggers, devices: Readonl
   return Object.fromEntries(entries.filter(([, times]) => times.length > 0));
 }
 
-export function expireFalseTriggers(rule: QuarantineRule, known: FalseTriggers, nowUs: number): FalseTriggers {
+export function expireFalseTriggers(
+  rule: QuarantinePolicy,
+  known: FalseTriggerTimesByDevice,
+  nowUs: number,
+): FalseTriggerTimesByDevice {
   const entries = Object.entries(known);
   const recent = entries.filter(([, times]) => times.some((timeUs) => isRecent(rule, timeUs, nowUs)));
   return recent.length === entries.length ? known : Object.fromEntries(recent);
 }
 
-function isRecent({ within_s: withinS }: QuarantineRule, timeUs: number, nowUs: number): boolean {
+function isRecent({ within_s: withinS }: QuarantinePolicy, timeUs: number, nowUs: number): boolean {
   // Times in the future were recorded before the server's clock was set back.
   return timeUs <= nowUs && nowUs - timeUs <= withinS * 1e6;
 }

@@ -8,14 +8,20 @@ import {
 } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
-import type { Peaks } from '../../seismology/motion.ts';
-import type { Shaking } from '../../seismology/shaking.ts';
+import type { PeakGroundMotion } from '../../seismology/motion.ts';
+import type { ShakingEstimate } from '../../seismology/shaking.ts';
 import { STRONG_SITES } from '../../seismology/strong-motion.ts';
 import { peakIntensity } from '../../seismology/warned-area.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { estimateOrigin, type Arrival, type Origin } from './origin.ts';
-import { independentVoters, Votes, type OnlineStation, type StationNetwork, type Trigger } from './trigger.ts';
+import { estimateOrigin, type WaveArrival, type EventOrigin } from './origin.ts';
+import {
+  independentVoters,
+  IndependentVoteCounter,
+  type OnlineStation,
+  type StationNetwork,
+  type Trigger,
+} from './trigger.ts';
 
 /** An event on which enough stations agree. The field names are part of the checkpoint format. */
 export interface QuorumEvent {
@@ -25,7 +31,7 @@ export interface QuorumEvent {
   readonly members: readonly Trigger[];
   /** Triggers that have joined a large event and are waiting to be merged into `members` in a batch. */
   readonly pendingMembers?: readonly Trigger[] | undefined;
-  readonly origin?: Origin | undefined;
+  readonly origin?: EventOrigin | undefined;
   /** Number of arrivals from which the origin was estimated. */
   readonly locatedFrom: number;
   /** When the alert was raised, Unix microseconds by the server's clock. */
@@ -33,14 +39,14 @@ export interface QuorumEvent {
   /** Onset of the newest trigger of the event, including triggers in its coda. */
   readonly shookUs: number;
   /** Summary of the last published transition. */
-  readonly told: PublishedSummary;
+  readonly told: LastPublishedEventState;
   /** The number of votes that was required, if it differs from `k`. */
   readonly required?: number | undefined;
   /** Set if strong motion raised the event: the status on which two of those sites agree. */
   readonly strongMotionStatus?: CapStatus | undefined;
   readonly measurements?: readonly StationMeasurement[] | undefined;
   /** The last published shaking estimate. */
-  readonly shaking?: Shaking | undefined;
+  readonly shaking?: ShakingEstimate | undefined;
   /** Times of the motion reports at which shaking was last estimated and published. */
   readonly estimatedUs?: number | undefined;
   readonly publishedUs?: number | undefined;
@@ -54,15 +60,15 @@ export interface StationMeasurement extends Pick<Trigger, 'device' | 'site' | 'o
   /** The station's second sharp onset, usually the S wave. */
   readonly laterOnsetUs?: number | undefined;
   readonly untilUs: number;
-  readonly peak: Peaks;
-  readonly background: Peaks;
+  readonly peak: PeakGroundMotion;
+  readonly background: PeakGroundMotion;
   /** Highest intensity (MMI) of any second of continuous motion. */
   readonly intensity: number;
   /** The station has measured sustained strong motion. */
   readonly isStrong: boolean;
 }
 
-export interface PublishedSummary {
+export interface LastPublishedEventState {
   readonly severity: Severity;
   readonly status?: CapStatus | undefined;
   readonly voters: number;
@@ -109,14 +115,14 @@ export function locateOrigin(
   rule: QuorumRule,
   voters: readonly Trigger[],
   network: StationNetwork,
-  later: readonly Arrival[] = [],
-): Origin | undefined {
+  later: readonly WaveArrival[] = [],
+): EventOrigin | undefined {
   const [first] = voters;
   if (rule.wave === undefined || first === undefined) return undefined;
   const reachM = rule.within_m * REACH_FACTOR;
   return estimateOrigin(
     [
-      ...voters.map(({ position, onsetUs, isEmergent, isInCoda }): Arrival => ({
+      ...voters.map(({ position, onsetUs, isEmergent, isInCoda }): WaveArrival => ({
         position,
         timeUs: onsetUs,
         kind: isEmergent ? 'emergent' : isInCoda ? 'coda' : 'first',
@@ -137,7 +143,7 @@ function untriggeredStations(
   stations: Iterable<OnlineStation>,
   { moving }: StationNetwork,
 ): readonly OnlineStation[] {
-  const votes = new Votes();
+  const votes = new IndependentVoteCounter();
   for (const voter of voters) votes.add(voter);
   // A station that began to move with the others does not count as quiet, even if the motion was too weak to trigger
   // it.
@@ -147,20 +153,20 @@ function untriggeredStations(
 }
 
 /** Maximum residual of a trigger from its predicted arrival, in seconds. */
-export function arrivalToleranceS(rule: QuorumRule, origin?: Origin): number {
+export function arrivalToleranceS(rule: QuorumRule, origin?: EventOrigin): number {
   const errorS = origin === undefined || rule.wave === undefined ? 0 : origin.errorM / rule.wave.fast_m_s;
   return rule.window_s + rule.clock_uncertainty_s + errorS;
 }
 
 /** Caps the origin's error for tests of fit, where a poorly located origin would otherwise explain any trigger. */
-export function withBoundedError(origin: Origin): Origin {
+export function capLocationError(origin: EventOrigin): EventOrigin {
   return { ...origin, errorM: Math.min(origin.errorM, MAX_FIT_ERROR_M) };
 }
 
 /** The trigger's delay after the predicted fast and slow arrivals, in seconds. */
-export function phaseDelaysS(
+export function phaseResidualsS(
   rule: QuorumRule,
-  origin: Origin,
+  origin: EventOrigin,
   { position, onsetUs }: Pick<Trigger, 'position' | 'onsetUs'>,
 ) {
   const { wave } = rule;
@@ -177,7 +183,7 @@ export function phaseDelaysS(
 export function triggeredFraction(
   rule: QuorumRule,
   voters: readonly Trigger[],
-  origin: Origin | undefined,
+  origin: EventOrigin | undefined,
   network: StationNetwork,
 ): number {
   const centre = origin?.position ?? voters[0]?.position;
@@ -195,8 +201,8 @@ export function triggeredFraction(
 }
 
 /** Whether the onset matches the fast or the slow arrival, as opposed to the coda. */
-export function matchesArrival(rule: QuorumRule, origin: Origin, trigger: Trigger): boolean {
-  const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
+export function matchesArrival(rule: QuorumRule, origin: EventOrigin, trigger: Trigger): boolean {
+  const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
   const withinS = arrivalToleranceS(rule, origin);
   return Math.abs(fastS) <= withinS || Math.abs(slowS) <= withinS;
 }
@@ -204,7 +210,7 @@ export function matchesArrival(rule: QuorumRule, origin: Origin, trigger: Trigge
 interface Circle {
   readonly centre: Position;
   readonly radiusM: number;
-  readonly origin: Origin | undefined;
+  readonly origin: EventOrigin | undefined;
 }
 
 function* stationsReached(
@@ -218,7 +224,7 @@ function* stationsReached(
     const observedS =
       origin === undefined
         ? (station.heardUntilUs - lastUs) / 1e6
-        : phaseDelaysS(rule, origin, { position: station.position, onsetUs: station.heardUntilUs }).fastS;
+        : phaseResidualsS(rule, origin, { position: station.position, onsetUs: station.heardUntilUs }).fastS;
     if (observedS >= TRIGGER_DELAY_S) yield station;
   }
 }

@@ -3,27 +3,27 @@ import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { isDense, quorumAround, votesAgainstNoise } from './adapt.ts';
-import { onsetsOfOneSource } from './earthquake/onsets-in-coda.ts';
+import { isNetworkDense, adaptQuorumToOnlineStations, requiredVotesUnderNoise } from './adapt.ts';
+import { findCommonSourceTriggers } from './earthquake/onsets-in-coda.ts';
 import { isSameRupture, isTeleseism } from './earthquake/plausible.ts';
 import {
-  eventsExplaining,
-  isMaskedBy,
+  eventsExplainingTrigger,
+  isTriggerMaskedByEvent,
   areWavesPassing,
   hasPWaveArrived,
-  mayTriggerAt,
+  canTriggerStationAt,
 } from './earthquake/wavefield.ts';
 import { findTriggerGroup, areTriggersCompatible, nearestTriggers, type TriggerGroup } from './find-group.ts';
-import { publishRaised } from './publish-event.ts';
+import { addRaisedEvent } from './publish-event.ts';
 import {
   triggeredFraction,
   matchesArrival,
   locateOrigin,
   eventStatusOf,
-  withBoundedError,
+  capLocationError,
   type QuorumEvent,
 } from './quorum-event.ts';
-import type { Association, QuorumState } from './quorum-state.ts';
+import type { AssociationResult, QuorumState } from './quorum-state.ts';
 import { sortedByOnset, independentVoters, type StationNetwork, type Trigger } from './trigger.ts';
 
 /** A new trigger is grouped with its nearest candidates: the required number plus this many. */
@@ -43,25 +43,27 @@ interface Quorum extends TriggerGroup {
 }
 
 /** Raises a new event if the newest trigger completes a quorum; otherwise returns undefined. */
-export function raiseEvent(
+export function raiseEventIfQuorumMet(
   rule: QuorumRule,
   before: QuorumState,
   newest: Trigger,
   network: StationNetwork,
   nowUs: number,
-): Association | undefined {
+): AssociationResult | undefined {
   const isEarthquake = isEarthquakeRule(rule);
   const isMasked = (trigger: Trigger): boolean =>
     isEarthquake &&
-    eventsExplaining(rule, before.events, trigger.status).some((event) => isMaskedBy(rule, event, trigger));
+    eventsExplainingTrigger(rule, before.events, trigger.status).some((event) =>
+      isTriggerMaskedByEvent(rule, event, trigger),
+    );
   if (isMasked(newest)) return undefined;
   const candidates = before.open.filter(
     (trigger) => areTriggersCompatible(rule, trigger, newest) && !isMasked(trigger),
   );
   if (candidates.length < rule.k) return undefined;
-  const local = quorumAround(rule, newest.position, network);
+  const local = adaptQuorumToOnlineStations(rule, newest.position, network);
   const explaining = (status: CapStatus) =>
-    isEarthquake ? eventsExplaining(rule, before.events, status) : before.events;
+    isEarthquake ? eventsExplainingTrigger(rule, before.events, status) : before.events;
   const around = explaining(newest.status);
   const passed = around.filter(
     (event) => isEarthquake && hasPWaveArrived(rule, event, newest.position, newest.onsetUs),
@@ -80,7 +82,7 @@ export function raiseEvent(
   const status = eventStatusOf(rule, { subject: first.id, members });
   if (isPartOfKnown(local, explaining(status), voters, network)) return undefined;
   if (isEarthquake && origin !== undefined && isSameRupture(explaining(status), origin)) return undefined;
-  if (isEarthquake && isTeleseism(voters, network) && isDense(rule, newest.position, network)) return undefined;
+  if (isEarthquake && isTeleseism(voters, network) && isNetworkDense(rule, newest.position, network)) return undefined;
   const event = {
     subject: first.id,
     members,
@@ -96,9 +98,9 @@ export function raiseEvent(
     (!isEarthquake ||
       leastSeriousStatus(rule.status, trigger.status, status) === leastSeriousStatus(rule.status, trigger.status));
   const open = before.open.filter((trigger) => !isSpent(trigger) && !passedOver.includes(trigger));
-  const raised = publishRaised(rule, { ...before, open }, event, network, fraction);
+  const raised = addRaisedEvent(rule, { ...before, open }, event, network, fraction);
   const magnitude = raised.state.events.at(-1)?.shaking?.magnitude ?? Infinity;
-  const isAftershock = passed.some((known) => mayTriggerAt(rule, known, newest));
+  const isAftershock = passed.some((known) => canTriggerStationAt(rule, known, newest));
   return isAftershock && magnitude < MIN_AFTERSHOCK_MAGNITUDE ? undefined : raised;
 }
 
@@ -119,7 +121,7 @@ function findQuorum(
   const [first] = group?.members ?? [];
   if (group === undefined || first === undefined) return undefined;
   const voters = independentVoters(group.members);
-  const required = votesAgainstNoise(rule, voters, open, network);
+  const required = requiredVotesUnderNoise(rule, voters, open, network);
   const earlier = group.origin === undefined ? around.slice(0, around.indexOf(first)) : [];
   const passedOver = earlier.filter(({ position }) => distanceM(position, first.position) <= rule.within_m);
   return voters.length < required ? undefined : { ...group, required, passedOver };
@@ -133,7 +135,7 @@ function findQuorumInCoda(
   network: StationNetwork,
 ): Quorum | undefined {
   const required = rule.k + 1;
-  const onsets = onsetsOfOneSource(
+  const onsets = findCommonSourceTriggers(
     rule,
     sortedByOnset(nearestTriggers(candidates, newest, required + EXTRA_CANDIDATES)),
     newest,
@@ -149,7 +151,7 @@ function findQuorumInCoda(
 function isDisturbedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
   if (trigger.isInCoda === true) return true;
   return (
-    mayTriggerAt(rule, event, trigger) &&
+    canTriggerStationAt(rule, event, trigger) &&
     (event.shaking === undefined || areWavesPassing(rule, event, trigger.position, trigger.onsetUs))
   );
 }
@@ -175,7 +177,7 @@ function isPartOfKnown(
       return voters.some(({ position }) => distanceM(event.told.position, position) <= rule.within_m);
     }
     const explains = (triggers: readonly Trigger[]): boolean =>
-      triggers.filter((trigger) => matchesArrival(rule, withBoundedError(origin), trigger)).length >=
+      triggers.filter((trigger) => matchesArrival(rule, capLocationError(origin), trigger)).length >=
       SAME_WAVE_FRACTION * triggers.length;
     return (
       explains(known) &&

@@ -2,15 +2,15 @@
 import { leastSeriousStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { isPhaseOf } from './earthquake/wavefield.ts';
-import type { Arrival, Origin } from './origin.ts';
+import { isSeismicPhaseOf } from './earthquake/wavefield.ts';
+import type { WaveArrival, EventOrigin } from './origin.ts';
 import {
-  phaseDelaysS,
+  phaseResidualsS,
   matchesArrival,
   locateOrigin,
   eventStatusOf,
   arrivalToleranceS,
-  withBoundedError,
+  capLocationError,
   type QuorumEvent,
 } from './quorum-event.ts';
 import { sortedByOnset, independentVoters, type StationNetwork, type Trigger } from './trigger.ts';
@@ -62,7 +62,8 @@ function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
   // Triggers in the coda say nothing about the origin.
   const votes = members.filter(
     (member) =>
-      origin === undefined || (member.isInCoda ? isPhaseOf(rule, event, member) : isWithinWave(rule, origin, member)),
+      origin === undefined ||
+      (member.isInCoda ? isSeismicPhaseOf(rule, event, member) : isWithinWave(rule, origin, member)),
   );
   const voters = new Set(votes.map(({ device }) => device));
   const others = measurements.flatMap(({ device, site, owner, position, status, onset }): Trigger[] => {
@@ -83,7 +84,7 @@ function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
   return [...votes, ...others];
 }
 
-function laterOnsetsOf({ measurements = [] }: QuorumEvent, sites: readonly Trigger[]): readonly Arrival[] {
+function laterOnsetsOf({ measurements = [] }: QuorumEvent, sites: readonly Trigger[]): readonly WaveArrival[] {
   const firstUs = new Map(sites.map(({ device, onsetUs }) => [device, onsetUs]));
   return measurements.flatMap(({ device, position, onset, laterOnsetUs }) => {
     const afterFirst = (timeUs = -Infinity): boolean => timeUs > (firstUs.get(device) ?? Infinity) + 1e6;
@@ -93,22 +94,22 @@ function laterOnsetsOf({ measurements = [] }: QuorumEvent, sites: readonly Trigg
 }
 
 /** Whether the onset lies between the fast and the slow arrival. */
-function isWithinWave(rule: QuorumRule, origin: Origin, trigger: Trigger): boolean {
-  const { fastS, slowS } = phaseDelaysS(rule, origin, trigger);
+function isWithinWave(rule: QuorumRule, origin: EventOrigin, trigger: Trigger): boolean {
+  const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
   return fastS >= -arrivalToleranceS(rule, origin) && slowS <= arrivalToleranceS(rule, origin);
 }
 
 /** Many late, weak onsets must not outvote the earliest and the strongest stations. */
-function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEvent, origin: Origin): boolean {
+function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEvent, origin: EventOrigin): boolean {
   const voters = independentVoters(members);
   const strongest = voters.toSorted((a, b) => b.peak - a.peak);
   const anchors = [...new Set([...voters.slice(0, ANCHORS), ...strongest.slice(0, ANCHORS)])];
-  const explained = (by: Origin, isOfWave: typeof matchesArrival): number =>
-    anchors.filter((anchor) => (anchor.isEmergent ? isWithinWave : isOfWave)(rule, withBoundedError(by), anchor))
+  const explained = (by: EventOrigin, isOfWave: typeof matchesArrival): number =>
+    anchors.filter((anchor) => (anchor.isEmergent ? isWithinWave : isOfWave)(rule, capLocationError(by), anchor))
       .length;
   if (before === undefined) return explained(origin, isWithinWave) >= anchors.length / 2;
   const decisive = voters.slice(0, ANCHORS).filter((voter) => strongest.indexOf(voter) < ANCHORS);
-  const fits = (by: Origin) => (voter: Trigger) => isWithinWave(rule, withBoundedError(by), voter);
+  const fits = (by: EventOrigin) => (voter: Trigger) => isWithinWave(rule, capLocationError(by), voter);
   if (!decisive.filter(fits(before)).every(fits(origin))) return false;
   if (origin.errorM > MAX_ERROR_GROWTH.factor * before.errorM + MAX_ERROR_GROWTH.plusM) return false;
   return explained(origin, matchesArrival) >= explained(before, matchesArrival);

@@ -9,12 +9,12 @@ export type VotingDevice = LocatedDevice &
   Pick<Trigger, 'zones' | 'status'> & { readonly isMobile?: boolean | undefined };
 
 /** Maps a transition's kind to a trigger message's. A cancelled trigger is treated as cleared. */
-export function messageKindOf({ kind }: RuleTransition): TriggerMessage['kind'] {
+export function triggerMessageKindOf({ kind }: RuleTransition): TriggerMessage['kind'] {
   return kind === 'cancelled' ? 'cleared' : kind;
 }
 
 /** Converts a rule's transition into a trigger. */
-export function triggerOf(
+export function triggerFromTransition(
   id: string,
   rule: string,
   device: VotingDevice,
@@ -32,11 +32,13 @@ export function triggerOf(
 }
 
 /** Converts a rule's transition into an entry of the trigger stream. */
-export function triggerMessageOf(...[id, rule, device, transition]: Parameters<typeof triggerOf>): TriggerMessage {
+export function triggerMessageOf(
+  ...[id, rule, device, transition]: Parameters<typeof triggerFromTransition>
+): TriggerMessage {
   const { motion } = transition;
   return {
-    kind: messageKindOf(transition),
-    trigger: triggerOf(id, rule, device, transition),
+    kind: triggerMessageKindOf(transition),
+    trigger: triggerFromTransition(id, rule, device, transition),
     ...(motion !== undefined && { motion: { ...motion, isFixed: device.isMobile !== true } }),
   };
 }
@@ -51,18 +53,21 @@ export function motionMessageOf(
   const metric = ('metrics' in rule.scope ? rule.scope.metrics.at(-1) : undefined) ?? '';
   return {
     kind: 'moving',
-    trigger: triggerOfMotion({ ...voterOf(id, rule.id, device), metric }, motion),
+    trigger: triggerFromMotionReport({ ...voterOf(id, rule.id, device), metric }, motion),
     motion: { ...motion, isFixed: device.isMobile !== true },
   };
 }
 
 /** Converts the latest arrival of a motion report into a trigger. */
-export function triggerOfMotion(voter: Omit<Trigger, 'onsetUs' | 'peak'>, { onsetUs, peak }: MotionReport): Trigger {
+export function triggerFromMotionReport(
+  voter: Omit<Trigger, 'onsetUs' | 'peak'>,
+  { onsetUs, peak }: MotionReport,
+): Trigger {
   return { ...voter, onsetUs, peak: peak.acceleration, unit: 'm/s2', isChange: true };
 }
 
 /** Marks a trigger that occurred while its station was still moving from an earlier arrival. */
-export function withCoda(trigger: Trigger, motion: MotionReport | undefined): Trigger {
+export function markIfInCoda(trigger: Trigger, motion: MotionReport | undefined): Trigger {
   const isInCoda = motion !== undefined && motion.whole.isSharp && motion.whole.onsetUs < motion.onsetUs;
   return isInCoda ? { ...trigger, isInCoda } : trigger;
 }

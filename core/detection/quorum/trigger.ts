@@ -50,7 +50,7 @@ export interface StationMotion extends MotionReport {
 }
 
 /** The newest report of a station whose ground is moving. */
-export interface MovingStation extends StationMotion {
+export interface ShakingStation extends StationMotion {
   /** Identifies the station. Its onset and peak are those of the report. */
   readonly trigger: Trigger;
 }
@@ -69,7 +69,7 @@ export interface OnlineStation {
 export interface StationNetwork {
   onlineStations(around: Position, radiusM: number): Iterable<OnlineStation>;
   /** Moving stations, by device. Empty unless the trigger rules read acceleration. */
-  readonly moving?: ReadonlyMap<string, MovingStation> | undefined;
+  readonly moving?: ReadonlyMap<string, ShakingStation> | undefined;
   /** Whether a device is quarantined. Such devices are not returned by `onlineStations`, but may be in `moving`. */
   readonly isExcluded?: ((device: string) => boolean) | undefined;
 }
@@ -77,7 +77,7 @@ export interface StationNetwork {
 type Voter = Pick<Trigger, 'device' | 'site' | 'owner'>;
 
 /** Counts at most one vote per device, site and owner. */
-export class Votes {
+export class IndependentVoteCounter {
   readonly #used = new Set<string>();
 
   /** @returns whether the vote counts */
@@ -93,7 +93,7 @@ export class Votes {
 
 /** The independent voters in a list: the first of each site and owner. */
 export function independentVoters<T extends Voter>(voters: readonly T[]): readonly T[] {
-  const votes = new Votes();
+  const votes = new IndependentVoteCounter();
   return voters.filter((voter) => votes.add(voter));
 }
 

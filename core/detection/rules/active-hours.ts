@@ -10,7 +10,7 @@ const WEEK_MIN = 7 * DAY_MIN;
 const timeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$|^24:00$/, 'a time of day, such as 07:30');
 
 /** The weekly time windows in which a rule may raise alerts. */
-export const scheduleSchema = z.strictObject({
+export const weeklyScheduleSchema = z.strictObject({
   /** IANA time zone name. */
   time_zone: z.string().refine(isTimeZone, 'not a time zone, such as America/Mexico_City'),
   windows: z
@@ -25,10 +25,10 @@ export const scheduleSchema = z.strictObject({
     .min(1)
     .max(21),
 });
-export type Schedule = z.infer<typeof scheduleSchema>;
+export type WeeklySchedule = z.infer<typeof weeklyScheduleSchema>;
 
 /** A period in which a rule's alerts are suppressed, for some devices or for all. */
-export const muteSchema = z
+export const muteWindowSchema = z
   .strictObject({
     from: z.iso.datetime({ offset: true }).optional(),
     until: z.iso.datetime({ offset: true }),
@@ -38,11 +38,11 @@ export const muteSchema = z
     path: ['until'],
     error: 'it must be later than from',
   });
-export type Mute = z.infer<typeof muteSchema>;
+export type MuteWindow = z.infer<typeof muteWindowSchema>;
 
 export interface NotificationTimes {
-  readonly schedule?: Schedule | undefined;
-  readonly mutes: readonly Mute[];
+  readonly schedule?: WeeklySchedule | undefined;
+  readonly mutes: readonly MuteWindow[];
 }
 
 /**
@@ -61,7 +61,11 @@ export function isRuleActive(
 }
 
 /** The mutes that apply to a device at a time. */
-export function mutesAt(mutes: readonly Mute[], device: string | undefined, timeMs: number): readonly Mute[] {
+export function mutesAt(
+  mutes: readonly MuteWindow[],
+  device: string | undefined,
+  timeMs: number,
+): readonly MuteWindow[] {
   if (mutes.length === 0) return mutes;
   return mutes.filter(
     ({ from, until, devices }) =>
@@ -72,7 +76,7 @@ export function mutesAt(mutes: readonly Mute[], device: string | undefined, time
 }
 
 /** Whether a time is within the schedule. A window whose `to` is before its `from` continues into the next day. */
-export function isScheduleOpen({ time_zone: timeZone, windows }: Schedule, timeMs: number): boolean {
+export function isScheduleOpen({ time_zone: timeZone, windows }: WeeklySchedule, timeMs: number): boolean {
   const { day, minute } = wallClock(timeZone, timeMs);
   const before = DAYS[(DAYS.indexOf(day) + DAYS.length - 1) % DAYS.length];
   return windows.some(({ days, from, to }) => {
@@ -85,7 +89,7 @@ export function isScheduleOpen({ time_zone: timeZone, windows }: Schedule, timeM
 }
 
 /** Minutes until the next window opens, or until the next daylight-saving change if that is sooner. At least 1. */
-export function minutesUntilOpen({ time_zone: timeZone, windows }: Schedule, timeMs: number): number {
+export function minutesUntilOpen({ time_zone: timeZone, windows }: WeeklySchedule, timeMs: number): number {
   const minuteOfWeek = (ms: number): number => {
     const { day, minute } = wallClock(timeZone, ms);
     return DAYS.indexOf(day) * DAY_MIN + minute;

@@ -1,5 +1,5 @@
 /** Validation and advice for the quorum fields that depend on a shaking estimate. */
-import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, SEISMIC_SPEED } from '../../alerts/earthquake.ts';
+import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../alerts/earthquake.ts';
 import { severitySchema } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { ACCELERATION_UNIT, isMonitoredUnit } from '../signal/ground-motion.ts';
@@ -10,7 +10,7 @@ import type { QuorumRule, Rule } from './rule.ts';
 const SHAKING_FIELDS = ['intensity_levels', 'strong_motion'] as const;
 
 /** A trigger rule of a quorum, with the metrics that its devices have sent. */
-export interface TriggerSource {
+export interface TriggerRuleWithMetrics {
   readonly rule: Rule;
   readonly inScope: readonly MetricInScope[];
 }
@@ -43,7 +43,7 @@ function explainNoEarthquake(rule: QuorumRule): string | undefined {
   if (rule.wave === undefined) return 'add "wave": {"fast_m_s": 6500, "slow_m_s": 3700}';
   return NON_SEISMIC_CATEGORIES.includes(rule.cap?.category ?? '')
     ? 'set cap.category to Geo'
-    : `set wave.fast_m_s to the speed of a P wave (${SEISMIC_SPEED.min} to ${SEISMIC_SPEED.max} m/s)`;
+    : `set wave.fast_m_s to the speed of a P wave (${P_WAVE_SPEED_RANGE.min} to ${P_WAVE_SPEED_RANGE.max} m/s)`;
 }
 
 /** Stronger shaking must not lower the severity. */
@@ -61,7 +61,10 @@ function levelErrors({ intensity_levels: levels = [] }: QuorumRule): readonly Fi
  * Errors for quorum fields that cannot work with the quorum's trigger rules.
  * @param sources the trigger rules that exist
  */
-export function triggerCompatibilityErrors(rule: QuorumRule, sources: readonly TriggerSource[]): readonly string[] {
+export function triggerCompatibilityErrors(
+  rule: QuorumRule,
+  sources: readonly TriggerRuleWithMetrics[],
+): readonly string[] {
   const fields = usedFields(rule).join(' and ');
   if (fields === '' || mayMeasureShaking(rule, sources)) return [];
   const reasons = sources.flatMap((source) => explainNoAcceleration(source) ?? []).join(', and ');
@@ -73,13 +76,13 @@ export function triggerCompatibilityErrors(rule: QuorumRule, sources: readonly T
  * Returns true while a trigger rule or its metrics are unknown, because rules are often written before the first
  * reading.
  */
-function mayMeasureShaking({ triggers }: QuorumRule, sources: readonly TriggerSource[]): boolean {
+function mayMeasureShaking({ triggers }: QuorumRule, sources: readonly TriggerRuleWithMetrics[]): boolean {
   return (
     sources.length < new Set(triggers).size || sources.some((source) => explainNoAcceleration(source) === undefined)
   );
 }
 
-function explainNoAcceleration({ rule, inScope }: TriggerSource): string | undefined {
+function explainNoAcceleration({ rule, inScope }: TriggerRuleWithMetrics): string | undefined {
   if (!('limit' in rule)) return `${rule.id} is of the kind ${rule.kind}`;
   if (rule.unit !== undefined && converterBetween(rule.unit, ACCELERATION_UNIT) === undefined) {
     return `${rule.id} is in ${rule.unit}`;
@@ -89,16 +92,19 @@ function explainNoAcceleration({ rule, inScope }: TriggerSource): string | undef
   return `${rule.id} watches ${sent.metric}, which is sent ${sent.unit === null ? 'without a unit' : `in ${sent.unit}`}`;
 }
 
-export interface RuleAdvice {
+export interface RuleRecommendation {
   readonly found: string;
   /** The JSON field to add. */
   readonly add: string;
 }
 
 /** Recommends the fields that an earthquake rule from an earlier release lacks. The rule works without them. */
-export function adviseOnEarthquakeRule(rule: QuorumRule, sources: readonly TriggerSource[]): readonly RuleAdvice[] {
+export function recommendEarthquakeFields(
+  rule: QuorumRule,
+  sources: readonly TriggerRuleWithMetrics[],
+): readonly RuleRecommendation[] {
   if (!isEarthquakeRule(rule) || !mayMeasureShaking(rule, sources)) return [];
-  const advice = (field: (typeof SHAKING_FIELDS)[number], found: string): readonly RuleAdvice[] =>
+  const advice = (field: (typeof SHAKING_FIELDS)[number], found: string): readonly RuleRecommendation[] =>
     rule[field] === undefined
       ? [{ found, add: `"${field}": ${JSON.stringify(RECOMMENDED_SHAKING_FIELDS[field])}` }]
       : [];

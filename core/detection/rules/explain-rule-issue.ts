@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { closestWord } from '../../text/closest-word.ts';
 import { deviceRuleSchema, quorumRuleSchema } from './rule.ts';
-import { explainWrittenNumber } from './written-number.ts';
+import { suggestNumberForString } from './suggest-number.ts';
 
 /** Top-level field names, by rule kind. */
 const FIELDS_BY_KIND: ReadonlyMap<string, readonly string[]> = new Map(
@@ -105,7 +105,7 @@ function adviceOnType(expected: string, value: unknown, field: string): string {
   if (example !== undefined) return example;
   const intensity = typeof value === 'string' ? ROMAN_NUMERALS.indexOf(value.trim().toUpperCase()) + 1 : 0;
   if (field === 'intensity' && intensity > 0) return `write ${intensity}, a number without quotes`;
-  const number = typeof value === 'string' ? explainWrittenNumber(value, field) : undefined;
+  const number = typeof value === 'string' ? suggestNumberForString(value, field) : undefined;
   if (expected === 'number' && number !== undefined) return number;
   if (expected === 'array' && typeof value === 'string') return `write [${JSON.stringify(value)}]`;
   return TYPES[expected] ?? `it must be of the type ${expected}`;

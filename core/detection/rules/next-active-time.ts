@@ -3,7 +3,7 @@ import {
   isRuleActive,
   isScheduleOpen,
   mutesAt,
-  type Schedule,
+  type WeeklySchedule,
   type NotificationTimes,
 } from './active-hours.ts';
 
@@ -15,7 +15,7 @@ const MAX_SEARCH_MS = 15 * 24 * 60 * MINUTE_MS;
  * The first time from `fromUs` on at which `isRuleActive` is true: `fromUs` itself, the start of a window, or the end
  * of a mute. Event time, Unix microseconds. Undefined if there is none.
  */
-export function nextActiveUs(
+export function nextRuleActiveTimeUs(
   { schedule, mutes }: NotificationTimes,
   device: string,
   fromUs: number,
@@ -65,9 +65,9 @@ interface ClosedHours {
 /**
  * Caches the current closed period of each schedule, so that it is searched once however many alerts wait for its end.
  */
-const closedHours = new WeakMap<Schedule, ClosedHours>();
+const closedHours = new WeakMap<WeeklySchedule, ClosedHours>();
 
-function nextOpenMs(schedule: Schedule, fromMs: number): number | undefined {
+function nextOpenMs(schedule: WeeklySchedule, fromMs: number): number | undefined {
   const known = closedHours.get(schedule);
   if (known !== undefined && known.fromMs <= fromMs && fromMs < (known.opensMs ?? Infinity)) return known.opensMs;
   if (isScheduleOpen(schedule, fromMs)) return fromMs;

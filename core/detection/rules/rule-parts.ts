@@ -1,13 +1,13 @@
 /** Schema fragments shared by several rule kinds. */
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../alerts/alert.ts';
-import { isKnownUnit, meantUnit } from '../../telemetry/unit-conversion.ts';
-import { muteSchema, scheduleSchema } from './active-hours.ts';
+import { isKnownUnit, suggestUnit } from '../../telemetry/unit-conversion.ts';
+import { muteWindowSchema, weeklyScheduleSchema } from './active-hours.ts';
 
-export const ruleId = z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens');
+export const ruleIdSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens');
 const metricName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, 'not a metric name');
 export const ZONE_ID = /^[a-z0-9][a-z0-9-]{0,63}$/;
-export const TAG = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
+export const TAG_PATTERN = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 export const zoneId = z.string().regex(ZONE_ID, 'lower case letters, digits and hyphens');
 
 /** Device selectors. A device must match every list that is present; without any, the rule applies to all devices. */
@@ -35,15 +35,15 @@ const capSchema = z.strictObject({
 
 /** Fields of every rule. */
 export const commonRuleFields = {
-  id: ruleId,
+  id: ruleIdSchema,
   version: z.int().positive(),
   enabled: z.boolean().default(true),
   severity: severitySchema,
   status: capStatusSchema.default('Actual'),
   headline: z.string().min(1).max(160),
-  schedule: scheduleSchema.optional(),
+  schedule: weeklyScheduleSchema.optional(),
   mutes: z
-    .array(muteSchema)
+    .array(muteWindowSchema)
     .max(100, 'at most 100: remove some with unmute, or list several devices in one mute')
     .default([]),
   cap: capSchema.optional(),
@@ -84,7 +84,7 @@ export const conditionFields = {
 
 export const unitSchema = z.string().refine(isKnownUnit, {
   error: ({ input }) => {
-    const suggestion = meantUnit(String(input));
+    const suggestion = suggestUnit(String(input));
     return suggestion === undefined ? 'unknown unit; use one such as Cel, hPa, ppm or km/h' : `write ${suggestion}`;
   },
 });
@@ -104,7 +104,7 @@ const levelLimits = {
   clear_limit: z.number(),
 };
 
-export const limitFields = {
+export const thresholdFields = {
   /** `beyond`: the absolute value is above the limit, for quantities that swing around zero. */
   when: z.enum(['above', 'below', 'beyond']),
   ...levelLimits,
@@ -123,7 +123,7 @@ interface RuleLimits {
 }
 
 /** Adds the checks that clear limits and level limits are on the correct side of the rule's limit. */
-export function withLimitChecks<T extends z.ZodType<RuleLimits>>(schema: T): T {
+export function withThresholdChecks<T extends z.ZodType<RuleLimits>>(schema: T): T {
   return schema.superRefine((rule, context) => {
     const isFarther = (a: number, b: number): boolean => (rule.when === 'below' ? a < b : a > b);
     if (isFarther(rule.clear_limit, rule.limit)) {

@@ -7,7 +7,7 @@ import type { NumericReading, RuleTransition, TriggerStrength } from '../engine/
 import type { DeviceRule } from './rule.ts';
 
 /** The unit of the values in a rule's state; undefined if they are in the metric's unit. */
-export interface StateUnit {
+export interface RuleStateUnit {
   readonly unit?: string | undefined;
 }
 
@@ -19,7 +19,7 @@ export function ruleUnitOf(rule: DeviceRule): string | undefined {
  * Converts a reading to the rule's unit. Undefined if the units are incompatible. A reading without a unit is assumed
  * to be in the rule's.
  */
-export function inRuleUnit(rule: DeviceRule, reading: NumericReading): NumericReading | undefined {
+export function convertToRuleUnit(rule: DeviceRule, reading: NumericReading): NumericReading | undefined {
   const unit = ruleUnitOf(rule);
   if (unit === undefined || reading.unit === undefined || reading.unit === unit) return reading;
   const converter = converterBetween(reading.unit, unit);

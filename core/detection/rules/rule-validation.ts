@@ -5,8 +5,8 @@
 import { parseDeviceId } from '../../identity/ids.ts';
 import { earthquakeFieldErrors } from './earthquake-fields.ts';
 import type { Rule } from './rule.ts';
-import { TAG, ZONE_ID } from './rule-parts.ts';
-import { explainTimeZone } from './time-zone-name.ts';
+import { TAG_PATTERN, ZONE_ID } from './rule-parts.ts';
+import { explainAmbiguousTimeZone } from './time-zone-name.ts';
 
 export interface RuleValidationError {
   /** Path of the field, such as `scope.devices`. */
@@ -30,11 +30,15 @@ const ZONE: NameFormat = {
   isValid: (name) => ZONE_ID.test(name),
   form: 'lower case letters, digits and hyphens',
 };
-const TAG_NAME: NameFormat = { label: 'tag', isValid: (name) => TAG.test(name), form: 'letters, digits and _ . -' };
+const TAG_NAME: NameFormat = {
+  label: 'tag',
+  isValid: (name) => TAG_PATTERN.test(name),
+  form: 'letters, digits and _ . -',
+};
 
 export function ruleValidationErrors(rule: Rule): readonly RuleValidationError[] {
   const { devices, zones, tags } = 'scope' in rule ? rule.scope : {};
-  const timeZoneError = rule.schedule && explainTimeZone(rule.schedule.time_zone);
+  const timeZoneError = rule.schedule && explainAmbiguousTimeZone(rule.schedule.time_zone);
   return [
     ...nameErrors('scope.devices', devices, DEVICE),
     ...nameErrors('scope.zones', zones, ZONE),
@@ -47,7 +51,7 @@ export function ruleValidationErrors(rule: Rule): readonly RuleValidationError[]
   ];
 }
 
-export const explainDeviceName = (name: string): string | undefined => explainName(name, DEVICE);
+export const explainInvalidDeviceName = (name: string): string | undefined => explainName(name, DEVICE);
 export const explainZoneName = (name: string): string | undefined => explainName(name, ZONE);
 export const explainTagName = (name: string): string | undefined => explainName(name, TAG_NAME);
 

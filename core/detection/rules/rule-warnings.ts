@@ -13,7 +13,7 @@ export interface MetricInScope {
   readonly example: string;
 }
 
-export interface KnownNames {
+export interface RegistryNames {
   readonly devices: ReadonlySet<string>;
   readonly zones: ReadonlySet<string>;
   readonly tags: ReadonlySet<string>;
@@ -24,7 +24,7 @@ export interface KnownNames {
   readonly sentUnits: ReadonlyMap<string, readonly string[]>;
 }
 
-export interface RuleFindings {
+export interface RuleErrorsAndWarnings {
   /** Errors: the rule cannot work as it is. */
   readonly errors: readonly string[];
   /** Warnings: the rule refers to something that does not exist yet, or may not do what was intended. */
@@ -34,8 +34,8 @@ export interface RuleFindings {
 export function checkRuleAgainstRegistry(
   rule: Rule,
   inScope: readonly MetricInScope[],
-  known: KnownNames,
-): RuleFindings {
+  known: RegistryNames,
+): RuleErrorsAndWarnings {
   const { devices = [], zones = [], tags = [] } = 'scope' in rule ? rule.scope : {};
   const muted = rule.mutes.flatMap((mute) => mute.devices ?? []);
   const warnings = [
@@ -73,7 +73,7 @@ function unknownNameWarnings(what: string, names: readonly string[], known: Read
     });
 }
 
-function triggerWarnings(triggers: readonly string[], rules: KnownNames['rules']): readonly string[] {
+function triggerWarnings(triggers: readonly string[], rules: RegistryNames['rules']): readonly string[] {
   const alertRules = triggers.filter((id) => rules.get(id) === false);
   return [
     ...unknownNameWarnings('rule', triggers, new Set(rules.keys())),

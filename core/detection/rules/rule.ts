@@ -3,28 +3,28 @@ import { severitySchema } from '../../alerts/alert.ts';
 import {
   deviceScopeSchema,
   conditionFields,
-  limitFields,
+  thresholdFields,
   commonRuleFields,
   deviceRuleFields,
   numericRuleFields,
-  ruleId,
+  ruleIdSchema,
   unitSchema,
-  withLimitChecks,
+  withThresholdChecks,
   zoneId,
 } from './rule-parts.ts';
 
 /** Compares each value with the limits. */
-const thresholdRuleSchema = withLimitChecks(
-  z.strictObject({ kind: z.literal('threshold'), ...numericRuleFields, ...limitFields }),
+const thresholdRuleSchema = withThresholdChecks(
+  z.strictObject({ kind: z.literal('threshold'), ...numericRuleFields, ...thresholdFields }),
 );
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;
 
 /** Compares the change per second with the limits. */
-const rateRuleSchema = withLimitChecks(
+const rateRuleSchema = withThresholdChecks(
   z.strictObject({
     kind: z.literal('rate'),
     ...numericRuleFields,
-    ...limitFields,
+    ...thresholdFields,
     /** The change is measured over at least this long and at most twice as long, in event time. */
     over_s: z.number().min(0.1).max(86_400),
     /** The metric only increases, like a meter. A decrease is a counter reset and is excluded from the rate. */
@@ -38,12 +38,12 @@ export type RateRule = z.infer<typeof rateRuleSchema>;
  * `sta_lta` is the ratio of the mean energies of a short and a long window; `z_score` is the distance from the moving
  * mean in standard deviations.
  */
-const deviationRuleSchema = withLimitChecks(
+const deviationRuleSchema = withThresholdChecks(
   z.strictObject({
     kind: z.literal('deviation'),
     ...numericRuleFields,
-    ...limitFields,
-    when: limitFields.when.default('above'),
+    ...thresholdFields,
+    when: thresholdFields.when.default('above'),
     measure: z.enum(['sta_lta', 'z_score']),
     /** Time constant of the short window. Only for `sta_lta`. */
     short_s: z.number().min(0.01).max(3600).optional(),
@@ -127,7 +127,7 @@ export const quorumRuleSchema = z.strictObject({
   kind: z.literal('quorum'),
   ...commonRuleFields,
   /** Ids of the rules whose triggers are votes in this quorum. */
-  triggers: z.array(ruleId).min(1).max(16),
+  triggers: z.array(ruleIdSchema).min(1).max(16),
   k: z.int().min(2).max(100),
   /** Minimum share of triggered devices among those that should have triggered. */
   fraction: z.number().min(0).max(1).default(0),

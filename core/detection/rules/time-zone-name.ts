@@ -50,7 +50,7 @@ const ZONE_BY_OFFSET: ReadonlyMap<number, string> = new Map([
 /**
  * Explains why a time zone name is ambiguous and suggests a replacement. Undefined for `UTC` and for Region/City names.
  */
-export function explainTimeZone(name: string): string | undefined {
+export function explainAmbiguousTimeZone(name: string): string | undefined {
   if (name === 'UTC') return undefined;
   const [, etcSign, etcHours] = ETC_OFFSET.exec(name) ?? [];
   if (etcHours !== undefined) {

@@ -3,9 +3,9 @@
  * message, or stamp the axes a little apart, so readings queue per axis until every axis has one, and are paired by
  * nearest time.
  */
-import type { SkipRecorder } from '../../sensor-health/skipped-readings.ts';
-import { LATE_AFTER_US } from '../../telemetry/reading.ts';
-import { acceptsAge, type ReadingAge } from '../engine/reading-age.ts';
+import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
+import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
+import { acceptsReadingAge, type ReadingAge } from '../engine/reading-age.ts';
 import { ReadingColumns } from '../engine/reading-columns.ts';
 import { axesOf, MAX_AXIS_SKEW_US } from '../kinds/deviation.ts';
 import { ownProperty } from '../kinds/hysteresis.ts';
@@ -18,7 +18,7 @@ interface PendingAxis {
 }
 
 /** Readings that are waiting for the other axes, by metric. */
-export type PendingAxes = Readonly<Record<string, PendingAxis>>;
+export type PendingAxisReadings = Readonly<Record<string, PendingAxis>>;
 
 export interface AlignedSamples {
   /**
@@ -26,23 +26,23 @@ export interface AlignedSamples {
    * rank of the reading that completed the sample.
    */
   readonly readings: ReadingColumns;
-  readonly pending: PendingAxes | undefined;
+  readonly pending: PendingAxisReadings | undefined;
 }
 
-export interface AlignContext {
+export interface AxisAlignmentContext {
   /** Time of the newest sample that the rule has evaluated. */
   readonly evaluatedUs: number;
   /** Latest plausible reading time. Queued readings after it were dated in the future, and are dropped. */
   readonly reachedUs: number;
   readonly ageOf: (timeUs: number) => ReadingAge | undefined;
-  readonly skips: SkipRecorder | undefined;
+  readonly skips: SkippedReadingRecorder | undefined;
 }
 
 /** An axis may be this many of its messages ahead of the others. */
 const MAX_LEAD = { messages: 5, minSamples: 64, maxSamples: 2000 };
 
 /** With `lateness_s`, the reorder buffer sorts readings instead: see kinds/deviation.ts. */
-export function needsAlignment(rule: DeviceRule): rule is DeviationRule {
+export function needsAxisAlignment(rule: DeviceRule): rule is DeviationRule {
   return rule.kind === 'deviation' && rule.scope.metrics.length > 1 && rule.lateness_s === 0;
 }
 
@@ -52,9 +52,9 @@ const buffers: ReadingColumns[] = [];
 
 export function alignAxes(
   rule: DeviationRule,
-  before: PendingAxes | undefined,
+  before: PendingAxisReadings | undefined,
   message: ReadingColumns,
-  context: AlignContext,
+  context: AxisAlignmentContext,
 ): AlignedSamples {
   const metrics = axesOf(rule);
   const queues = metrics.map((metric, axis) => {
@@ -124,7 +124,11 @@ class AxisQueue {
     buffer.length = 0;
   }
 
-  restore({ unit, samples }: PendingAxis, message: ReadingColumns, { evaluatedUs, reachedUs }: AlignContext): void {
+  restore(
+    { unit, samples }: PendingAxis,
+    message: ReadingColumns,
+    { evaluatedUs, reachedUs }: AxisAlignmentContext,
+  ): void {
     const horizonUs = Math.max(reachedUs, message.timesUs[message.length - 1] ?? 0) + MAX_AXIS_SKEW_US;
     this.unit = unit;
     for (const [timeUs, value] of samples) {
@@ -132,7 +136,7 @@ class AxisQueue {
     }
   }
 
-  enqueue(rule: DeviationRule, message: ReadingColumns, { evaluatedUs, ageOf, skips }: AlignContext): void {
+  enqueue(rule: DeviationRule, message: ReadingColumns, { evaluatedUs, ageOf, skips }: AxisAlignmentContext): void {
     const { metric, readings } = this;
     const { length, metricIds, timesUs, values, ranks } = message;
     const id = message.metrics.indexOf(metric);
@@ -146,7 +150,7 @@ class AxisQueue {
       const timeUs = timesUs[index] ?? 0;
       if (!isRecent) {
         const age = ageOf(timeUs);
-        isRecent = age === undefined || acceptsAge(rule, age);
+        isRecent = age === undefined || acceptsReadingAge(rule, age);
       }
       while (place < restored && (readings.timesUs[place] ?? 0) < timeUs) place += 1;
       const isQueued = timeUs === previousUs || (place < restored && readings.timesUs[place] === timeUs);
@@ -177,7 +181,7 @@ class AxisQueue {
     const { messages, minSamples, maxSamples } = MAX_LEAD;
     const capacity =
       this.#added === 0 ? maxSamples : Math.min(maxSamples, Math.max(minSamples, messages * this.#added));
-    const oldestUs = (timesUs[length - 1] ?? 0) - LATE_AFTER_US;
+    const oldestUs = (timesUs[length - 1] ?? 0) - LATE_READING_THRESHOLD_US;
     while (length - this.next > capacity || this.timeAt(0) < oldestUs) this.drop();
     const rest: [number, number][] = [];
     for (let index = this.next; index < length; index += 1) rest.push([timesUs[index] ?? 0, values[index] ?? 0]);

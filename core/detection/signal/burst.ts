@@ -1,8 +1,8 @@
-import type { Burst } from '../engine/reading-evaluation.ts';
+import type { MotionBurst } from '../engine/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 
 /** Checkpointed state of a burst. */
-export interface BurstState extends Burst {
+export interface BurstState extends MotionBurst {
   /** The peak at the last transition. */
   readonly reported?: number | undefined;
 }
@@ -43,7 +43,7 @@ export class BurstTracker {
   }
 
   /** The active burst, or the one that the last sample has ended. */
-  get latest(): Burst | undefined {
+  get latest(): MotionBurst | undefined {
     return Number.isNaN(this.#onsetUs) ? undefined : { onsetUs: this.#onsetUs, peak: this.#peak };
   }
 

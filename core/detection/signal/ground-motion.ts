@@ -1,12 +1,17 @@
 /** Runs a ground-motion monitor for each device that sends acceleration to a trigger rule of an earthquake quorum. */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
-import { monitorSamples, startMonitor, type AxisSamples, type MonitorState } from '../../seismology/motion-monitor.ts';
-import type { PickerSettings } from '../../seismology/motion-tracker.ts';
+import {
+  processMotionSamples,
+  initialMotionMonitorState,
+  type AxisSamples,
+  type MotionMonitorState,
+} from '../../seismology/motion-monitor.ts';
+import type { PhasePickerSettings } from '../../seismology/motion-tracker.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { CausedTransition } from '../engine/evaluate-message.ts';
 import { ReadingColumns } from '../engine/reading-columns.ts';
-import { isInScope, type RuleIndex, type RuleTarget } from '../engine/rule-index.ts';
+import { isInScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
 import { isRuleActive } from '../rules/active-hours.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 
@@ -25,7 +30,7 @@ interface LiveReadings {
 
 interface MonitoredRule {
   readonly rule: DeviceRule;
-  readonly settings: PickerSettings;
+  readonly settings: PhasePickerSettings;
   /** Factor to m/s² for a metric without a unit; undefined if nothing indicates that the rule reads acceleration. */
   readonly unitlessScale: number | undefined;
 }
@@ -40,13 +45,13 @@ const DEFAULT_NOISE_FLOOR_M_S2 = 0.0015;
 const NONE: readonly RuleMotionReport[] = [];
 
 export class GroundMotionMonitors {
-  readonly #monitors: Map<string, MonitorState>;
+  readonly #monitors: Map<string, MotionMonitorState>;
   readonly #changed = new Set<string>();
   #rules: RuleIndex | undefined;
   #monitored: readonly MonitoredRule[] = [];
 
   /** @param monitors by `<rule>|<device>` */
-  constructor(monitors: Iterable<readonly [string, MonitorState]> = []) {
+  constructor(monitors: Iterable<readonly [string, MotionMonitorState]> = []) {
     this.#monitors = new Map(monitors);
   }
 
@@ -55,7 +60,7 @@ export class GroundMotionMonitors {
    * association has the amplitude when it receives the trigger.
    */
   observe(
-    target: RuleTarget,
+    target: RuleTargetDevice,
     rules: RuleIndex,
     live: LiveReadings,
     transitions: readonly CausedTransition[],
@@ -67,7 +72,7 @@ export class GroundMotionMonitors {
       if (axes.length === 0) continue;
       const raised = caused.findLast((each) => each.rule === rule && each.transition.kind === 'raised')?.transition;
       const monitor = this.#monitorOf(`${rule.id}|${target.device}`);
-      const motion = monitorSamples(monitor, axes, settings, raised && (raised.burst?.onsetUs ?? raised.atUs));
+      const motion = processMotionSamples(monitor, axes, settings, raised && (raised.burst?.onsetUs ?? raised.atUs));
       if (motion === undefined || !isRuleActive(rule, target.device, motion.untilUs)) continue;
       const carrier = caused.findIndex((each) => each.rule === rule);
       if (carrier === -1) reports = [...reports, { rule, motion }];
@@ -77,15 +82,17 @@ export class GroundMotionMonitors {
   }
 
   /** Monitors that have changed since the last call. They are live objects: serialise them at once. */
-  takeChanged(): ReadonlyMap<string, MonitorState> {
-    const changed = new Map([...this.#changed].map((key) => [key, this.#monitors.get(key) ?? startMonitor()] as const));
+  takeChanged(): ReadonlyMap<string, MotionMonitorState> {
+    const changed = new Map(
+      [...this.#changed].map((key) => [key, this.#monitors.get(key) ?? initialMotionMonitorState()] as const),
+    );
     this.#changed.clear();
     return changed;
   }
 
-  #monitorOf(key: string): MonitorState {
+  #monitorOf(key: string): MotionMonitorState {
     let monitor = this.#monitors.get(key);
-    if (monitor === undefined) this.#monitors.set(key, (monitor = startMonitor()));
+    if (monitor === undefined) this.#monitors.set(key, (monitor = initialMotionMonitorState()));
     this.#changed.add(key);
     return monitor;
   }

@@ -2,7 +2,7 @@
 export type HighPassState = readonly [input: number, once: number, twice: number];
 
 /** Two first-order high-pass filters in series (12 dB per octave), for samples that need not be evenly spaced. */
-export class HighPass {
+export class HighPassFilter {
   readonly #timeConstantS: number = NaN;
   #input = NaN;
   #once = NaN;

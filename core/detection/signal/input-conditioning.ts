@@ -1,7 +1,7 @@
-import { HighPass, type HighPassState } from './high-pass.ts';
+import { HighPassFilter, type HighPassState } from './high-pass.ts';
 
 /** Checkpointed state of one metric's input filter. */
-export interface InputState {
+export interface InputFilterState {
   /** The last accepted value. */
   readonly value: number;
   /** The last sample was rejected as a possible spike. */
@@ -20,16 +20,16 @@ export class InputFilter {
   /** NaN before the first sample, which is therefore never rejected. */
   #value = NaN;
   #isRejected: boolean;
-  #highPass: HighPass | undefined;
+  #highPass: HighPassFilter | undefined;
 
-  constructor(cutOffHz: number | undefined, state: InputState | undefined) {
+  constructor(cutOffHz: number | undefined, state: InputFilterState | undefined) {
     this.#cutOffHz = cutOffHz;
     this.#value = state?.value ?? NaN;
     this.#isRejected = state?.doubted === true;
-    this.#highPass = cutOffHz === undefined ? undefined : state?.passed && new HighPass(cutOffHz, state.passed);
+    this.#highPass = cutOffHz === undefined ? undefined : state?.passed && new HighPassFilter(cutOffHz, state.passed);
   }
 
-  get state(): InputState {
+  get state(): InputFilterState {
     const value = this.#value;
     const passed = this.#highPass?.state;
     if (!this.#isRejected) return passed === undefined ? { value } : { value, passed };
@@ -47,7 +47,7 @@ export class InputFilter {
     if (!this.#isRejected) this.#value = value;
     if (this.#highPass !== undefined) return this.#highPass.add(this.#value, elapsedS);
     if (this.#cutOffHz === undefined) return this.#value;
-    this.#highPass = new HighPass(this.#cutOffHz, [this.#value, 0, 0]);
+    this.#highPass = new HighPassFilter(this.#cutOffHz, [this.#value, 0, 0]);
     return 0;
   }
 }

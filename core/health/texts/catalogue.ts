@@ -1,4 +1,4 @@
-import type { FindingFacts, FindingCode, FindingSubject } from '../finding.ts';
+import type { FindingParamsByCode, FindingCode, FindingSubject } from '../finding.ts';
 
 /** Clauses without a capital letter or full stop, as `doctor` prints them. */
 export type FindingExplanation = readonly [title: string, cause: string, fix: string];
@@ -9,8 +9,8 @@ export interface FindingTextContext {
   readonly isTotal: boolean;
 }
 
-export type FindingCatalogue = {
-  readonly [Code in FindingCode]: (facts: FindingFacts[Code], context: FindingTextContext) => FindingExplanation;
+export type FindingTranslations = {
+  readonly [Code in FindingCode]: (facts: FindingParamsByCode[Code], context: FindingTextContext) => FindingExplanation;
 };
 
 const MAX_LISTED = 5;

@@ -1,12 +1,12 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
-import type { DeviceSample, QuorumCount } from '../finding.ts';
-import { truncatedList, type FindingCatalogue, type FindingTextContext } from './catalogue.ts';
+import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
+import { truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
   truncatedList(items, (count) => `and ${count} more`, total);
-const names = ({ names: some, total }: DeviceSample): string => list(some, total);
+const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const stationCount = ({ votes, needed }: QuorumCount): string =>
+const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'eligible station')} of ${needed} required`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
@@ -50,7 +50,7 @@ const SKIPS = {
   missing_axis: 'one of its metrics is missing',
 } as const;
 
-export const en: FindingCatalogue = {
+export const englishFindingTexts: FindingTranslations = {
   'redis-down': () => [
     'Redis is down',
     'Redis is not responding: no reading is accepted and no alert is raised',

@@ -1,12 +1,12 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
-import type { DeviceSample, QuorumCount } from '../finding.ts';
-import { truncatedList, type FindingCatalogue, type FindingTextContext } from './catalogue.ts';
+import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
+import { truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
   truncatedList(items, (count) => `y ${count} más`, total);
-const names = ({ names: some, total }: DeviceSample): string => list(some, total);
+const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const stationCount = ({ votes, needed }: QuorumCount): string =>
+const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'estación apta', 'estaciones aptas')} de ${needed} necesarias`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
@@ -52,7 +52,7 @@ const SKIPS = {
   missing_axis: 'falta una de sus métricas',
 } as const;
 
-export const es: FindingCatalogue = {
+export const spanishFindingTexts: FindingTranslations = {
   'redis-down': () => [
     'Redis está caído',
     'Redis no responde: no se aceptan lecturas ni se emiten alertas',

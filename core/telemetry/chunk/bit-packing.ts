@@ -9,7 +9,7 @@ export const bitWidth = (range: number): number => 32 - Math.clz32(range);
 
 export const packedLength = (count: number, width: number): number => Math.ceil((count * width) / 8);
 
-export interface PackedField {
+export interface BitFieldLayout {
   /** Byte offset of the first value. */
   readonly offset: number;
   readonly width: number;
@@ -17,7 +17,7 @@ export interface PackedField {
   readonly minimum: number;
 }
 
-export function packBits(values: Float64Array, { offset, width, minimum }: PackedField, out: Uint8Array): void {
+export function packBits(values: Float64Array, { offset, width, minimum }: BitFieldLayout, out: Uint8Array): void {
   const lowWidth = width > MAX_SINGLE_STEP_BITS ? LOW_BITS : 0;
   const highWidth = width - lowWidth;
   let at = offset;
@@ -35,7 +35,7 @@ export function packBits(values: Float64Array, { offset, width, minimum }: Packe
 }
 
 /** Writes `count` values to the start of `out`. */
-export function unpackBits(bytes: Uint8Array, field: PackedField, count: number, out: Float64Array): void {
+export function unpackBits(bytes: Uint8Array, field: BitFieldLayout, count: number, out: Float64Array): void {
   const { width, minimum } = field;
   const lowWidth = width > MAX_SINGLE_STEP_BITS ? LOW_BITS : 0;
   const highWidth = width - lowWidth;

@@ -16,7 +16,7 @@
  *
  *     time(i) = first + floor((last - first) * i / (samples - 1)) + remainder(i)
  */
-import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
+import { MAX_DECIMALS, powerOfTen } from '../probe-result-store.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { packedLength, readInt32, unpackBits } from './bit-packing.ts';
 
@@ -28,7 +28,7 @@ export const MAX_CHUNK_SPAN_US = 60_000_000;
 export const METRIC_HEADER_BYTES = 8;
 export const JITTER_HEADER_BYTES = 5;
 /** In place of the number of decimals. */
-export const FLOAT_MARKER = 255;
+export const FLOAT_ENCODING_MARKER = 255;
 
 export interface Chunk {
   /** Number of timestamps; each metric has a value at each. */
@@ -41,15 +41,16 @@ export interface Chunk {
   readonly jitter?: Uint8Array | undefined;
 }
 
-export const evenOffsetUs = (spanUs: number, index: number, samples: number): number =>
+export const evenlySpacedOffsetUs = (spanUs: number, index: number, samples: number): number =>
   Math.floor((spanUs * index) / (samples - 1));
 
 /** Writes the chunk's timestamps, strictly ascending Unix microseconds, to the start of `out`, and returns `out`. */
-export function unpackTimes(chunk: Chunk, out: Float64Array = new Float64Array(chunk.samples)): Float64Array {
+export function decodeChunkTimestamps(chunk: Chunk, out: Float64Array = new Float64Array(chunk.samples)): Float64Array {
   const { samples, firstUs, jitter } = chunk;
   const spanUs = chunk.lastUs - firstUs;
   if (jitter === undefined) {
-    for (let index = 0; index < samples; index += 1) out[index] = firstUs + evenOffsetUs(spanUs, index, samples);
+    for (let index = 0; index < samples; index += 1)
+      out[index] = firstUs + evenlySpacedOffsetUs(spanUs, index, samples);
     return out;
   }
   unpackBits(
@@ -59,7 +60,7 @@ export function unpackTimes(chunk: Chunk, out: Float64Array = new Float64Array(c
     out,
   );
   for (let index = 0; index < samples; index += 1) {
-    out[index] = firstUs + evenOffsetUs(spanUs, index, samples) + (out[index] ?? 0);
+    out[index] = firstUs + evenlySpacedOffsetUs(spanUs, index, samples) + (out[index] ?? 0);
   }
   return out;
 }
@@ -69,13 +70,13 @@ export function unpackTimes(chunk: Chunk, out: Float64Array = new Float64Array(c
  *
  * @param position index of the metric within the chunk
  */
-export function unpackValues(
+export function decodeChunkValues(
   { data, samples }: Chunk,
   position: number,
   out: Float64Array = new Float64Array(samples),
 ): Float64Array {
   const header = readMetricHeader(data, position);
-  if (header.decimals === FLOAT_MARKER) {
+  if (header.decimals === FLOAT_ENCODING_MARKER) {
     const view = new DataView(data.buffer, data.byteOffset + header.offset);
     for (let index = 0; index < samples; index += 1) {
       out[index] = header.width === 32 ? view.getFloat32(4 * index) : view.getFloat64(8 * index);
@@ -125,11 +126,11 @@ function hasValidValues(chunk: Chunk, metricCount: number): boolean {
     if (offset !== end) return false;
     end += packedLength(samples, width);
     if (end > data.length) return false;
-    if (decimals !== FLOAT_MARKER) {
+    if (decimals !== FLOAT_ENCODING_MARKER) {
       if (decimals > MAX_DECIMALS || width > 32) return false;
     } else if (width !== 32 && width !== 64) {
       return false;
-    } else if (!unpackValues(chunk, position, scratch).subarray(0, samples).every(Number.isFinite)) {
+    } else if (!decodeChunkValues(chunk, position, scratch).subarray(0, samples).every(Number.isFinite)) {
       return false;
     }
   }
@@ -141,7 +142,7 @@ function hasValidJitter(chunk: Chunk): boolean {
   if (jitter === undefined) return true;
   const width = jitter[0] ?? 0;
   if (width > 32 || jitter.length !== JITTER_HEADER_BYTES + packedLength(samples, width)) return false;
-  const timesUs = unpackTimes(chunk, scratch);
+  const timesUs = decodeChunkTimestamps(chunk, scratch);
   for (let index = 1; index < samples; index += 1) if ((timesUs[index] ?? 0) <= (timesUs[index - 1] ?? 0)) return false;
   return timesUs[0] === chunk.firstUs && timesUs[samples - 1] === chunk.lastUs;
 }

@@ -1,7 +1,7 @@
-import { positionPartOf } from '../position-record.ts';
+import { coordinateKindOf } from '../position-record.ts';
 import type { MetricName } from '../reading.ts';
-import { MAX_CHUNK_SPAN_US, MIN_CHUNK_SAMPLES, unpackTimes, unpackValues, type Chunk } from './chunk.ts';
-import { packChunk } from './pack-chunk.ts';
+import { MAX_CHUNK_SPAN_US, MIN_CHUNK_SAMPLES, decodeChunkTimestamps, decodeChunkValues, type Chunk } from './chunk.ts';
+import { encodeChunk } from './encode-chunk.ts';
 
 export interface PackChunk extends Chunk {
   /** Indexes into the pack's `metrics`, in the order of the chunk's headers. */
@@ -61,8 +61,8 @@ export function expandChunks<Pack extends PackColumns>(pack: Pack): Pack {
   const timesUs: number[] = [];
   const value: number[] = [];
   for (const chunk of pack.chunks) {
-    const series = chunk.metrics.map((_, position) => unpackValues(chunk, position));
-    for (const [index, timeUs] of unpackTimes(chunk).entries()) {
+    const series = chunk.metrics.map((_, position) => decodeChunkValues(chunk, position));
+    for (const [index, timeUs] of decodeChunkTimestamps(chunk).entries()) {
       for (const [position, metricIndex] of chunk.metrics.entries()) {
         metric.push(metricIndex);
         timesUs.push(timeUs);
@@ -112,7 +112,7 @@ export function extractChunks<Pack extends PackColumns>(pack: Pack): Pack {
         continue;
       }
       const series = group.map(({ values }) => cut(values));
-      chunks.push({ metrics: group.map(({ metric }) => metric), ...packChunk(cut(timesUs), series) });
+      chunks.push({ metrics: group.map(({ metric }) => metric), ...encodeChunk(cut(timesUs), series) });
     }
   }
   if (chunks.length === 0) return pack;
@@ -126,7 +126,7 @@ function splitByMetric(pack: PackColumns): Series[] {
     indexes: [],
     timesUs: [],
     values: [],
-    canBeChunked: positionPartOf(name, pack.units[metric]) === undefined,
+    canBeChunked: coordinateKindOf(name, pack.units[metric]) === undefined,
   }));
   for (let index = 0; index < pack.metric.length; index += 1) {
     const series = all[pack.metric[index] ?? 0];

@@ -1,12 +1,12 @@
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
-import { SenmlRecord, type RecordSink } from './record.ts';
+import { SenmlRecord, type SenmlRecordSink } from './record.ts';
 import {
   hasTooManySamples,
   readAscii,
-  readField,
+  readSenmlField,
   sampleBuffer,
-  type Cursor,
-  type ScannedLabel,
+  type ScannerCursor,
+  type SupportedSenmlLabel,
   type ValueReaders,
 } from './scanner.ts';
 
@@ -37,8 +37,8 @@ const READERS: ValueReaders = { number: readNumber, string: readString, samples:
 const float = new DataView(new ArrayBuffer(8));
 
 /** Passes the records of a SenML CBOR pack to the sink. Returns false if the pack needs a full decode: see scanner.ts. */
-export function scanSenmlCbor(bytes: Uint8Array, text: string, sink: RecordSink): boolean {
-  const cursor: Cursor = { bytes, text, at: 0, strings: [] };
+export function scanSenmlCbor(bytes: Uint8Array, text: string, sink: SenmlRecordSink): boolean {
+  const cursor: ScannerCursor = { bytes, text, at: 0, strings: [] };
   const count = readHead(cursor, ARRAY) ?? 0;
   if (count === 0 || count > MAX_READINGS_PER_PACK) return false;
   for (let index = 0; index < count; index += 1) {
@@ -46,7 +46,7 @@ export function scanSenmlCbor(bytes: Uint8Array, text: string, sink: RecordSink)
     const fields = readHead(cursor, MAP);
     if (fields === undefined) return false;
     for (let field = 0; field < fields && !hasTooManySamples(record); field += 1) {
-      if (!readField(cursor, readLabel(cursor), record, READERS)) return false;
+      if (!readSenmlField(cursor, readLabel(cursor), record, READERS)) return false;
     }
     sink.add(record);
     if (hasTooManySamples(record)) return true;
@@ -55,7 +55,7 @@ export function scanSenmlCbor(bytes: Uint8Array, text: string, sink: RecordSink)
 }
 
 /** Reads an item's head and returns its argument of up to 32 bits. Does not advance if the major type differs. */
-function readHead(cursor: Cursor, majorType: number): number | undefined {
+function readHead(cursor: ScannerCursor, majorType: number): number | undefined {
   const { bytes, at } = cursor;
   const initial = bytes[at] ?? 0xff;
   const info = initial & 0x1f;
@@ -68,7 +68,7 @@ function readHead(cursor: Cursor, majorType: number): number | undefined {
   return argument;
 }
 
-function readLabel(cursor: Cursor): ScannedLabel | undefined {
+function readLabel(cursor: ScannerCursor): SupportedSenmlLabel | undefined {
   const unsigned = readHead(cursor, UNSIGNED);
   if (unsigned !== undefined) return UNSIGNED_LABELS[unsigned];
   const negative = readHead(cursor, NEGATIVE);
@@ -77,14 +77,14 @@ function readLabel(cursor: Cursor): ScannedLabel | undefined {
   return TEXT_LABELS.find((label) => label === text);
 }
 
-function readString(cursor: Cursor): string | undefined {
+function readString(cursor: ScannerCursor): string | undefined {
   const length = readHead(cursor, TEXT);
   if (length === undefined || cursor.at + length > cursor.bytes.length) return undefined;
   cursor.at += length;
   return readAscii(cursor, cursor.at - length, cursor.at);
 }
 
-function readNumber(cursor: Cursor): number | undefined {
+function readNumber(cursor: ScannerCursor): number | undefined {
   const { bytes, at } = cursor;
   const initial = bytes[at] ?? 0;
   if (initial < FLOAT16 || initial > FLOAT64) {
@@ -115,7 +115,7 @@ function fromHalf(bits: number): number {
   return bits & 0x8000 ? -magnitude : magnitude;
 }
 
-function readSamples(cursor: Cursor): Float64Array | undefined {
+function readSamples(cursor: ScannerCursor): Float64Array | undefined {
   const count = readHead(cursor, ARRAY);
   if (count === undefined) return readTypedArray(cursor);
   if (count >= sampleBuffer.length) return sampleBuffer;
@@ -127,7 +127,7 @@ function readSamples(cursor: Cursor): Float64Array | undefined {
   return sampleBuffer.subarray(0, count);
 }
 
-function readTypedArray(cursor: Cursor): Float64Array | undefined {
+function readTypedArray(cursor: ScannerCursor): Float64Array | undefined {
   const sampleBytes = SAMPLE_BYTES_BY_TAG.get(readHead(cursor, TAG) ?? 0);
   const length = readHead(cursor, BYTES);
   if (sampleBytes === undefined || length === undefined || length % sampleBytes !== 0) return undefined;

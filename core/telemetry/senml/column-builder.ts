@@ -2,7 +2,7 @@ import type { PackColumns } from '../chunk/pack-columns.ts';
 import type { MetricName } from '../reading.ts';
 
 /** A metric of the pack that is being resolved. */
-export interface MetricEntry {
+export interface PackMetricEntry {
   readonly name: MetricName;
   readonly index: number;
   /** Undefined before the metric's first reading, null if it has no unit. */
@@ -13,8 +13,8 @@ export interface MetricEntry {
 }
 
 /** Collects a pack's readings in columns. */
-export class ColumnBuilder {
-  readonly #entries = new Map<MetricName, MetricEntry>();
+export class PackColumnsBuilder {
+  readonly #entries = new Map<MetricName, PackMetricEntry>();
   readonly #metric: number[] = [];
   readonly #timesUs: number[] = [];
   readonly #value: (number | string | boolean | null)[] = [];
@@ -24,7 +24,7 @@ export class ColumnBuilder {
     return this.#metric.length;
   }
 
-  entryOf(name: MetricName): MetricEntry {
+  entryOf(name: MetricName): PackMetricEntry {
     const known = this.#entries.get(name);
     if (known !== undefined) return known;
     const entry = { name, index: this.#entries.size, unit: undefined, newestUs: -Infinity, timesUs: undefined };
@@ -32,13 +32,13 @@ export class ColumnBuilder {
     return entry;
   }
 
-  has(metric: MetricEntry, timeUs: number): boolean {
+  has(metric: PackMetricEntry, timeUs: number): boolean {
     if (timeUs > metric.newestUs) return false;
     metric.timesUs ??= new Set(this.#timesUs.filter((_, index) => this.#metric[index] === metric.index));
     return metric.timesUs.has(timeUs);
   }
 
-  add(metric: MetricEntry, timeUs: number, value: number | string | boolean | null, sum: number | undefined): void {
+  add(metric: PackMetricEntry, timeUs: number, value: number | string | boolean | null, sum: number | undefined): void {
     if (timeUs > metric.newestUs) metric.newestUs = timeUs;
     metric.timesUs?.add(timeUs);
     if (sum !== undefined) (this.#sums ??= new Map()).set(this.#metric.length, sum);

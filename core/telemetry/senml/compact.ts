@@ -2,7 +2,7 @@
  * The compact waveform record: `vi_` holds a metric's samples as integers, `e_` their power of ten, and `dt_` the
  * seconds between them. The labels end in `_`, so servers that do not know them reject the pack (RFC 8428 section 4.4).
  */
-import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
+import { MAX_DECIMALS, powerOfTen } from '../probe-result-store.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import type { SenmlRecord } from './record.ts';
 
@@ -26,7 +26,8 @@ export function validateCompactRecord(
   if (samples === undefined) {
     return { field: 'vi_', detail: 'e_ and dt_ describe the samples in vi_: add vi_, or omit them' };
   }
-  if (readingsBefore + samples.length > MAX_READINGS_PER_PACK) return { field: 'vi_', detail: TOO_MANY_READINGS };
+  if (readingsBefore + samples.length > MAX_READINGS_PER_PACK)
+    return { field: 'vi_', detail: TOO_MANY_READINGS_MESSAGE };
   if (samples.length === 0) return { field: 'vi_', detail: 'vi_ is empty: omit the record until there are samples' };
   if (!Number.isInteger(exponent) || Math.abs(exponent) > MAX_DECIMALS) {
     return {
@@ -45,7 +46,7 @@ export function validateCompactRecord(
   return undefined;
 }
 
-export const TOO_MANY_READINGS = `a pack has at most ${MAX_READINGS_PER_PACK} readings, counting each sample: send several packs`;
+export const TOO_MANY_READINGS_MESSAGE = `a pack has at most ${MAX_READINGS_PER_PACK} readings, counting each sample: send several packs`;
 
 export interface Waveform {
   readonly metric: string;
@@ -54,7 +55,7 @@ export interface Waveform {
   readonly values: readonly number[];
 }
 
-export interface CompactOptions {
+export interface CompactEncodingOptions {
   /** Values are rounded to this many decimal places. */
   readonly decimals: number;
   /** How far a sample may be moved to make the spacing even. */
@@ -64,7 +65,7 @@ export interface CompactOptions {
 }
 
 /** Encodes a waveform as compact records, one for each evenly spaced stretch, so that gaps stay gaps. */
-export function toCompactRecords(waveform: Waveform, options: CompactOptions): Record<string, unknown>[] {
+export function toCompactRecords(waveform: Waveform, options: CompactEncodingOptions): Record<string, unknown>[] {
   const { metric, timesUs, values } = waveform;
   const encode = (start: number, end: number): Record<string, unknown>[] => {
     const firstUs = timesUs[start] ?? 0;

@@ -1,13 +1,13 @@
-import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
+import { MAX_DECIMALS, powerOfTen } from '../probe-result-store.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
-import { SenmlRecord, type RecordSink } from './record.ts';
+import { SenmlRecord, type SenmlRecordSink } from './record.ts';
 import {
   hasTooManySamples,
   readAscii,
-  readField,
+  readSenmlField,
   sampleBuffer,
-  type Cursor,
-  type ScannedLabel,
+  type ScannerCursor,
+  type SupportedSenmlLabel,
   type ValueReaders,
 } from './scanner.ts';
 
@@ -23,12 +23,12 @@ const CLOSE_BRACKET = 0x5d;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
-const LONG_LABELS: readonly ScannedLabel[] = ['bn', 'bt', 'bu', 'bv', 'vi_', 'e_', 'dt_'];
+const LONG_LABELS: readonly SupportedSenmlLabel[] = ['bn', 'bt', 'bu', 'bv', 'vi_', 'e_', 'dt_'];
 const READERS: ValueReaders = { number: readNumber, string: readString, samples: readSamples };
 
 /** Passes the records of a SenML JSON pack to the sink. Returns false if the pack needs a full decode: see scanner.ts. */
-export function scanSenmlJson(bytes: Uint8Array, text: string, sink: RecordSink): boolean {
-  const cursor: Cursor = { bytes, text, at: 0, strings: [] };
+export function scanSenmlJson(bytes: Uint8Array, text: string, sink: SenmlRecordSink): boolean {
+  const cursor: ScannerCursor = { bytes, text, at: 0, strings: [] };
   if (!consume(cursor, OPEN_BRACKET)) return false;
   let count = 0;
   do {
@@ -36,7 +36,7 @@ export function scanSenmlJson(bytes: Uint8Array, text: string, sink: RecordSink)
     const record = new SenmlRecord();
     do {
       const label = readLabel(cursor);
-      if (!consume(cursor, COLON) || !readField(cursor, label, record, READERS)) return false;
+      if (!consume(cursor, COLON) || !readSenmlField(cursor, label, record, READERS)) return false;
     } while (!hasTooManySamples(record) && consume(cursor, COMMA));
     sink.add(record);
     if (hasTooManySamples(record)) return true;
@@ -47,7 +47,7 @@ export function scanSenmlJson(bytes: Uint8Array, text: string, sink: RecordSink)
   return cursor.at === bytes.length;
 }
 
-function skipSpace(cursor: Cursor): number {
+function skipSpace(cursor: ScannerCursor): number {
   let byte = cursor.bytes[cursor.at] ?? 0;
   while (byte <= 0x20 && (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09)) {
     byte = cursor.bytes[++cursor.at] ?? 0;
@@ -56,13 +56,13 @@ function skipSpace(cursor: Cursor): number {
 }
 
 /** Advances past the next token if it is the expected one. */
-function consume(cursor: Cursor, expected: number): boolean {
+function consume(cursor: ScannerCursor, expected: number): boolean {
   if (cursor.bytes[cursor.at] !== expected && skipSpace(cursor) !== expected) return false;
   cursor.at += 1;
   return true;
 }
 
-function readLabel(cursor: Cursor): ScannedLabel | undefined {
+function readLabel(cursor: ScannerCursor): SupportedSenmlLabel | undefined {
   if (!consume(cursor, QUOTE)) return undefined;
   const { bytes, text, at } = cursor;
   if (bytes[at + 1] === QUOTE) {
@@ -78,7 +78,7 @@ function readLabel(cursor: Cursor): ScannedLabel | undefined {
   return undefined;
 }
 
-function readString(cursor: Cursor): string | undefined {
+function readString(cursor: ScannerCursor): string | undefined {
   if (!consume(cursor, QUOTE)) return undefined;
   const { bytes, at: start } = cursor;
   let end = start;
@@ -90,7 +90,7 @@ function readString(cursor: Cursor): string | undefined {
 const isDigit = (byte: number): boolean => byte >= ZERO && byte <= ZERO + 9;
 
 /** Returns exactly the value that `JSON.parse` would, or undefined if it is not finite. */
-function readNumber(cursor: Cursor): number | undefined {
+function readNumber(cursor: ScannerCursor): number | undefined {
   const isNegative = skipSpace(cursor) === MINUS;
   const { bytes, at: start } = cursor;
   const firstDigit = isNegative ? start + 1 : start;
@@ -122,7 +122,7 @@ function endOfExponent(bytes: Uint8Array, start: number): number {
   return at;
 }
 
-function readSamples(cursor: Cursor): Float64Array | undefined {
+function readSamples(cursor: ScannerCursor): Float64Array | undefined {
   if (!consume(cursor, OPEN_BRACKET)) return undefined;
   let count = 0;
   do {

@@ -37,6 +37,6 @@ export function hasOnlyBaseFields(record: SenmlRecord): boolean {
 }
 
 /** Receives a pack's records in order. A record is only valid during the call. */
-export interface RecordSink {
+export interface SenmlRecordSink {
   add(record: SenmlRecord): void;
 }

@@ -1,15 +1,15 @@
 import { z } from 'zod';
-import { reject, type Result } from '../../mqtt-closed-loop-load.ts';
+import { failureResult, type Result } from '../../mqtt-closed-loop-load.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { explainFieldTypeError } from './errors/field-type-error.ts';
 import { SenmlRecord } from './record.ts';
 import {
   MAX_PACK_ERRORS,
-  PackResolver,
-  pointerOf,
+  SenmlResolver,
+  toJsonPointer,
   type PackContext,
-  type PackError,
-  type ResolvedPack,
+  type PackValidationError,
+  type ResolvedSenmlPack,
 } from './resolver.ts';
 
 const MAX_STRING_LENGTH = 4096;
@@ -47,13 +47,18 @@ const packSchema = z
   .max(MAX_READINGS_PER_PACK, `a pack has at most ${MAX_READINGS_PER_PACK} records: send several packs`);
 
 /** Checks the field types of a fully decoded SenML document, then resolves its records. */
-export function resolvePack(input: unknown, context: PackContext): Result<ResolvedPack, readonly PackError[]> {
+export function resolveSenmlPack(
+  input: unknown,
+  context: PackContext,
+): Result<ResolvedSenmlPack, readonly PackValidationError[]> {
   const parsed = packSchema.safeParse(input);
   if (!parsed.success) {
     const issues = parsed.error.issues.slice(0, MAX_PACK_ERRORS);
-    return reject(issues.map((issue) => ({ pointer: pointerOf(issue.path), detail: explainIssue(input, issue) })));
+    return failureResult(
+      issues.map((issue) => ({ pointer: toJsonPointer(issue.path), detail: explainIssue(input, issue) })),
+    );
   }
-  const resolver = new PackResolver(context);
+  const resolver = new SenmlResolver(context);
   for (const [index, fields] of parsed.data.entries()) {
     const labels = Object.keys((input as object[])[index] ?? {});
     const unknownLabels = labels.filter((label) => !Object.hasOwn(recordSchema.shape, label));

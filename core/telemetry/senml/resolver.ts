@@ -1,18 +1,23 @@
 import type { DeviceId } from '../../identity/ids.ts';
-import { accept, reject, type Result } from '../../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../mqtt-closed-loop-load.ts';
 import type { PackColumns } from '../chunk/pack-columns.ts';
-import { isValidCoordinate, PositionPairs, positionPartOf } from '../position-record.ts';
+import { isValidCoordinate, LatLonPairer, coordinateKindOf } from '../position-record.ts';
 import { MAX_READINGS_PER_PACK, parseMetricName, type ReadingWarning } from '../reading.ts';
 import { primaryUnitOf, type PrimaryUnit } from '../units.ts';
-import { ColumnBuilder, type MetricEntry } from './column-builder.ts';
-import { compactSampleOffsetUs, compactSampleValue, TOO_MANY_READINGS, validateCompactRecord } from './compact.ts';
+import { PackColumnsBuilder, type PackMetricEntry } from './column-builder.ts';
+import {
+  compactSampleOffsetUs,
+  compactSampleValue,
+  TOO_MANY_READINGS_MESSAGE,
+  validateCompactRecord,
+} from './compact.ts';
 import { explainNumericString } from './errors/text-value.ts';
 import { explainTimeUnitError } from './errors/time-unit.ts';
 import { explainTemperatureUnit, explainUnknownUnit } from './errors/unit-errors.ts';
-import { hasOnlyBaseFields, type RecordSink, type SenmlRecord } from './record.ts';
+import { hasOnlyBaseFields, type SenmlRecordSink, type SenmlRecord } from './record.ts';
 
 /** A validation error with its location in the pack as a JSON Pointer (RFC 6901). */
-export interface PackError {
+export interface PackValidationError {
   readonly pointer: string;
   readonly detail: string;
 }
@@ -25,7 +30,7 @@ export interface PackContext {
   readonly maxAheadUs: number;
 }
 
-export interface ResolvedPack {
+export interface ResolvedSenmlPack {
   /** Every reading in pack order, without chunks. */
   readonly columns: PackColumns;
   /** Indexes of the readings whose time was omitted or relative. */
@@ -45,7 +50,7 @@ const PLAIN_VERSION = 10;
 const VERSION_WITH_SECONDARY_UNITS = PLAIN_VERSION + 2 ** 4;
 const SENML_NAME = /^[A-Za-z0-9][A-Za-z0-9\-:./_]*$/;
 
-export function pointerOf(path: readonly PropertyKey[]): string {
+export function toJsonPointer(path: readonly PropertyKey[]): string {
   return path.map((part) => `/${String(part).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }
 
@@ -60,18 +65,18 @@ function explainInvalidName(name: string, prefix: string): string {
  * Resolves SenML records (RFC 8428) into readings with absolute times, checked names and primary units. It is the only
  * implementation of SenML's rules, whatever the encoding. One bad record rejects the whole pack.
  */
-export class PackResolver implements RecordSink {
+export class SenmlResolver implements SenmlRecordSink {
   readonly #context: PackContext;
-  readonly #columns = new ColumnBuilder();
-  readonly #errors: PackError[] = [];
+  readonly #columns = new PackColumnsBuilder();
+  readonly #errors: PackValidationError[] = [];
   readonly #relative: number[] = [];
   readonly #warnings = new Map<number, ReadingWarning>();
   readonly #secondaryUnits = new Map<string, string>();
-  readonly #positions = new PositionPairs();
+  readonly #positions = new LatLonPairer();
   /** Times of the coordinates that were sent with an absolute time. */
   readonly #absolutePositionTimes = new Set<number>();
   /** Cache by a record's `n`, valid for the current base name. */
-  readonly #metrics = new Map<string | undefined, MetricEntry>();
+  readonly #metrics = new Map<string | undefined, PackMetricEntry>();
   #lastUnit: { readonly name: string; readonly primary: PrimaryUnit } | undefined;
   #recordIndex = -1;
   // Base fields apply from their record onward (RFC 8428 section 4.1).
@@ -114,7 +119,7 @@ export class PackResolver implements RecordSink {
     }
   }
 
-  finish(): Result<ResolvedPack, readonly PackError[]> {
+  finish(): Result<ResolvedSenmlPack, readonly PackValidationError[]> {
     const errors = this.#errors;
     if (errors.length === 0) {
       for (const { at, missing } of this.#positions.unpaired()) {
@@ -123,16 +128,16 @@ export class PackResolver implements RecordSink {
     }
     if (errors.length === 0 && this.#columns.count === 0)
       errors.push({ pointer: '', detail: 'the pack has no reading' });
-    if (errors.length > 0) return reject(errors.slice(0, MAX_PACK_ERRORS));
+    if (errors.length > 0) return failureResult(errors.slice(0, MAX_PACK_ERRORS));
     const columns = this.#columns.build();
     const relative = this.#withoutAbsolutePositions(columns);
-    return accept({ columns, relative, warnings: this.#warnings, secondaryUnits: this.#secondaryUnits });
+    return successResult({ columns, relative, warnings: this.#warnings, secondaryUnits: this.#secondaryUnits });
   }
 
   /** A position's coordinates are joined by their time, so none may be shifted if one has an absolute time. */
   #withoutAbsolutePositions({ metrics, units, metric, time_us: timesUs }: PackColumns): readonly number[] {
     if (this.#absolutePositionTimes.size === 0) return this.#relative;
-    const parts = metrics.map((name, index) => positionPartOf(name, units[index]));
+    const parts = metrics.map((name, index) => coordinateKindOf(name, units[index]));
     return this.#relative.filter(
       (index) => parts[metric[index] ?? 0] === undefined || !this.#absolutePositionTimes.has(timesUs[index] ?? 0),
     );
@@ -151,7 +156,7 @@ export class PackResolver implements RecordSink {
   /** A label that ends in `_` must be understood, or the pack rejected (RFC 8428 section 4.4). */
   #checkUnknownLabels(labels: readonly string[]): void {
     for (const label of labels) {
-      if (label.endsWith('_')) this.#fail(pointerOf([label]).slice(1), 'this label ends in _ and is not supported');
+      if (label.endsWith('_')) this.#fail(toJsonPointer([label]).slice(1), 'this label ends in _ and is not supported');
     }
   }
 
@@ -173,7 +178,7 @@ export class PackResolver implements RecordSink {
     this.#version = bver;
   }
 
-  #resolveName(given: string | undefined): MetricEntry | undefined {
+  #resolveName(given: string | undefined): PackMetricEntry | undefined {
     const name = this.#baseName + (given ?? '');
     if (name === '') return this.#fail('n', 'the record has no name');
     const prefix = `${this.#context.deviceId}:`;
@@ -218,7 +223,7 @@ export class PackResolver implements RecordSink {
   /** Hot path, once per sample: positional parameters avoid an object for each. */
   #addReading(
     record: SenmlRecord,
-    metric: MetricEntry,
+    metric: PackMetricEntry,
     unit: PrimaryUnit | undefined,
     timeUs: number,
     number: number | undefined,
@@ -226,7 +231,7 @@ export class PackResolver implements RecordSink {
   ): void {
     const columns = this.#columns;
     const unitName = unit?.unit ?? null;
-    if (columns.count === MAX_READINGS_PER_PACK) return this.#fail('', TOO_MANY_READINGS);
+    if (columns.count === MAX_READINGS_PER_PACK) return this.#fail('', TOO_MANY_READINGS_MESSAGE);
     if (columns.has(metric, timeUs)) return this.#fail('', 'an earlier record has the same metric and time');
     if (metric.unit !== undefined && metric.unit !== unitName) {
       return this.#fail('u', `an earlier record gives ${metric.name} in ${metric.unit ?? 'no unit'}`);
@@ -236,7 +241,7 @@ export class PackResolver implements RecordSink {
     const sum = this.#resolveSum(record, unit);
     const sentUnit = record.u ?? this.#baseUnit;
     if (sentUnit !== undefined && sentUnit !== unitName) this.#secondaryUnits.set(metric.name, sentUnit);
-    const part = positionPartOf(metric.name, unitName);
+    const part = coordinateKindOf(metric.name, unitName);
     if (part === undefined) this.#checkForMistake(record, metric.name, sentUnit);
     else if (!isRelative) this.#absolutePositionTimes.add(timeUs);
     if (part === 'lat' || part === 'lon') this.#checkCoordinate(part, timeUs, value);

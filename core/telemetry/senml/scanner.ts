@@ -6,7 +6,7 @@
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import type { SenmlRecord } from './record.ts';
 
-export interface Cursor {
+export interface ScannerCursor {
   readonly bytes: Uint8Array;
   /** The same bytes as Latin-1, from which ASCII strings are sliced. */
   readonly text: string;
@@ -21,7 +21,7 @@ const MAX_REUSED_STRINGS = 16;
 export const sampleBuffer = new Float64Array(MAX_READINGS_PER_PACK + 1);
 
 /** Returns undefined unless the bytes are printable ASCII without a backslash. */
-export function readAscii({ bytes, text, strings }: Cursor, start: number, end: number): string | undefined {
+export function readAscii({ bytes, text, strings }: ScannerCursor, start: number, end: number): string | undefined {
   for (const known of strings) {
     if (known.length !== end - start) continue;
     let at = end - 1;
@@ -37,19 +37,19 @@ export function readAscii({ bytes, text, strings }: Cursor, start: number, end: 
   return string;
 }
 
-export type ScannedLabel = 'n' | 'v' | 't' | 'u' | 'bn' | 'bt' | 'bu' | 'bv' | 'vi_' | 'e_' | 'dt_';
+export type SupportedSenmlLabel = 'n' | 'v' | 't' | 'u' | 'bn' | 'bt' | 'bu' | 'bv' | 'vi_' | 'e_' | 'dt_';
 
 /** Each function reads one value at the cursor, and returns undefined if it is of another type or malformed. */
 export interface ValueReaders {
-  readonly number: (cursor: Cursor) => number | undefined;
-  readonly string: (cursor: Cursor) => string | undefined;
-  readonly samples: (cursor: Cursor) => Float64Array | undefined;
+  readonly number: (cursor: ScannerCursor) => number | undefined;
+  readonly string: (cursor: ScannerCursor) => string | undefined;
+  readonly samples: (cursor: ScannerCursor) => Float64Array | undefined;
 }
 
 /** Returns false for an unsupported or duplicate label, or an unreadable value. */
-export function readField(
-  cursor: Cursor,
-  label: ScannedLabel | undefined,
+export function readSenmlField(
+  cursor: ScannerCursor,
+  label: SupportedSenmlLabel | undefined,
   record: SenmlRecord,
   read: ValueReaders,
 ): boolean {

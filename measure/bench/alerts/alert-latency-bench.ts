@@ -7,7 +7,7 @@ import { publishedTransitionSchema } from '../../../contracts/alerts/alert-trans
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
@@ -79,7 +79,7 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
 /** Registers the fleet and the rule; returns the registry version. */
 async function register(databaseUrl: string, fleet: readonly FleetDevice[]): Promise<string> {
   const log = createLogger('bench', 'silent');
-  const database = openPostgres({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
     const store = new Registry(database);
     await store.registerDevices(parseManifest(formatManifest(fleet)));

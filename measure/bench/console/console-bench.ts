@@ -4,12 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import type { Page } from 'puppeteer-core';
-import { formatContact } from '../../../contracts/redis/ingest-counts.ts';
+import { formatLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { openRedis, type Redis as ServiceRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -46,7 +46,7 @@ async function registerConsoleFleet(database: Pool, redis: Redis, count: number)
   );
   await database.query('ANALYZE devices');
   const atUs = Date.now() * 1000;
-  const contact = formatContact({ atUs, newestUs: atUs, periodUs: PERIOD_US, packs: 10, readings: 300 });
+  const contact = formatLastSeen({ atUs, newestUs: atUs, periodUs: PERIOD_US, packs: 10, readings: 300 });
   const online = devices.filter((_, device) => device % OFFLINE_EVERY !== 0).flatMap(({ id }) => [id, contact]);
   await redis.hset(redisKeys.contacts(0), online);
 }
@@ -110,7 +110,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
   await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
   await using cluster = await openBenchCluster({ guard, durable });
   const people = { keyRing: KeyRing.createKey('bench'), tokensFolder: join(own, 'tokens'), hasOwnDatabase: true };
-  await openSigningKeys(people.tokensFolder, false);
+  await loadOrCreateSigningKeys(people.tokensFolder, false);
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'console'), people };
   const [port, alertsPort] = [await findFreePort(), await findFreePort()];
   const alertsUrl = { TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${alertsPort}` };
@@ -121,9 +121,9 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
   await using api = await startBenchService({ name: 'api', stores, folder: own, guard, port, settings: alertsUrl });
   await Promise.all([worker.untilReady(), broadcaster.untilReady(), api.untilReady()]);
   const log = createLogger('bench', 'silent');
-  const database = openPostgres({ url: stores.databaseUrl, name: 'bench', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: stores.databaseUrl, name: 'bench', maxConnections: 1 }, log);
   await registerConsoleFleet(database, redis.client, DEVICES);
-  await endPostgres(database);
+  await closePostgresPool(database);
 
   const origin = `http://127.0.0.1:${port}`;
   await using browser = await openConsoleBrowser(origin, 'full');

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { readRules } from '../../../cli/rules-file.ts';
-import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
@@ -76,7 +76,7 @@ function listDegradedConditions(main: LoadedQuake, others: readonly LoadedQuake[
 }
 
 /** Faults injected into the devices nearest the epicentre, which have most weight, before and during the shaking. */
-function listSensorFaults({ quake, recording }: LoadedQuake, devices: readonly RunDevice[]): DegradedCase[] {
+function listSensorFaults({ quake, recording }: LoadedQuake, devices: readonly ReplayDevice[]): DegradedCase[] {
   const sending = new Set(devicesOf(recording));
   const byDistance = devices
     .flatMap(({ device, position }) =>

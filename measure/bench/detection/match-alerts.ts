@@ -1,4 +1,4 @@
-import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { groupBy } from './group-by.ts';
@@ -39,8 +39,8 @@ const MISFIT_WITHOUT_ORIGIN = 3;
 /** Pairs alerts with earthquakes one to one, the best fit in origin time and place first. */
 export function matchAlerts(
   quakes: readonly CataloguedQuake[],
-  transitions: readonly RunTransition[],
-  devices: readonly RunDevice[],
+  transitions: readonly ReplayTransition[],
+  devices: readonly ReplayDevice[],
 ): AlertMatching {
   const positions = new Map(devices.map(({ device, position }) => [device, position]));
   const histories = alertHistories(transitions);
@@ -62,7 +62,7 @@ export function matchAlerts(
   return { matched, phantoms: [...unmatched] };
 }
 
-function alertHistories(transitions: readonly RunTransition[]): readonly AlertHistory[] {
+function alertHistories(transitions: readonly ReplayTransition[]): readonly AlertHistory[] {
   const ofQuorums = transitions.filter((decided) => decided.of === 'quorum');
   const byAlert = groupBy(ofQuorums, ({ rule, transition }) => `${rule.id}|${transition.subject}`);
   return [...byAlert.values()].map((all) =>

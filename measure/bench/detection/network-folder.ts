@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 
@@ -59,7 +59,7 @@ export interface RecordedQuake extends CataloguedQuake {
 }
 
 export interface NetworkFolder {
-  readonly devices: readonly RunDevice[];
+  readonly devices: readonly ReplayDevice[];
   readonly quakes: readonly RecordedQuake[];
 }
 

@@ -1,4 +1,8 @@
-import { DetectionRun, type RunDevice, type RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import {
+  DetectionReplay,
+  type ReplayDevice,
+  type ReplayTransition,
+} from '../../../core/detection/engine/detection-replay.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { createAccelerationPack } from '../../../firmware-sim/pack.ts';
 import { readRecording, type RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
@@ -22,12 +26,12 @@ export async function loadRecording({ path }: Pick<RecordedQuake, 'path'>): Prom
 /** Runs the rules over a recording in virtual time, driven by the recorded arrival times. */
 export function replayRecording(
   recording: Recording,
-  devices: readonly RunDevice[],
+  devices: readonly ReplayDevice[],
   rules: readonly Rule[],
-): readonly RunTransition[] {
-  const run = new DetectionRun(rules, devices);
+): readonly ReplayTransition[] {
+  const run = new DetectionReplay(rules, devices);
   const asRecorded = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
-  const transitions: RunTransition[] = [];
+  const transitions: ReplayTransition[] = [];
   for (const second of recording) {
     const { metrics, readings, unit } = createAccelerationPack(second.device_id, asRecorded.samplesOf(second));
     transitions.push(
@@ -48,7 +52,10 @@ export function replayRecording(
 }
 
 /** Trigger time of the third device, by its own clock; undefined if fewer than three triggered. */
-export function thirdTriggerUs(transitions: readonly RunTransition[], { originUs }: RecordedQuake): number | undefined {
+export function thirdTriggerUs(
+  transitions: readonly ReplayTransition[],
+  { originUs }: RecordedQuake,
+): number | undefined {
   const firstOf = new Map<string, number>();
   for (const decided of transitions) {
     if (decided.of !== 'device') continue;

@@ -1,4 +1,4 @@
-import { DetectionRun, type RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import { DetectionReplay, type ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 import type { NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
@@ -31,8 +31,8 @@ export function runFieldScenario(
   rules: readonly Rule[],
   startUs: number,
   durationS: number,
-): readonly RunTransition[] {
-  const run = new DetectionRun(
+): readonly ReplayTransition[] {
+  const run = new DetectionReplay(
     rules,
     sites.map(({ index, position }) => ({
       device: nameOf(index),

@@ -1,4 +1,4 @@
-import type { RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 
@@ -39,7 +39,7 @@ export interface MatchWindow {
 
 export function scoreAlerts(
   quakes: readonly GroundTruthQuake[],
-  transitions: readonly RunTransition[],
+  transitions: readonly ReplayTransition[],
   { withinS, withinM }: MatchWindow,
 ): AlertScore {
   const alerts = groupByAlert(transitions);
@@ -65,7 +65,7 @@ export function scoreAlerts(
   return { quakes: scored, falseAlerts: alerts.length - matched.size };
 }
 
-function groupByAlert(transitions: readonly RunTransition[]): readonly AlertVersions[] {
+function groupByAlert(transitions: readonly ReplayTransition[]): readonly AlertVersions[] {
   const alerts = new Map<string, { readonly raisedUs: number; readonly versions: QuorumTransition[] }>();
   for (const decided of transitions) {
     if (decided.of !== 'quorum') continue;

@@ -1,4 +1,4 @@
-import type { RunDevice, RunTransition } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { roundOrNull, meanAbsolute, secondsAfter, formatValue, type ReportValue } from './report-values.ts';
@@ -14,8 +14,8 @@ export type RecordingScore = ReturnType<typeof scoreRecording>;
 
 export function scoreRecording(
   quake: RecordedQuake,
-  transitions: readonly RunTransition[],
-  devices: readonly RunDevice[],
+  transitions: readonly ReplayTransition[],
+  devices: readonly ReplayDevice[],
   places: readonly NamedPlace[] = [],
 ) {
   const catalogue = [...(quake.expectsSilence ? [] : [quake]), ...quake.others, ...quake.aftershocks];

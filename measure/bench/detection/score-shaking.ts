@@ -1,8 +1,8 @@
 /** Scores the expected shaking of an alert against what devices observed, and reports when places were warned. */
-import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { MIN_INTENSITY, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { expectedFootprints, intensityAt, shakingAt } from '../../../core/seismology/shaking.ts';
 import { roundOrNull, secondsAfter, type ReportValue } from './report-values.ts';
 import type { AlertHistory, AlertVersion } from './match-alerts.ts';
@@ -25,7 +25,7 @@ export interface AlertVersionSummary {
 export function describeVersions(
   quake: CataloguedQuake,
   history: AlertHistory,
-  devices: readonly RunDevice[],
+  devices: readonly ReplayDevice[],
 ): readonly AlertVersionSummary[] {
   return history.map((version) => ({
     s_after_origin: secondsAfter(quake.originUs, version.publishedUs) ?? 0,
@@ -52,7 +52,7 @@ export function scoreSites(observed: readonly ObservedSite[], versions: readonly
     device,
     intensity,
     shookS: reachedS[NEEDS_WARNING.toFixed(1)] ?? Infinity,
-    warnedS: versions.find((version) => (version.intensity[device] ?? 0) >= WARNING_INTENSITY)?.s_after_origin,
+    warnedS: versions.find((version) => (version.intensity[device] ?? 0) >= MIN_WARNING_INTENSITY)?.s_after_origin,
   }));
   const shaken = sites.filter(({ intensity }) => intensity >= NEEDS_WARNING);
   const warned = sites.filter(({ warnedS }) => warnedS !== undefined);
@@ -79,7 +79,7 @@ export function finalIntensityErrors(
 
 export function describePlace(quake: CataloguedQuake, versions: AlertHistory, place: NamedPlace) {
   const warning = versions.filter(
-    ({ evidence }) => (shakingAt(evidence, place)?.warnedIntensity ?? 0) >= WARNING_INTENSITY,
+    ({ evidence }) => (shakingAt(evidence, place)?.warnedIntensity ?? 0) >= MIN_WARNING_INTENSITY,
   );
   const severe = warning.find(({ severity }) => severity === 'Severe' || severity === 'Extreme');
   const warnedS = secondsAfter(quake.originUs, warning[0]?.publishedUs);

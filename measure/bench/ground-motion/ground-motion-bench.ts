@@ -1,4 +1,4 @@
-import type { RunDevice } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { AccelerationSample } from '../../../firmware-sim/pack.ts';
@@ -92,7 +92,7 @@ async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchRepor
 }
 
 /** Simulated over recorded peaks, for each station. */
-async function compare(recorded: RecordedQuake, devices: readonly RunDevice[]): Promise<readonly PeakMotion[]> {
+async function compare(recorded: RecordedQuake, devices: readonly ReplayDevice[]): Promise<readonly PeakMotion[]> {
   const recording = await loadRecording(recorded);
   const clock = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
   const { originUs, depthM, lat, lon, magnitude } = recorded;

@@ -4,7 +4,7 @@ import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { runConcurrentRequests } from '../api/concurrent-requests.ts';
 import { seedReadingHistory, type SeededHistory } from '../api/seeded-history.ts';
@@ -38,7 +38,7 @@ export async function measureHistoryScaling(maxRows: number, context: BenchConte
   await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   await using cluster = await openBenchCluster({ guard, durable }, { autovacuum: 'off' });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'history') };
-  const database = openPostgres(
+  const database = openPostgresPool(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1, statementTimeoutMs: 600_000 },
     createLogger('bench', 'silent'),
   );

@@ -4,7 +4,7 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse } from '../../../control/system/health/present.ts';
-import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
@@ -84,7 +84,7 @@ async function runHealthBench(context: BenchContext): Promise<BenchReport> {
       ],
     };
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }
 

@@ -1,5 +1,5 @@
-import { formatContact } from '../../../contracts/redis/ingest-counts.ts';
-import { routeSchema } from '../../../contracts/operations/routes.ts';
+import { formatLastSeen } from '../../../contracts/redis/ingest-counts.ts';
+import { notificationRouteSchema } from '../../../contracts/operations/routes.ts';
 import type { ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { DeviceRecordJson } from '../../../contracts/redis/registry.ts';
@@ -7,7 +7,7 @@ import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts'
 import { serialiseRouteDefinition } from '../../../control/notifications/routes/stored-route.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
-import { PIPELINE_LINKS, WORKER_STREAMS } from '../../../core/health/finding.ts';
+import { PIPELINE_SERVICES, WORKER_STREAMS } from '../../../core/health/finding.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 export const DEVICE_COUNT = 10_000;
@@ -81,7 +81,7 @@ export async function createInstallation({ database, redis }: Stores): Promise<v
        SELECT gen_random_uuid(), 'a' || n, 'operator', ARRAY['z' || n], 'A', 'sealed', int4send(n) FROM generate_series(0, ${ZONES - 1}) n`,
   );
   for (const { id } of zones) {
-    const route = routeSchema.parse({ zones: [id], to: { roles: ['operator'] }, channels: ['mail'] });
+    const route = notificationRouteSchema.parse({ zones: [id], to: { roles: ['operator'] }, channels: ['mail'] });
     await database.query('INSERT INTO routes (id, definition) VALUES ($1, $2)', [id, serialiseRouteDefinition(route)]);
   }
 }
@@ -92,13 +92,13 @@ export async function refreshLiveState(redis: Redis): Promise<void> {
   const shards = range(DEFAULT_SHARD_COUNT).map(() => new Map<string, string>());
   for (const index of range(DEVICE_COUNT)) {
     const atUs = (index % OFFLINE_EVERY === 0 ? nowMs - 3_600_000 : nowMs) * 1000;
-    const contact = formatContact({ atUs, newestUs: atUs, periodUs: 10e6, packs: 1000, readings: 100_000 });
+    const contact = formatLastSeen({ atUs, newestUs: atUs, periodUs: 10e6, packs: 1000, readings: 100_000 });
     shards[shardOf(`d${index}`, shards.length)]?.set(`d${index}`, contact);
   }
   await Promise.all(shards.map((contacts, shard) => redis.hset(redisKeys.contacts(shard), contacts)));
   for (const tag of [...shards.keys(), ...WORKER_STREAMS])
     await redis.hset(redisKeys.lease(tag), { owner: 'bench', until: nowMs + 60_000 });
-  const links = PIPELINE_LINKS.map((link) => ({ link, passed_ms: nowMs, failure: null }));
+  const links = PIPELINE_SERVICES.map((link) => ({ link, passed_ms: nowMs, failure: null }));
   const probe: ProbeRecord = { checked_ms: nowMs, links, write_failure: null, stream_only: false };
   await redis.set(redisKeys.probe, JSON.stringify(probe));
 }

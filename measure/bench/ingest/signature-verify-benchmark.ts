@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto';
-import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
+import { SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../../contracts/protocol/http-signature.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 

@@ -1,11 +1,11 @@
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript } from '../../../platform/redis/script.ts';
 import { consumerGroups, redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ApiKeyRecord, DeviceRecordJson } from '../../../contracts/redis/registry.ts';
 import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { apiKeyRegistration, keyRegistration } from '../../../tests/support/registrations.ts';
-import { ProjectionWrite, type HashFieldUpdate } from '../../../services/worker/project/projection-write.ts';
+import { ProjectionWriter, type HashFieldUpdate } from '../../../services/worker/project/projection-writer.ts';
 import { BENCH_METRIC, BENCH_UNIT } from './bench-fleet.ts';
 import { uncompressedPoint } from '../../../firmware-sim/fleet/manifest.ts';
 
@@ -24,8 +24,8 @@ export async function initShardStreams(redis: Redis, shardCount: number): Promis
 /** Writes the fleet into the registry projection, using the worker's Lua script. */
 export async function projectFleet(redis: Redis, devices: readonly FleetDevice[]): Promise<void> {
   const folder = new URL('../../../services/worker/project/', import.meta.url);
-  const script = defineScript(redis, 'ttProject', 'project.lua', folder.href);
-  const write = new ProjectionWrite(script, redisChannels.registryChanged, 'bench', '');
+  const script = defineLuaScript(redis, 'ttProject', 'project.lua', folder.href);
+  const write = new ProjectionWriter(script, redisChannels.registryChanged, 'bench', '');
   const triples = devices.flatMap((device): HashFieldUpdate[] => {
     const { id, hash } = apiKeyRegistration(device.api_key);
     const apiKey: ApiKeyRecord = { device: device.id, hash: Buffer.from(hash).toString('base64url'), ...ALWAYS_VALID };

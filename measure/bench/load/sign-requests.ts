@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import type { Envelope } from '../../../firmware-sim/envelope/envelope.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
@@ -60,6 +60,6 @@ function signForConnection(devices: readonly Signing[], createdS: number, option
 /** Serialises an envelope as a raw HTTP/1.1 request. */
 export function encodeRequest({ headers, content }: Envelope, host: string): Buffer {
   const fields = Object.entries({ Host: host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
-  const head = `${TELEMETRY_METHOD} ${TELEMETRY_PATH} HTTP/1.1\r\n${fields.join('')}\r\n`;
+  const head = `${TELEMETRY_HTTP_METHOD} ${TELEMETRY_PATH} HTTP/1.1\r\n${fields.join('')}\r\n`;
   return Buffer.concat([Buffer.from(head, 'latin1'), content]);
 }

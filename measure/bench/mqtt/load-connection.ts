@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { generate, parser, type Packet } from 'mqtt-packet';
-import { brokerAddress } from '../../../platform/mqtt/broker-address.ts';
+import { parseBrokerUrl } from '../../../platform/mqtt/broker-address.ts';
 
 const MQTT_5 = { protocolVersion: 5 };
 const KEEP_ALIVE_S = 600;
@@ -35,7 +35,7 @@ export class MqttLoadConnection {
 
   /** Resolves once the subscriptions are acknowledged. */
   static async open({ url, clientId, topics, onMessage }: MqttLoadConnectionOptions): Promise<MqttLoadConnection> {
-    const { host, port = PORT, username, password } = brokerAddress(url);
+    const { host, port = PORT, username, password } = parseBrokerUrl(url);
     const socket = connect({ port, ...(host !== undefined && { host }), noDelay: true });
     await once(socket, 'connect');
     const connection = new MqttLoadConnection(socket);

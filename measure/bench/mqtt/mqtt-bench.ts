@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
-import { mqttTopics, receiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
+import { mqttTopics, mqttReceiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { JwsSigner } from '../../../firmware-sim/envelope/jws-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
@@ -111,7 +111,7 @@ class ReceiptLoad {
       clientId: `load-${index}`,
       topics: [...new Set(envelopes.map(({ deviceId }) => deviceId))].map((id) => mqttTopics.receipts(id)),
       onMessage: (payload) => {
-        this.#count(receiptSchema.parse(JSON.parse(payload)));
+        this.#count(mqttReceiptSchema.parse(JSON.parse(payload)));
         publishNext();
       },
     });

@@ -2,8 +2,8 @@ import { Redis } from 'ioredis';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Acknowledgement } from './sensor-load.ts';
 
 interface Alert {
@@ -35,7 +35,7 @@ export class AlertLatencyMonitor implements Disposable {
   static async open(redisUrl: string): Promise<AlertLatencyMonitor> {
     const watch = new AlertLatencyMonitor(new Redis(redisUrl));
     watch.#subscriber.on('message', (_channel: string, message: string) => watch.#onMessage(message));
-    await watch.#subscriber.subscribe(scopedChannel(watch.#subscriber, redisChannels.alerts));
+    await watch.#subscriber.subscribe(databaseScopedChannel(watch.#subscriber, redisChannels.alerts));
     return watch;
   }
 
@@ -73,7 +73,7 @@ export class AlertLatencyMonitor implements Disposable {
 async function readTriggers(redis: Redis, sinceMs: number): Promise<readonly Trigger[]> {
   const entries = await redis.xrange(redisKeys.triggers, String(Math.floor(sinceMs)), '+');
   return entries.flatMap(([id, fields]) => {
-    const logged = parseTrigger(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
+    const logged = parseTriggerLogEntry(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
     if (logged === undefined) return [];
     const { device } = logged.news.trigger;
     return [{ device, foundMs: Number(id.split('-')[0]), receivedMs: logged.receivedUs / 1000 }];

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { DetectionLags } from '../../../services/ingest/overload/detection-lags.ts';
+import { DetectionLagReader } from '../../../services/ingest/overload/detection-lags.ts';
 import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
 
 export interface LagSample {
@@ -16,13 +16,13 @@ const INTERVAL_MS = 250;
 
 /** Samples detection and storage lag, taking the worst shard. */
 export class LagMonitor {
-  readonly #detection: DetectionLags;
+  readonly #detection: DetectionLagReader;
   readonly #backlogs: BacklogMonitor;
   readonly #lags: LagSample[] = [];
 
   constructor(redis: Redis) {
     const shards = Array.from({ length: DEFAULT_SHARD_COUNT }, (_, shard) => shard);
-    this.#detection = new DetectionLags(redis, DEFAULT_SHARD_COUNT);
+    this.#detection = new DetectionLagReader(redis, DEFAULT_SHARD_COUNT);
     // Pretend to hold every shard's lease.
     this.#backlogs = new BacklogMonitor(redis, { tokenOf: () => 1 }, shards);
   }

@@ -3,7 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import Fastify from 'fastify';
 import pg from 'pg';
 import { z } from 'zod';
-import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
+import { SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { signatureBase, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { requireSetting } from '../require-setting.ts';
 

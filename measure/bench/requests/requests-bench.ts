@@ -7,10 +7,10 @@ import { loadSecuritySummary } from '../../../control/security/traffic/load-secu
 import { listRequests } from '../../../control/security/traffic/list-requests.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { dropPartition, listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import { storeRequests } from '../../../platform/postgres/request-store.ts';
+import { insertRequestLogEntries } from '../../../platform/postgres/request-store.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
 
@@ -86,7 +86,7 @@ const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
 async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<BenchReport> {
   await using cluster = await openBenchCluster({ guard, durable });
   const url = await createBenchDatabase(cluster, 'requests');
-  const database = openPostgres({ url, name: 'bench', maxConnections: 3 }, createLogger('bench', 'silent'));
+  const database = openPostgresPool({ url, name: 'bench', maxConnections: 3 }, createLogger('bench', 'silent'));
   try {
     progress(`writing ${REQUESTS} requests of ${DAYS} days`);
     const written = await writeRequests(database, { requests: REQUESTS, days: DAYS }, stop);
@@ -141,7 +141,7 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
   };
   await Promise.all([
     drop().finally(() => (isDropping = false)),
-    use(() => storeRequests(database, [{ atMs: Date.now(), id: 1, ...request, ...anonymous }])),
+    use(() => insertRequestLogEntries(database, [{ atMs: Date.now(), id: 1, ...request, ...anonymous }])),
     use(() => listRequests({ database }, ACTOR, { limit: PAGE })),
   ]);
   return waitsUs;

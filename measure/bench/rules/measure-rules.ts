@@ -1,5 +1,5 @@
-import { RuleIndex, type RuleTarget } from '../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../core/detection/engine/rule-states.ts';
+import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
+import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
 
@@ -28,7 +28,7 @@ function rulesOf(count: number): readonly Rule[] {
 }
 
 /** Spreads the devices over all zones, so that exactly two rules apply to each for any rule count. */
-function targetsOf(rules: number): readonly RuleTarget[] {
+function targetsOf(rules: number): readonly RuleTargetDevice[] {
   return Array.from({ length: DEVICE_COUNT }, (_, index) => {
     const place = index % (rules / 2);
     return { device: `dev-${index}`, zones: [`zone-${place}`], tags: [`tag-${place}`] };
@@ -39,7 +39,7 @@ function targetsOf(rules: number): readonly RuleTarget[] {
 export function measureRules(rules: number): { readonly perReadingUs: number; readonly transitions: number } {
   const index = new RuleIndex(rulesOf(rules));
   const targets = targetsOf(rules);
-  const states = new RuleStates();
+  const states = new DeviceRuleEngine();
   const readings = new ReadingColumns();
   let transitions = 0;
   const startedAtMs = performance.now();

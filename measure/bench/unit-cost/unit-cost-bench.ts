@@ -6,7 +6,7 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
@@ -52,7 +52,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
   await using cluster = await openBenchCluster({ guard, durable });
   const databaseUrl = await createBenchDatabase(cluster, 'unitcost');
   const log = createLogger('bench', 'silent');
-  const database = openPostgres({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
     progress(`${DEVICE_COUNT} devices: making their keys and registering them`);
     const all = createBenchFleet(DEVICE_COUNT + WARM_UP_DEVICES);

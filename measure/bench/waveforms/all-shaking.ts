@@ -1,6 +1,6 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
+import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import type { LoadPhase } from './presigned-load.ts';
 import { drain, wholeNetworks, type HeldLoad, type LoadContext } from './sustained-load.ts';
 import { QUAKE_S } from './waveform-messages.ts';
@@ -39,7 +39,7 @@ export async function measureAllShaking(context: LoadContext, held: HeldLoad): P
   let detectLagS = Math.max(0, ...lags.since(sinceMs).map(({ detectS }) => detectS));
   const triggered = new Set<string>();
   for (const [id, fields] of await platform.redis.client.xrange(redisKeys.triggers, String(sinceUnixMs), '+')) {
-    const logged = parseTrigger(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
+    const logged = parseTriggerLogEntry(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
     if (logged?.news.kind !== 'raised') continue;
     triggered.add(logged.news.trigger.device);
     detectLagS = Math.max(detectLagS, Number(id.split('-')[0]) / 1000 - logged.receivedUs / 1e6);

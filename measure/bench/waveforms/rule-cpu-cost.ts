@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { ADMITTED_PACK_FIELD, formatAdmittedPack, parseLogEntry } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, formatAdmittedPack, parsePackLogEntry } from '../../../contracts/redis/admitted-pack.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
@@ -75,7 +75,7 @@ function evaluateAll(detector: ShardDetector, rules: RuleIndex, entries: readonl
   let raised = 0;
   const before = process.cpuUsage();
   for (const { id, fields, device } of entries) {
-    const pack = parseLogEntry(fields);
+    const pack = parsePackLogEntry(fields);
     if (pack === undefined) throw new Error(`log entry ${id} cannot be parsed`);
     const { triggers } = detector.evaluate(id, pack, device, rules, pack.received_us);
     for (const { logged } of triggers) if (logged.news.kind === 'raised') raised += 1;

@@ -1,12 +1,14 @@
-import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { readGroupBacklog } from '../../../platform/redis/group-backlog.ts';
+import { readConsumerGroupBacklog } from '../../../platform/redis/group-backlog.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Counts the packs that are not yet stored. */
 export async function countBacklog(redis: Redis, shardCount: number): Promise<number> {
   const shards = Array.from({ length: shardCount }, (_, shard) => redisKeys.readings(shard));
-  const waiting = await Promise.all(shards.map((stream) => readGroupBacklog(redis, stream, consumerGroups.persist)));
+  const waiting = await Promise.all(
+    shards.map((stream) => readConsumerGroupBacklog(redis, stream, consumerGroups.persist)),
+  );
   return waiting.reduce<number>((sum, each) => sum + (each ?? 0), 0);
 }
 
@@ -16,10 +18,10 @@ export async function describePendingWork(redis: Redis, shardCount: number): Pro
   if (backlog > 0) return `${backlog} packs are not stored`;
   for (let shard = 0; shard < shardCount; shard += 1) {
     const [newest] = await redis.xrevrange(redisKeys.readings(shard), '+', '-', 'COUNT', 1);
-    const position = (await redis.hget(redisKeys.detect(shard), POSITION_FIELD)) ?? '0';
+    const position = (await redis.hget(redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD)) ?? '0';
     if (newest !== undefined && newest[0] !== position) return `shard ${shard} is evaluated up to ${position} only`;
   }
-  const transitions = (await readGroupBacklog(redis, redisKeys.alerts, consumerGroups.storeAlerts)) ?? 0;
+  const transitions = (await readConsumerGroupBacklog(redis, redisKeys.alerts, consumerGroups.storeAlerts)) ?? 0;
   return transitions > 0 ? `${transitions} transitions are not stored` : undefined;
 }
 

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
-import { DATA_PLANE } from '../../../contracts/services.ts';
+import { DATA_PLANE_SERVICES } from '../../../contracts/services.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ComponentName } from '../stack/chaos-stack.ts';
 import { NETWORK_LINKS } from '../stack/chaos-stack.ts';
 import { countBacklog } from '../audit/backlog.ts';
 import type { Fault } from './fault.ts';
-import { DetectionLags } from '../../../services/ingest/overload/detection-lags.ts';
+import { DetectionLagReader } from '../../../services/ingest/overload/detection-lags.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Detection lag at which ingest starts shedding load from high-volume devices. */
@@ -17,7 +17,7 @@ const FIRST_PACKS_PER_S = 10;
 const RAMP_FACTOR = 1.3;
 const MAX_PACKS_PER_S = 400;
 
-const KILLED: readonly ComponentName[] = [...DATA_PLANE, 'redis', 'postgres', 'mosquitto'];
+const KILLED: readonly ComponentName[] = [...DATA_PLANE_SERVICES, 'redis', 'postgres', 'mosquitto'];
 
 /** SIGKILL, so that nothing is flushed; the process stays down for `deadMs`. */
 const kills: readonly Fault[] = KILLED.map((name) => ({
@@ -275,6 +275,6 @@ export const FAULTS: readonly Fault[] = [
 
 /** Detection lag in milliseconds for each shard that a worker has reported on. */
 async function readDetectionLags(redis: Redis, shardCount: number): Promise<readonly number[]> {
-  const lags = await new DetectionLags(redis, shardCount).read();
+  const lags = await new DetectionLagReader(redis, shardCount).read();
   return [...lags.values()].map(({ ms }) => ms);
 }

@@ -9,7 +9,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { startRedis } from '../../../runtime/servers/start-redis.ts';
 import { startService } from '../../../runtime/servers/start-service.ts';
@@ -102,7 +102,7 @@ async function start(
   const worker = use('worker', await startBenchService({ name: 'worker', stores, folder, guard }));
   await worker.untilReady();
   const database = connectBenchDatabase(databaseUrl);
-  resources.defer('connection', async () => await endPostgres(database));
+  resources.defer('connection', async () => await closePostgresPool(database));
   await addEmailRoute(database, KeyRing.parse(keyRing), mail.port);
 
   const adminPort = await findFreePort();

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DATA_PLANE, SERVICES, type ServiceName } from '../../../contracts/services.ts';
+import { DATA_PLANE_SERVICES, SERVICES, type ServiceName } from '../../../contracts/services.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
@@ -22,7 +22,7 @@ import { prepareSingleRedis } from './single-redis.ts';
 
 /** Maps each service process to its service, including a second worker. */
 const SERVICE_OF = new Map<ComponentName, ServiceName>([
-  ...[...DATA_PLANE].reverse().map((name) => [name, name] as const),
+  ...[...DATA_PLANE_SERVICES].reverse().map((name) => [name, name] as const),
   ['worker-2', 'worker'],
 ]);
 export type ComponentName = 'redis' | 'postgres' | 'mosquitto' | ServiceName | 'worker-2';
@@ -88,7 +88,7 @@ export class ChaosStack implements AsyncDisposable {
 
   static async open(folder: string, guard: ProcessGuard, options: ChaosStackOptions): Promise<ChaosStack> {
     const ports = new Map<string, number>();
-    const taking = ['mosquitto', ...DATA_PLANE.map((name) => `${name} public`)];
+    const taking = ['mosquitto', ...DATA_PLANE_SERVICES.map((name) => `${name} public`)];
     for (const name of [
       ...taking,
       ...CHAOS_COMPONENTS.flatMap((member) => [`${member} admin`, `${member} inspector`]),

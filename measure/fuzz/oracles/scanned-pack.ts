@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { SENML_CBOR, type PackMediaType } from '../../../contracts/protocol/envelope-claim.ts';
+import { SENML_CBOR, type PackMediaType } from '../../../contracts/protocol/unverified-envelope.ts';
 import { parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
 import { scanSenmlCbor } from '../../../core/telemetry/senml/cbor-scanner.ts';
 import { scanSenmlJson } from '../../../core/telemetry/senml/json-scanner.ts';
-import { resolvePack } from '../../../core/telemetry/senml/resolve-pack.ts';
-import { PackResolver, type PackContext } from '../../../core/telemetry/senml/resolver.ts';
+import { resolveSenmlPack } from '../../../core/telemetry/senml/resolve-pack.ts';
+import { SenmlResolver, type PackContext } from '../../../core/telemetry/senml/resolver.ts';
 import { parseJson } from '../../../services/ingest/parse-json.ts';
 
 /** Asserts that a scanned pack resolves exactly as after a full decode. Returns whether the scanner read it. */
 export function assertScannerAgrees(content: Uint8Array, mediaType: PackMediaType, context: PackContext): boolean {
   const isCbor = mediaType === SENML_CBOR;
-  const resolver = new PackResolver(context);
+  const resolver = new SenmlResolver(context);
   if (!(isCbor ? scanSenmlCbor : scanSenmlJson)(content, Buffer.from(content).toString('latin1'), resolver))
     return false;
   const scanned = resolver.finish();
@@ -18,6 +18,6 @@ export function assertScannerAgrees(content: Uint8Array, mediaType: PackMediaTyp
   if (!scanned.ok && scanned.error.some(({ detail }) => detail.includes('counting each sample'))) return true;
   const decoded = isCbor ? parseSenmlCbor(content) : parseJson(content);
   assert.ok(decoded, 'the scanner accepted invalid syntax');
-  assert.deepEqual(scanned, resolvePack(decoded.json, context));
+  assert.deepEqual(scanned, resolveSenmlPack(decoded.json, context));
   return true;
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { encodeAdmittedPack, formatAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { formatReadingsAsPack, formatAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { expandChunks, extractChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK, type Reading } from '../../../core/telemetry/reading.ts';
@@ -67,7 +67,7 @@ function assertDistinct(readings: readonly Reading[]): void {
 
 /** Readings must survive a round trip through the Redis stream encoding. */
 function assertRoundTrips(readings: readonly Reading[]): void {
-  const pack = parseAdmittedPack(encodeAdmittedPack(ORIGIN, readings));
+  const pack = parseAdmittedPack(formatReadingsAsPack(ORIGIN, readings));
   assert.ok(pack, 'an entry that cannot be read again');
   const read = pack.time_us.map((timeUs, index) => {
     const metric = pack.metric[index] ?? -1;

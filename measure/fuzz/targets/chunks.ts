@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { isValidChunk, unpackTimes, unpackValues } from '../../../core/telemetry/chunk/chunk.ts';
-import { packChunk } from '../../../core/telemetry/chunk/pack-chunk.ts';
+import { isValidChunk, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
+import { encodeChunk } from '../../../core/telemetry/chunk/encode-chunk.ts';
 import { mutated } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 
-const SEED = packChunk(
+const SEED = encodeChunk(
   [0, 9, 22, 30, 41].map((us) => 1_734_567_890e6 + us),
   [[-0.01, 0.02, 0, 0.06, 1], [1 / 3, 1, 2, 3, 4], [0.1, 0.2, 0.3, 0.4, 0.5].map(Math.fround)],
 );
@@ -32,20 +32,20 @@ const chunks = fc.record({
 export const chunkCodecTarget = createFuzzTarget('chunk-codec', chunks, (bytes) => {
   const chunk = { ...SEED, ...bytes };
   if (!isValidChunk(chunk, 3)) return;
-  const timesUs = unpackTimes(chunk);
+  const timesUs = decodeChunkTimestamps(chunk);
   assert.ok(
     timesUs.every((timeUs, index) => timeUs > (timesUs[index - 1] ?? 0)),
     'times do not ascend',
   );
-  const series = [0, 1, 2].map((position) => unpackValues(chunk, position));
+  const series = [0, 1, 2].map((position) => decodeChunkValues(chunk, position));
   assert.ok(
     series.every((values) => values.every(Number.isFinite)),
     'a value is not finite',
   );
-  const repacked = packChunk(timesUs, series);
-  assert.deepEqual(unpackTimes(repacked), timesUs);
+  const repacked = encodeChunk(timesUs, series);
+  assert.deepEqual(decodeChunkTimestamps(repacked), timesUs);
   assert.deepEqual(
-    series.map((_, position) => unpackValues(repacked, position)),
+    series.map((_, position) => decodeChunkValues(repacked, position)),
     series,
   );
 });

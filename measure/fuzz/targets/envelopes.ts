@@ -4,14 +4,14 @@ import { decodeProtectedHeader } from 'jose';
 import {
   coseSigStructure,
   formatCoseEnvelope,
-  formatCoseProtected,
+  encodeCoseProtectedHeader,
   parseCoseEnvelope,
 } from '../../../contracts/protocol/cose-envelope.ts';
 import {
   SIGNATURE_BYTES,
-  type EnvelopeClaim,
+  type UnverifiedEnvelope,
   type EnvelopeRejection,
-} from '../../../contracts/protocol/envelope-claim.ts';
+} from '../../../contracts/protocol/unverified-envelope.ts';
 import {
   formatJwsEnvelope,
   formatJwsSigningInput,
@@ -26,7 +26,7 @@ import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 import { readReferenceCbor } from '../oracles/reference-cbor.ts';
 
-function assertValidResult(parsed: Result<EnvelopeClaim, EnvelopeRejection>): void {
+function assertValidResult(parsed: Result<UnverifiedEnvelope, EnvelopeRejection>): void {
   if (parsed.ok) {
     assert.equal(parsed.value.signature.length, SIGNATURE_BYTES);
     assert.ok(Number.isSafeInteger(parsed.value.createdS) && parsed.value.createdS >= 0);
@@ -37,11 +37,11 @@ function assertValidResult(parsed: Result<EnvelopeClaim, EnvelopeRejection>): vo
   assert.ok(createdS === undefined || Number.isSafeInteger(createdS));
 }
 
-function headerOf({ createdS, keyName, nonce, mediaType }: EnvelopeClaim) {
+function headerOf({ createdS, keyName, nonce, mediaType }: UnverifiedEnvelope) {
   return { createdS, keyId: `${keyName.deviceId}/${keyName.keyId}`, nonce, mediaType };
 }
 
-function partsOf(claim: EnvelopeClaim) {
+function partsOf(claim: UnverifiedEnvelope) {
   const { content, signature } = claim;
   return { ...headerOf(claim), content: Buffer.from(content), signature: Buffer.from(signature) };
 }
@@ -197,7 +197,7 @@ export const coseTarget = createFuzzTarget('cose', coseMessages, (message) => {
       ['nonce', nonce],
     ]),
   );
-  const again = parseCoseEnvelope(formatCoseEnvelope(formatCoseProtected(headerOf(claim)), content, signature));
+  const again = parseCoseEnvelope(formatCoseEnvelope(encodeCoseProtectedHeader(headerOf(claim)), content, signature));
   assert.ok(again.ok, 'what was read is not read again');
   assert.deepEqual(partsOf(again.value), partsOf(claim));
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
-import { envelopeFormOf } from '../../../services/ingest/http/read-envelope.ts';
+import { envelopeFormatOf } from '../../../services/ingest/http/parse-request-envelope.ts';
 import { readHeaders } from '../../../services/ingest/http/read-headers.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
@@ -74,7 +74,7 @@ const contentTypes = mutatedText(
 );
 
 export const mediaTypeTarget = createFuzzTarget('content-type', contentTypes, (text) => {
-  const form = envelopeFormOf(text);
+  const form = envelopeFormatOf(text);
   const expected = Object.keys(KINDS).find((kind) => KINDS[kind]?.test(text.toLowerCase()));
   assert.equal(form?.kind, expected);
   if (form?.kind === 'http-signature') assert.ok(text.toLowerCase().startsWith(form.mediaType));

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseDictionary as parseByOracle } from 'structured-headers';
 import {
-  parseGeneralClaim,
-  parseSignatureClaim,
+  parseStructuredSignatureHeaders,
+  parseSignatureHeaders,
   parseSignedRequest,
   TELEMETRY_PATH,
 } from '../../../contracts/protocol/http-signature.ts';
@@ -44,8 +44,8 @@ const requests = fc.record({
 });
 
 export const httpSignatureTarget = createFuzzTarget('http-signature', requests, (fields) => {
-  const claim = parseSignatureClaim(fields);
-  assert.deepEqual(claim, parseGeneralClaim(fields), 'the fast path parses it differently');
+  const claim = parseSignatureHeaders(fields);
+  assert.deepEqual(claim, parseStructuredSignatureHeaders(fields), 'the fast path parses it differently');
   const request = parseSignedRequest({ ...fields, contentType: http.contentType }, TELEMETRY_PATH);
   assert.equal(request.ok, claim.ok);
   if (!request.ok) assert.equal(request.error.code, 'signature-invalid');
@@ -66,7 +66,7 @@ export const httpSignatureTarget = createFuzzTarget('http-signature', requests, 
     [given.get('keyid'), given.get('created'), given.get('nonce')],
     [`${keyName.deviceId}/${keyName.keyId}`, createdS, String(nonce)],
   );
-  const again = parseSignatureClaim({
+  const again = parseSignatureHeaders({
     signatureInput: `again=${signatureParams}`,
     signature: `again=:${signatureBase64}:`,
     contentDigest: fields.contentDigest,

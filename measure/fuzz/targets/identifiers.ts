@@ -5,8 +5,8 @@ import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { parseEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { parseSigningKeyName } from '../../../core/identity/ids.ts';
 import { parseNonce } from '../../../core/identity/nonce.ts';
-import { parseNewKey } from '../../../services/ingest/registry-requests/new-key.ts';
-import { ClientAddressResolver, parseNetwork, sourceOf } from '../../../platform/http/client-address.ts';
+import { parseNewPublicKey } from '../../../services/ingest/registry-requests/new-key.ts';
+import { ClientAddressResolver, parseCidr, rateLimitKeyOfAddress } from '../../../platform/http/client-address.ts';
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
@@ -69,13 +69,13 @@ export const publicKeyTarget = createFuzzTarget(
   'public-keys',
   near(PUBLIC_KEY, 'B'.padEnd(87, 'A'), 'B'.padEnd(87, '_')),
   (text) => {
-    const key = parseNewKey(text);
+    const key = parseNewPublicKey(text);
     if (!key.ok) {
       assert.equal(key.error.code, 'key-invalid');
       return;
     }
     assert.equal(key.value.publicKey, text);
-    assert.deepEqual(parseNewKey(Buffer.from(text, 'base64url').toString('base64url')), key);
+    assert.deepEqual(parseNewPublicKey(Buffer.from(text, 'base64url').toString('base64url')), key);
   },
 );
 
@@ -95,8 +95,8 @@ const chains = fc.tuple(
 );
 
 export const addressTarget = createFuzzTarget('addresses', chains, ([peer, forwardedFor]) => {
-  const network = parseNetwork(peer);
-  const ours = parseNetwork('10.0.0.0/8');
+  const network = parseCidr(peer);
+  const ours = parseCidr('10.0.0.0/8');
   assert.ok(ours);
   for (const who of [
     new ClientAddressResolver(network === undefined ? [] : [network]),
@@ -104,7 +104,7 @@ export const addressTarget = createFuzzTarget('addresses', chains, ([peer, forwa
   ]) {
     const address = who.find(peer, forwardedFor);
     const source = who.sourceOf(peer, forwardedFor);
-    assert.equal(source, address === undefined ? undefined : sourceOf(address));
-    if (source !== undefined) assert.ok(parseNetwork(source), source);
+    assert.equal(source, address === undefined ? undefined : rateLimitKeyOfAddress(address));
+    if (source !== undefined) assert.ok(parseCidr(source), source);
   }
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { enrolmentRequestSchema, keyRequestSchema } from '../../../contracts/protocol/enrolment.ts';
-import { parseRegistryRequest, parseRequestState } from '../../../contracts/redis/registry-request.ts';
+import { enrolmentRequestSchema, keyRotationRequestSchema } from '../../../contracts/protocol/enrolment.ts';
+import { parseRegistryRequest, parseRegistryRequestStatus } from '../../../contracts/redis/registry-request.ts';
 import { parseRequestBody } from '../../../services/ingest/registry-requests/parse-request-body.ts';
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { jsonBytes, jsonObjects } from '../arbitraries/json-text.ts';
@@ -42,7 +42,7 @@ const bodies = fc.oneof(
 );
 
 export const registryRequestTarget = createFuzzTarget('registry-requests', bodies, (content) => {
-  for (const schema of [enrolmentRequestSchema, keyRequestSchema]) {
+  for (const schema of [enrolmentRequestSchema, keyRotationRequestSchema]) {
     const parsed = parseRequestBody<unknown>(content, schema);
     if (!parsed.ok) {
       assert.ok(['malformed-body', 'schema-invalid'].includes(parsed.error.code), parsed.error.code);
@@ -66,7 +66,7 @@ export const streamEntryTarget = createFuzzTarget('log-entries', entries, (json)
     assert.ok(pack.metric.every((index) => pack.metrics[index] !== undefined));
     assert.deepEqual(parseAdmittedPack(JSON.stringify(pack)), pack);
   }
-  for (const parse of [parseRegistryRequest, parseRequestState]) {
+  for (const parse of [parseRegistryRequest, parseRegistryRequestStatus]) {
     const read = parse(json);
     if (read !== undefined) assert.deepEqual(parse(JSON.stringify(read)), read);
   }

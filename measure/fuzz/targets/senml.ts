@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { SENML_CBOR, SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
+import { SENML_CBOR, SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor, parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
 import { parsePack } from '../../../tests/support/parse-pack.ts';
 import { parseJson } from '../../../services/ingest/parse-json.ts';

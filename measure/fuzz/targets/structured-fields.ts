@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { parseDictionary } from '../../../contracts/protocol/structured-fields.ts';
+import { parseStructuredDictionary } from '../../../contracts/protocol/structured-fields.ts';
 import { oracleAnswer, plainOurs } from '../../../tests/support/dictionary-oracle.ts';
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
@@ -91,7 +91,7 @@ function hasLooseBase64(text: string): boolean {
 }
 
 export const structuredFieldsTarget = createFuzzTarget('structured-fields', withRareCases(texts, long), (text) => {
-  const members = parseDictionary(text);
+  const members = parseStructuredDictionary(text);
   const expected = oracleAnswer(text);
   if (members === undefined) {
     if (expected !== undefined)
@@ -100,7 +100,7 @@ export const structuredFieldsTarget = createFuzzTarget('structured-fields', with
   }
   assert.deepEqual(plainOurs(members), expected, 'the oracle reads it differently');
   const again = members.map((member) => `${member.key}${separatorOf(member.text)}${member.text}`).join(', ');
-  assert.deepEqual(parseDictionary(again), members, 'the text of the members is not what was read');
+  assert.deepEqual(parseStructuredDictionary(again), members, 'the text of the members is not what was read');
 });
 
 /** A dictionary member without a value has no `=`, only optional parameters. */

@@ -1,6 +1,10 @@
 import { EventEmitter, once } from 'node:events';
 import { WebSocket } from 'ws';
-import { alertMessageSchema, serverMessageSchema, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import {
+  alertMessageSchema,
+  serverMessageSchema,
+  ALERT_STREAM_SUBPROTOCOL,
+} from '../../../contracts/alerts/alert-stream.ts';
 import { LOAD_TEST_FILTERS } from '../../bench/fan-out/alert-source.ts';
 
 const LIVE_WITHIN_MS = 20_000;
@@ -16,7 +20,7 @@ export class BroadcastClient implements Disposable {
   #problem = '';
 
   constructor(url: string, token: string | undefined) {
-    this.#socket = new WebSocket(url, [SUBPROTOCOL, ...(token === undefined ? [] : [`bearer.${token}`])]);
+    this.#socket = new WebSocket(url, [ALERT_STREAM_SUBPROTOCOL, ...(token === undefined ? [] : [`bearer.${token}`])]);
     this.#socket.on('error', (error) => (this.#problem = error.message));
     this.#socket.on('close', (code, reason) => (this.#problem = `closed with ${code} ${reason.toString('utf8')}`));
     this.#socket.on('message', (data: Buffer) => this.#receive(data.toString('utf8')));

@@ -6,7 +6,7 @@ import type { BenchContext } from '../../bench/bench.ts';
 import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { openPrivateRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
-import { loadRunFile } from '../../../platform/config/run-file.ts';
+import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -154,7 +154,7 @@ function reportOf(
 async function findRedis(): Promise<string> {
   const settings = parseStackSettings(process.env);
   if (settings.REDIS_URL !== undefined) return settings.REDIS_URL;
-  const running = await loadRunFile(settings.TELLTALE_DEV_DIR);
+  const running = await loadLocalRuntimeInfo(settings.TELLTALE_DEV_DIR);
   if (running !== undefined) return running.redis_url;
   throw new CommandFailure(
     'With --url the alerts are raised in the Redis of that platform: set REDIS_URL, or start it here with "npm start".',

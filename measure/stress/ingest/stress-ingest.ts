@@ -12,7 +12,7 @@ import { runFleet } from '../../../firmware-sim/run-fleet.ts';
 import { createCalmScenario } from '../../../firmware-sim/scenarios/calm.ts';
 import { ScenarioSource } from '../../../firmware-sim/scenarios/scenario-source.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
@@ -45,7 +45,7 @@ async function withIngestTarget<T>(
   await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'stress') };
   const log = createLogger('stress', 'silent');
-  const database = openPostgres({ url: stores.databaseUrl, name: 'stress', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: stores.databaseUrl, name: 'stress', maxConnections: 1 }, log);
   try {
     const version = await registerFleet(database, devices, [], stop);
     await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
@@ -60,7 +60,7 @@ async function withIngestTarget<T>(
     };
     return await use({ url: new URL(`http://127.0.0.1:${ingest.port}`), countPacks });
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }
 

@@ -12,7 +12,7 @@ import { addChannel } from '../../../control/notifications/channels/change-chann
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
@@ -134,7 +134,7 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
   await Promise.all([worker, broadcaster, notifier].map(async (service) => await service.untilReady()));
 
   const log = createLogger('stress', 'silent');
-  const database = openPostgres({ url: databaseUrl, name: 'stress', maxConnections: 1 }, log);
+  const database = openPostgresPool({ url: databaseUrl, name: 'stress', maxConnections: 1 }, log);
   const client = openRedis({ url: redis.url, name: 'stress', mode: 'offline-queue' }, log);
   using subscriber = new BroadcastClient(`ws://127.0.0.1:${port}/ws/alerts`, undefined);
   try {
@@ -170,7 +170,7 @@ export async function stressNotify(options: NotifyOptions, context: BenchContext
     };
   } finally {
     client.disconnect();
-    await endPostgres(database);
+    await closePostgresPool(database);
   }
 }
 

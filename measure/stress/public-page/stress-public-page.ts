@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { Client } from 'undici';
-import type { PublicPage } from '../../../contracts/api/public.ts';
+import type { PublicStatusPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { quorumRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -57,7 +57,7 @@ class Viewer {
     this.#tally.pollMs.push(performance.now() - startedMs);
     if (response?.status !== 200) return;
     this.#etag = response.etag;
-    const { alerts } = JSON.parse(gunzipSync(response.body).toString()) as PublicPage;
+    const { alerts } = JSON.parse(gunzipSync(response.body).toString()) as PublicStatusPage;
     for (const { id, state } of alerts) {
       if (state === 'active' && !this.sawAtMs.has(id)) this.sawAtMs.set(id, performance.now());
     }

@@ -16,7 +16,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
-import { endPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../../tests/support/alert-requests.ts';
 import { ADMIN, valueOf } from '../../../tests/support/control.ts';
@@ -196,7 +196,7 @@ export async function stressWorstDay(queued: number, context: BenchContext): Pro
       history_missing: historyMissing,
     };
   } finally {
-    await endPostgres(database);
+    await closePostgresPool(database);
     await postgres.stop('SIGINT');
   }
 }

@@ -7,13 +7,13 @@ import type { HttpHandler, HttpResponse, TemplatedApp, WebSocketBehavior } from 
 import type { TlsFiles } from '../tls-files.ts';
 import { lingeringClose } from './close-soon.ts';
 import { rejectConnection, rejectHttpVersion } from './reject-connection.ts';
-import { PortableRequest, type RequestHead } from './request.ts';
-import { PortableResponse } from './response.ts';
-import { Routes } from './routes.ts';
+import { FallbackHttpRequest, type RequestHead } from './request.ts';
+import { FallbackHttpResponse } from './response.ts';
+import { HttpRouter } from './routes.ts';
 import { listenOnSharedPort, type PortRegistration } from './shared-port.ts';
 import { encodeWebSocketFrame } from './socket.ts';
-import { PortableSocketRoute, type SocketRoute } from './socket-route.ts';
-import { Topics } from './topics.ts';
+import { FallbackWebSocketRoute, type WebSocketRoute } from './socket-route.ts';
+import { PubSubTopics } from './topics.ts';
 
 /** Time allowed for the headers of the next request on a connection. */
 const HEADERS_TIMEOUT_MS = 10_000;
@@ -32,14 +32,14 @@ interface ParserError extends Error {
  * Implements the subset of uWebSockets.js that we use on node:http and ws, with the same strictness: HTTP/1.1 only, no
  * pipelining, and nothing served after a closing response.
  */
-export class PortableApp implements TemplatedApp {
+export class FallbackHttpApp implements TemplatedApp {
   readonly #server: Server;
-  readonly #routes = new Routes();
-  readonly #socketRoutes = new Map<string, SocketRoute>();
-  readonly #topics = new Topics();
+  readonly #routes = new HttpRouter();
+  readonly #socketRoutes = new Map<string, WebSocketRoute>();
+  readonly #topics = new PubSubTopics();
   readonly #connections = new Set<Socket>();
   /** The latest response on each connection. */
-  readonly #responses = new WeakMap<Socket, PortableResponse>();
+  readonly #responses = new WeakMap<Socket, FallbackHttpResponse>();
   /** Monotonic time since which each connection has been waiting for request headers. */
   readonly #idleSinceMs = new Map<Socket, number>();
   readonly #rejected = new WeakSet<Socket>();
@@ -81,7 +81,7 @@ export class PortableApp implements TemplatedApp {
         if (socket instanceof Socket) this.#upgrade(request, socket, head);
       });
     }
-    this.#socketRoutes.set(path, new PortableSocketRoute(behavior, this.#topics));
+    this.#socketRoutes.set(path, new FallbackWebSocketRoute(behavior, this.#topics));
     return this;
   }
 
@@ -151,12 +151,12 @@ export class PortableApp implements TemplatedApp {
       this.#reject(socket, 'malformed-request', 'the target of a request begins with a slash');
     } else if (request.rawHeaders.length > 2 * MAX_FIELDS) {
       this.#reject(socket, 'headers-too-large', `at most ${MAX_FIELDS} header fields`);
-    } else this.#serve(request, new PortableResponse(request, reply));
+    } else this.#serve(request, new FallbackHttpResponse(request, reply));
   }
 
-  #serve(head: RequestHead & IncomingMessage, response: PortableResponse): void {
+  #serve(head: RequestHead & IncomingMessage, response: FallbackHttpResponse): void {
     this.#responses.set(head.socket, response);
-    const request = new PortableRequest(head);
+    const request = new FallbackHttpRequest(head);
     const route = this.#routes.find(request.getCaseSensitiveMethod(), request.getUrl());
     if (route === undefined) {
       response.close();
@@ -169,9 +169,9 @@ export class PortableApp implements TemplatedApp {
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     this.#idleSinceMs.delete(socket);
     const reply = openReply(request, socket);
-    const path = new PortableRequest(request).getUrl();
+    const path = new FallbackHttpRequest(request).getUrl();
     const route = request.method === 'GET' ? this.#socketRoutes.get(path) : undefined;
-    if (route === undefined) this.#serve(request, new PortableResponse(request, reply));
+    if (route === undefined) this.#serve(request, new FallbackHttpResponse(request, reply));
     else route.handleUpgrade({ request, reply, socket, head });
   }
 
@@ -211,7 +211,7 @@ export class PortableApp implements TemplatedApp {
       ...{ method: line[1], url: line[2], httpVersion: '1.1', httpVersionMajor: 1, httpVersionMinor: 1 },
     });
     this.#rejected.add(socket);
-    this.#serve(request, new PortableResponse(request, openReply(request, socket)));
+    this.#serve(request, new FallbackHttpResponse(request, openReply(request, socket)));
   }
 
   #reject(socket: Socket, code: 'malformed-request' | 'headers-too-large', detail: string): void {

@@ -7,7 +7,7 @@ export interface RequestHead {
   readonly rawHeaders: readonly string[];
 }
 
-export class PortableRequest implements HttpRequest {
+export class FallbackHttpRequest implements HttpRequest {
   readonly #head: RequestHead;
   readonly #path: string;
   readonly #query: string | undefined;

@@ -4,7 +4,7 @@ import { PendingUpgrade } from './pending-upgrade.ts';
 
 const EMPTY_CHUNK = new ArrayBuffer(0);
 
-export class PortableResponse implements HttpResponse {
+export class FallbackHttpResponse implements HttpResponse {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #abortHandlers: (() => void)[] = [];

@@ -7,7 +7,7 @@ interface Route {
   readonly handler: HttpHandler;
 }
 
-export interface FoundRoute {
+export interface HttpRouteMatch {
   readonly handler: HttpHandler;
   readonly parameters: readonly string[];
 }
@@ -18,7 +18,7 @@ function rankOf({ method, segments }: Route): string {
   return `${method === undefined ? 'b' : 'a'}${kinds.join('')}`;
 }
 
-export class Routes {
+export class HttpRouter {
   #routes: readonly Route[] = [];
 
   add(method: string | undefined, pattern: string, handler: HttpHandler): void {
@@ -26,7 +26,7 @@ export class Routes {
     this.#routes = [...this.#routes, route].sort((one, other) => (rankOf(one) < rankOf(other) ? -1 : 1));
   }
 
-  find(method: string, path: string): FoundRoute | undefined {
+  find(method: string, path: string): HttpRouteMatch | undefined {
     const segments = path.split('/').slice(1);
     for (const route of this.#routes) {
       if (route.method !== undefined && route.method !== method) continue;

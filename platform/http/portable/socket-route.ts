@@ -3,10 +3,10 @@ import type { Socket } from 'node:net';
 import { WebSocketServer } from 'ws';
 import type { WebSocketBehavior } from '../server-types.ts';
 import { PendingUpgrade } from './pending-upgrade.ts';
-import { PortableRequest } from './request.ts';
-import { PortableResponse } from './response.ts';
-import { PortableSocket } from './socket.ts';
-import type { Topics } from './topics.ts';
+import { FallbackHttpRequest } from './request.ts';
+import { FallbackHttpResponse } from './response.ts';
+import { FallbackWebSocket } from './socket.ts';
+import type { PubSubTopics } from './topics.ts';
 
 /** Time to wait for the client's close frame, which a broken connection never sends. */
 const CLOSE_TIMEOUT_MS = 5000;
@@ -21,21 +21,21 @@ export interface UpgradeRequest {
 }
 
 /** A WebSocket route, with its user data type erased. */
-export interface SocketRoute {
+export interface WebSocketRoute {
   handleUpgrade(upgrade: UpgradeRequest): void;
   checkIdle(): void;
   close(): void;
 }
 
 /** Accepts WebSocket upgrades on one path. */
-export class PortableSocketRoute<UserData> implements SocketRoute {
+export class FallbackWebSocketRoute<UserData> implements WebSocketRoute {
   readonly #behavior: WebSocketBehavior<UserData>;
-  readonly #topics: Topics;
-  readonly #open = new Set<PortableSocket<UserData>>();
+  readonly #topics: PubSubTopics;
+  readonly #open = new Set<FallbackWebSocket<UserData>>();
   readonly #protocols = new WeakMap<IncomingMessage, string>();
   readonly #server: WebSocketServer;
 
-  constructor(behavior: WebSocketBehavior<UserData>, topics: Topics) {
+  constructor(behavior: WebSocketBehavior<UserData>, topics: PubSubTopics) {
     this.#behavior = behavior;
     this.#topics = topics;
     this.#server = new WebSocketServer({
@@ -48,7 +48,7 @@ export class PortableSocketRoute<UserData> implements SocketRoute {
   handleUpgrade(upgrade: UpgradeRequest): void {
     const { request, reply } = upgrade;
     const context = new PendingUpgrade((userData, protocol) => this.#accept(upgrade, userData as UserData, protocol));
-    this.#behavior.upgrade(new PortableResponse(request, reply), new PortableRequest(request), context);
+    this.#behavior.upgrade(new FallbackHttpResponse(request, reply), new FallbackHttpRequest(request), context);
   }
 
   checkIdle(): void {
@@ -63,7 +63,7 @@ export class PortableSocketRoute<UserData> implements SocketRoute {
   #accept({ request, reply, socket, head }: UpgradeRequest, userData: UserData, protocol: string): void {
     reply.detachSocket(socket);
     if (protocol !== '') this.#protocols.set(request, protocol);
-    const webSocket = new PortableSocket(this.#behavior, socket, userData, this.#topics);
+    const webSocket = new FallbackWebSocket(this.#behavior, socket, userData, this.#topics);
     this.#open.add(webSocket);
     socket.once('close', () => {
       this.#open.delete(webSocket);

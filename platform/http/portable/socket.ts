@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { WebSocket as Connection } from 'ws';
 import type { WebSocket, WebSocketBehavior } from '../server-types.ts';
-import type { Topics } from './topics.ts';
+import type { PubSubTopics } from './topics.ts';
 
 const SENT = 1;
 const DROPPED = 2;
@@ -26,11 +26,11 @@ export function encodeWebSocketFrame(message: string, isBinary = false): Buffer 
  * Uses the ws package for reading and control frames, but frames outgoing messages itself, so that a broadcast is
  * framed once.
  */
-export class PortableSocket<UserData> implements WebSocket<UserData> {
+export class FallbackWebSocket<UserData> implements WebSocket<UserData> {
   readonly #behavior: WebSocketBehavior<UserData>;
   readonly #socket: Socket;
   readonly #userData: UserData;
-  readonly #topics: Topics;
+  readonly #topics: PubSubTopics;
   #connection: Connection | undefined;
   #lastSeenMs = performance.now();
   #isCorked = false;
@@ -39,7 +39,7 @@ export class PortableSocket<UserData> implements WebSocket<UserData> {
   #isDropped = false;
   #isClosed = false;
 
-  constructor(behavior: WebSocketBehavior<UserData>, socket: Socket, userData: UserData, topics: Topics) {
+  constructor(behavior: WebSocketBehavior<UserData>, socket: Socket, userData: UserData, topics: PubSubTopics) {
     this.#behavior = behavior;
     this.#socket = socket;
     this.#userData = userData;

@@ -3,7 +3,7 @@ export interface TopicSubscriber {
   write(frame: Buffer): number;
 }
 
-export class Topics {
+export class PubSubTopics {
   readonly #subscribers = new Map<string, Set<TopicSubscriber>>();
 
   join(subscriber: TopicSubscriber, topic: string): boolean {

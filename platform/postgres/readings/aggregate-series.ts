@@ -1,6 +1,6 @@
 /** Aggregates that PostgreSQL computes for rows, and this code for chunks, so that neither is sent sample by sample. */
 import {
-  microsecondsOf,
+  unixMicrosecondsSql,
   querySeries,
   type Queryable,
   type SeriesFilter,
@@ -9,7 +9,7 @@ import {
 } from './series-query.ts';
 
 /** The numeric readings of one series in one time bucket. */
-export interface Bucket {
+export interface SeriesBucket {
   /** The bucket starts at `originUs + index * widthUs`. */
   readonly index: number;
   count: number;
@@ -26,7 +26,7 @@ export interface BucketQuery extends TimeRange, Pick<SeriesFilter, 'newest'> {
 }
 
 const SELECT_BUCKETS = `
-  SELECT floor((${microsecondsOf('time')} - $12::float8) / $13::float8) AS index, count(*)::integer AS count,
+  SELECT floor((${unixMicrosecondsSql('time')} - $12::float8) / $13::float8) AS index, count(*)::integer AS count,
     sum(value), min(value), max(value) FROM scanned GROUP BY 1`;
 
 /** Returns the non-empty buckets of each series, in time order. */
@@ -34,12 +34,12 @@ export async function readBuckets(
   database: Queryable,
   series: readonly SeriesKey[],
   { originUs, widthUs, ...filter }: BucketQuery,
-): Promise<Bucket[][]> {
+): Promise<SeriesBucket[][]> {
   const numbers = { ...filter, numbersOnly: true };
-  const parts = await querySeries<Bucket>(database, series, numbers, SELECT_BUCKETS, [originUs, widthUs]);
+  const parts = await querySeries<SeriesBucket>(database, series, numbers, SELECT_BUCKETS, [originUs, widthUs]);
   return parts.map(({ rows, blocks }) => {
     const buckets = new Map(rows.map(({ index, count, sum, min, max }) => [index, { index, count, sum, min, max }]));
-    let bucket: Bucket | undefined;
+    let bucket: SeriesBucket | undefined;
     for (const { timesUs, values } of blocks) {
       for (let sample = 0; sample < timesUs.length; sample += 1) {
         const index = Math.floor(((timesUs[sample] ?? 0) - originUs) / widthUs);
@@ -58,7 +58,7 @@ export async function readBuckets(
   });
 }
 
-export interface ArrivalCounts {
+export interface ReceivedReadingCounts {
   readonly readings: number;
   /** Readings that were neither late nor held, and younger than the maximum age when they arrived. */
   readonly timely: number;
@@ -70,14 +70,14 @@ const SELECT_ARRIVALS = `
   FROM scanned`;
 
 /** Counts the readings of all the series together. */
-export async function countArrivals(
+export async function countReceivedReadings(
   database: Queryable,
   series: readonly SeriesKey[],
   range: TimeRange,
   maxAgeUs: number,
-): Promise<ArrivalCounts> {
+): Promise<ReceivedReadingCounts> {
   let [readings, timely] = [0, 0];
-  const parts = await querySeries<ArrivalCounts>(database, series, range, SELECT_ARRIVALS, [maxAgeUs]);
+  const parts = await querySeries<ReceivedReadingCounts>(database, series, range, SELECT_ARRIVALS, [maxAgeUs]);
   for (const { rows, blocks } of parts) {
     readings += rows[0]?.readings ?? 0;
     timely += rows[0]?.timely ?? 0;

@@ -1,5 +1,5 @@
 import {
-  microsecondsOf,
+  unixMicrosecondsSql,
   querySeries,
   type Queryable,
   type SeriesFilter,
@@ -30,8 +30,8 @@ interface ReadingRow {
 }
 
 const SELECT_ROWS = `
-  SELECT ${microsecondsOf('time')} AS time_us, value, value_string, value_bool, value_sum,
-    ${microsecondsOf('received_at')} AS received_us, late, held FROM scanned`;
+  SELECT ${unixMicrosecondsSql('time')} AS time_us, value, value_string, value_bool, value_sum,
+    ${unixMicrosecondsSql('received_at')} AS received_us, late, held FROM scanned`;
 
 /**
  * Returns the readings of each series in ascending time order, with one statement. Bound the result with a `limit` or
@@ -61,7 +61,7 @@ export async function readSeries(
 }
 
 /** Returns the newest reading of each series, or undefined for a series that has none in the range. */
-export async function readNewest(
+export async function readLatestReadings(
   database: Queryable,
   series: readonly SeriesKey[],
   range: TimeRange = {},

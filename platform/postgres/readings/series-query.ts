@@ -3,7 +3,7 @@
  * that reads the two tables. Each query covers both in one statement, and so in one snapshot.
  */
 import type { ClientBase } from 'pg';
-import { MAX_CHUNK_SPAN_US, unpackTimes, unpackValues } from '../../../core/telemetry/chunk/chunk.ts';
+import { MAX_CHUNK_SPAN_US, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
 
 export type Queryable = Pick<ClientBase, 'query'>;
 
@@ -40,7 +40,7 @@ export interface SampleBlock {
   readonly held: boolean;
 }
 
-export interface SeriesParts<Row> {
+export interface SeriesRowsAndSamples<Row> {
   readonly rows: Row[];
   /** Unordered. With a `limit`, they contain at least the samples within it. */
   readonly blocks: SampleBlock[];
@@ -60,13 +60,13 @@ interface ChunkColumns {
 }
 
 /** SQL for a timestamp in Unix microseconds. */
-export const microsecondsOf = (column: string): string => `(extract(epoch FROM ${column}) * 1000000)::float8`;
+export const unixMicrosecondsSql = (column: string): string => `(extract(epoch FROM ${column}) * 1000000)::float8`;
 
 /** The years 1 to 9999, which JavaScript and PostgreSQL write alike. */
 const [MIN_TIMESTAMP_US, MAX_TIMESTAMP_US] = [-62_135_596_800e6, 253_402_300_799e6];
 
 /** Formats a `timestamptz` parameter. Unlike an expression, it lets the planner skip partitions. Rounds up. */
-export function formatTimestamp(unixUs: number): string {
+export function formatTimestamptz(unixUs: number): string {
   if (unixUs < MIN_TIMESTAMP_US) return '-infinity';
   if (unixUs > MAX_TIMESTAMP_US) return 'infinity';
   const wholeUs = Math.ceil(unixUs);
@@ -87,7 +87,7 @@ export async function querySeries<Row extends object>(
   filter: SeriesFilter,
   selectRows: string,
   parameters: readonly unknown[] = [],
-): Promise<SeriesParts<Row>[]> {
+): Promise<SeriesRowsAndSamples<Row>[]> {
   if (series.length === 0) return [];
   const ranges = series.map((key) => ({
     fromUs: Math.max(key.fromUs ?? -Infinity, filter.fromUs ?? -Infinity),
@@ -99,16 +99,16 @@ export async function querySeries<Row extends object>(
   const { rows } = await database.query<Row & ChunkColumns>(buildQuery(filter, selectRows), [
     series.map(({ device }) => device),
     series.map(({ metricId }) => metricId),
-    ranges.map((range) => formatTimestamp(range.fromUs)),
-    ranges.map((range) => formatTimestamp(range.toUs)),
+    ranges.map((range) => formatTimestamptz(range.fromUs)),
+    ranges.map((range) => formatTimestamptz(range.toUs)),
     ...[fromUs, toUs, toUs + MAX_CHUNK_SPAN_US, arrival.fromUs ?? -Infinity, arrival.toUs ?? Infinity].map(
-      formatTimestamp,
+      formatTimestamptz,
     ),
     filter.excludeLate === true,
     filter.limit ?? null,
     ...parameters,
   ]);
-  const parts = series.map((): SeriesParts<Row> => ({ rows: [], blocks: [] }));
+  const parts = series.map((): SeriesRowsAndSamples<Row> => ({ rows: [], blocks: [] }));
   for (const row of rows) {
     const [own, range] = [parts[row.series], ranges[row.series]];
     if (own === undefined || range === undefined) continue;
@@ -126,13 +126,13 @@ function decodeBlock(
 ): SampleBlock {
   const { samples, first_us: firstUs, last_us: lastUs } = row;
   const chunk = { samples, firstUs, lastUs, data, jitter: row.jitter.length === 0 ? undefined : row.jitter };
-  const timesUs = unpackTimes(chunk);
+  const timesUs = decodeChunkTimestamps(chunk);
   let [start, end] = [excludeLate ? row.late_samples : 0, samples];
   while (start < end && (timesUs[start] ?? 0) < fromUs) start += 1;
   while (end > start && (timesUs[end - 1] ?? 0) >= toUs) end -= 1;
   return {
     timesUs: timesUs.subarray(start, end),
-    values: unpackValues(chunk, 0).subarray(start, end),
+    values: decodeChunkValues(chunk, 0).subarray(start, end),
     lateSamples: Math.max(0, row.late_samples - start),
     receivedUs: row.chunk_received_us,
     held: row.chunk_held,
@@ -187,8 +187,8 @@ function buildQuery({ limit, newest = false, numbersOnly = false }: SeriesFilter
         ${selectRows}) from_rows
       FULL JOIN (
         SELECT ${SERIES_DATA} AS data, jitter, samples, late_samples, held AS chunk_held,
-          ${microsecondsOf('first_at')} AS first_us, ${microsecondsOf('last_at')} AS last_us,
-          ${microsecondsOf('received_at')} AS chunk_received_us
+          ${unixMicrosecondsSql('first_at')} AS first_us, ${unixMicrosecondsSql('last_at')} AS last_us,
+          ${unixMicrosecondsSql('received_at')} AS chunk_received_us
         FROM chunk_ranges g ${limit === undefined ? '' : limitChunks(newest)}
         CROSS JOIN LATERAL (
           SELECT *, ${HEADER} AS header FROM ${MATCHING_CHUNKS} ${limit === undefined ? '' : withinEdge} OFFSET 0) c

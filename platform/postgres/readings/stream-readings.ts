@@ -9,7 +9,7 @@ export interface StreamedReading<Series extends SeriesKey> extends SeriesReading
   readonly series: Series;
 }
 
-export interface StreamOptions extends Omit<SeriesFilter, 'limit' | 'newest'> {
+export interface ReadingStreamOptions extends Omit<SeriesFilter, 'limit' | 'newest'> {
   readonly bufferReadings?: number;
 }
 
@@ -29,7 +29,7 @@ interface Cursor<Series> {
 export async function* streamReadings<Series extends SeriesKey>(
   database: Queryable,
   series: readonly Series[],
-  { bufferReadings = DEFAULT_BUFFER_READINGS, ...filter }: StreamOptions = {},
+  { bufferReadings = DEFAULT_BUFFER_READINGS, ...filter }: ReadingStreamOptions = {},
 ): AsyncGenerator<StreamedReading<Series>[]> {
   let cursors = series.map((each): Cursor<Series> => {
     return { series: each, buffer: [], readToUs: each.fromUs ?? -Infinity, pageLength: 0 };

@@ -1,11 +1,11 @@
 import {
   serialiseNextAlertRecord,
-  parseAlertRecord,
-  type AlertRecord,
+  parseLatestAlertRecord,
+  type LatestAlertRecord,
 } from '../../../contracts/alerts/alert-record.ts';
 import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import type { TransitionAuditContext, Transition } from '../../../contracts/alerts/alert-transition.ts';
-import { redisChannels, redisKeys, type FenceTag } from '../../../contracts/redis/redis-keys.ts';
+import { redisChannels, redisKeys, type FencingScope } from '../../../contracts/redis/redis-keys.ts';
 import {
   decideOperatorTransition,
   decideTransition,
@@ -15,8 +15,8 @@ import {
 } from '../../../core/alerts/alert-state.ts';
 import { retainWarnedArea } from '../../../core/alerts/warned-area.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
-import { scopedChannel } from '../scoped-channel.ts';
-import { defineScript, type RedisScript } from '../script.ts';
+import { databaseScopedChannel } from '../scoped-channel.ts';
+import { defineLuaScript, type RedisScript } from '../script.ts';
 import type { Redis } from '../open-redis.ts';
 import { waitForDurability, type DurabilityRequirement } from '../wait-for-durability.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
@@ -28,14 +28,14 @@ export interface TransitionRequest {
 }
 
 /** A lease and its fencing token, which authorise writes. */
-export interface Fence {
-  readonly lease: FenceTag;
+export interface LeaseFence {
+  readonly lease: FencingScope;
   readonly token: number;
 }
 
 /** Another worker has since acquired the lease. */
-export class FencedError extends Error {
-  constructor({ lease }: Fence) {
+export class StaleFencingTokenError extends Error {
+  constructor({ lease }: LeaseFence) {
     super(`another worker has the lease ${lease}`);
   }
 }
@@ -67,7 +67,7 @@ export interface OperatorAction {
 
 type Decide = (
   state: AlertState | undefined,
-  record: AlertRecord | undefined,
+  record: LatestAlertRecord | undefined,
 ) => { readonly next: NextTransition; readonly transition: TransitionRequest['transition'] } | undefined;
 
 /** An alert's raw values in Redis; empty strings if absent. */
@@ -101,14 +101,14 @@ export class AlertLog {
   constructor(redis: Redis, durability?: DurabilityOptions) {
     this.#redis = redis;
     this.#durability = durability;
-    this.#confirm = defineScript(
+    this.#confirm = defineLuaScript(
       durability?.redis ?? redis,
       'ttConfirmTransition',
       'confirm-transition.lua',
       import.meta.url,
     );
-    this.#append = defineScript(redis, 'ttAppendTransition', 'append-transition.lua', import.meta.url);
-    this.#raiseFence = defineScript(redis, 'ttRaiseFence', '../raise-fence.lua', import.meta.url);
+    this.#append = defineLuaScript(redis, 'ttAppendTransition', 'append-transition.lua', import.meta.url);
+    this.#raiseFence = defineLuaScript(redis, 'ttRaiseFence', '../raise-fence.lua', import.meta.url);
   }
 
   /**
@@ -154,16 +154,16 @@ export class AlertLog {
   }
 
   /** Fences out older tokens. Rejects with a FencedError if a newer token has already taken over. */
-  async takeOver(fence: Fence): Promise<void> {
+  async takeOver(fence: LeaseFence): Promise<void> {
     const raised = await this.#raiseFence([redisKeys.alertFence], [fence.lease, fence.token]);
-    if (raised !== 1) throw new FencedError(fence);
+    if (raised !== 1) throw new StaleFencingTokenError(fence);
   }
 
   /**
    * Returns the published transition, or undefined if it does not apply to the alert's current state. Rejects with a
    * FencedError if a newer token has taken over.
    */
-  async append({ cause, transition: given }: TransitionRequest, fence: Fence): Promise<Transition | undefined> {
+  async append({ cause, transition: given }: TransitionRequest, fence: LeaseFence): Promise<Transition | undefined> {
     const field = `${given.rule}|${given.subject}`;
     const decide: Decide = (state, record) => {
       // An earthquake alert that an operator cancelled is raised again as a new alert if its severity increases.
@@ -223,14 +223,14 @@ export class AlertLog {
    */
   async #write(
     field: string,
-    fence: Fence,
+    fence: LeaseFence,
     decide: Decide,
     { guess, asked }: { readonly guess?: StoredAlert; readonly asked?: TransitionAuditContext | undefined },
   ): Promise<Transition | undefined> {
     let isGuess = guess !== undefined;
     let before = guess ?? (await this.#read(field));
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-      const record = parseAlertRecord(before.record);
+      const record = parseLatestAlertRecord(before.record);
       const decided = decide(before.state === '' ? undefined : parseAlertState(before.state), record);
       if (decided === undefined) {
         if (!isGuess) return undefined;
@@ -253,7 +253,7 @@ export class AlertLog {
           before.state,
           after.state,
           JSON.stringify(complete),
-          scopedChannel(this.#redis, redisChannels.alerts),
+          databaseScopedChannel(this.#redis, redisChannels.alerts),
           fence.lease,
           fence.token,
           after.record,
@@ -261,7 +261,7 @@ export class AlertLog {
         ],
       );
       const [outcome, ...details] = Array.isArray(reply) ? reply.map(String) : [];
-      if (outcome === 'fenced') throw new FencedError(fence);
+      if (outcome === 'fenced') throw new StaleFencingTokenError(fence);
       if (outcome === 'appended') {
         this.#cursor = details[0];
         this.#updateCache(field, after);

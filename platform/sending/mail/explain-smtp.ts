@@ -1,5 +1,5 @@
 import { ProxyError } from '../outbound-proxy.ts';
-import { quoteReply } from '../quote-reply.ts';
+import { redactServerReply } from '../redact-server-reply.ts';
 import { sendFailure, type Sent } from '../sent.ts';
 
 export interface SmtpError {
@@ -18,14 +18,14 @@ export interface SmtpContext {
 }
 
 /** Explains a failure before any message was offered: connecting, TLS or logging in. */
-export function explainConnectFailure(error: SmtpError, context: SmtpContext): Sent {
+export function explainSmtpConnectFailure(error: SmtpError, context: SmtpContext): Sent {
   return sendFailure(describeConnectFailure(error, context), 'channel', { isAtConnect: true });
 }
 
 function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext): string {
   const { code, message, response, responseCode = 0 } = error;
   if (error instanceof ProxyError) return message;
-  const quote = quoteReply(response ?? message, secrets);
+  const quote = redactServerReply(response ?? message, secrets);
   if (code === 'EAUTH') {
     if (response === undefined) return `cannot log in to ${host}: ${quote}`;
     return `${host} ${responseCode < 500 ? 'defers' : 'rejects'} the login: ${quote}`;
@@ -40,16 +40,17 @@ function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext
   return `${host} ${code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer'}`;
 }
 
-export function explainMessageFailure(error: SmtpError, { host, secrets }: SmtpContext): Sent {
+export function explainSmtpSendFailure(error: SmtpError, { host, secrets }: SmtpContext): Sent {
   const { command, response, responseCode } = error;
   if (response === undefined || responseCode === undefined) {
-    if (command === 'API') return sendFailure(quoteReply(error.message, secrets), 'recipient', { isFinal: true });
+    if (command === 'API')
+      return sendFailure(redactServerReply(error.message, secrets), 'recipient', { isFinal: true });
     return sendFailure(`${host} stopped answering during the message`, 'channel', { mayHaveArrived: true });
   }
   const what = command === 'MAIL FROM' ? 'the sender' : command === 'RCPT TO' ? 'the recipient' : 'the message';
-  const failure = `${host} ${responseCode < 500 ? 'defers' : 'rejects'} ${what}: ${quoteReply(response, secrets)}`;
+  const failure = `${host} ${responseCode < 500 ? 'defers' : 'rejects'} ${what}: ${redactServerReply(response, secrets)}`;
   // Redact addresses first, so that words in them cannot match the patterns.
-  return concernsChannel(command, responseCode, quoteReply(response))
+  return concernsChannel(command, responseCode, redactServerReply(response))
     ? sendFailure(failure, 'channel')
     : sendFailure(failure, 'recipient', { isFinal: responseCode >= 500 });
 }

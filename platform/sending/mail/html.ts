@@ -1,5 +1,5 @@
 /** Trusted HTML that is inserted without escaping. */
-export class Html {
+export class SafeHtml {
   readonly text: string;
 
   constructor(text: string) {
@@ -7,7 +7,7 @@ export class Html {
   }
 }
 
-type Part = string | number | Html | undefined | readonly Html[];
+type Part = string | number | SafeHtml | undefined | readonly SafeHtml[];
 
 const ESCAPED: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -18,13 +18,13 @@ const ESCAPED: Readonly<Record<string, string>> = {
 };
 
 /** Template tag that HTML-escapes every interpolated value except `Html` instances. */
-export function html(literals: TemplateStringsArray, ...parts: readonly Part[]): Html {
-  return new Html(literals.reduce((text, piece, index) => text + write(parts[index - 1]) + piece));
+export function html(literals: TemplateStringsArray, ...parts: readonly Part[]): SafeHtml {
+  return new SafeHtml(literals.reduce((text, piece, index) => text + write(parts[index - 1]) + piece));
 }
 
 function write(part: Part): string {
   if (part === undefined) return '';
-  if (part instanceof Html) return part.text;
+  if (part instanceof SafeHtml) return part.text;
   if (typeof part === 'object') return part.map(({ text }) => text).join('');
   return String(part).replace(/[&<>"']/g, (character) => ESCAPED[character] ?? character);
 }

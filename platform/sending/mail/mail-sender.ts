@@ -2,11 +2,11 @@ import type { Socket } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { createTransport } from 'nodemailer';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
-import { AddressTracker, recipientLabel } from '../address-results.ts';
+import { RecipientDeliveryTracker, recipientLabel } from '../address-results.ts';
 import type { OutboundProxy } from '../outbound-proxy.ts';
 import type { Sent } from '../sent.ts';
-import { explainConnectFailure, explainMessageFailure, type SmtpContext, type SmtpError } from './explain-smtp.ts';
-import type { OAuthTokens } from './oauth-tokens.ts';
+import { explainSmtpConnectFailure, explainSmtpSendFailure, type SmtpContext, type SmtpError } from './explain-smtp.ts';
+import type { OAuthTokenCache } from './oauth-tokens.ts';
 
 interface MailServer {
   readonly host: string;
@@ -16,7 +16,7 @@ interface MailServer {
   readonly user: string | null;
   readonly password: string | null;
   /** OAuth 2 tokens to use instead of the password. */
-  readonly tokens: OAuthTokens | undefined;
+  readonly tokens: OAuthTokenCache | undefined;
   /** Our name in EHLO. */
   readonly clientName: string;
   readonly connections: number;
@@ -84,7 +84,7 @@ class LoginSchedule {
   }
 }
 
-export interface Mail {
+export interface OutgoingEmail {
   /** Local part of the `Message-ID`; the same for every attempt. */
   readonly id: string;
   /** Domain of the `Message-ID`. */
@@ -104,7 +104,7 @@ export interface Mail {
 
 type Transport = ReturnType<typeof openTransport>;
 
-export class MailSender implements Disposable {
+export class SmtpSender implements Disposable {
   readonly #server: MailServer;
   readonly #transport: Transport;
   /** Transport without credentials, for health checks. */
@@ -127,8 +127,8 @@ export class MailSender implements Disposable {
     });
   }
 
-  async send(mail: Mail): Promise<Sent> {
-    const tracker = new AddressTracker(mail.id, mail.addresses);
+  async send(mail: OutgoingEmail): Promise<Sent> {
+    const tracker = new RecipientDeliveryTracker(mail.id, mail.addresses);
     const pending = tracker.pending(mail.to);
     if (pending.length === 0) return tracker.result();
     const messageId = `<${mail.id}@${mail.domain}>`;
@@ -139,7 +139,7 @@ export class MailSender implements Disposable {
       const error = thrown as SmtpError;
       if (!this.#offered.has(messageId)) return this.#recordConnectFailure(error);
       if (error.command !== 'RCPT TO' || error.rejectedErrors === undefined) {
-        return explainMessageFailure(error, this.#context);
+        return explainSmtpSendFailure(error, this.#context);
       }
       rejections = error.rejectedErrors;
     } finally {
@@ -148,7 +148,7 @@ export class MailSender implements Disposable {
     this.#logins.record({ ok: true });
     for (const address of pending) {
       const rejection = rejections.find(({ recipient = '' }) => normalize(recipient) === normalize(address));
-      const sent = rejection === undefined ? { ok: true as const } : explainMessageFailure(rejection, this.#context);
+      const sent = rejection === undefined ? { ok: true as const } : explainSmtpSendFailure(rejection, this.#context);
       tracker.record(address, sent, recipientLabel(address, mail.to));
     }
     return tracker.result();
@@ -182,7 +182,7 @@ export class MailSender implements Disposable {
   }
 
   #recordConnectFailure(error: SmtpError): Sent {
-    const sent = explainConnectFailure(error, this.#context);
+    const sent = explainSmtpConnectFailure(error, this.#context);
     if (error.code === 'EAUTH') this.#logins.record(sent);
     else this.#wasUnreachable = true;
     return sent;
@@ -196,7 +196,7 @@ function normalize(address: string): string {
   return `${address.slice(0, at).replaceAll('"', '')}@${domainToASCII(domain) || domain}`.toLowerCase();
 }
 
-function toOptions(mail: Mail, messageId: string, pending: readonly string[]) {
+function toOptions(mail: OutgoingEmail, messageId: string, pending: readonly string[]) {
   const { from, to, subject, text, html, headers, images = [], unsubscribeUrl } = mail;
   const mailboxes = (addresses: readonly string[]) => addresses.map((address) => ({ name: '', address }));
   return {

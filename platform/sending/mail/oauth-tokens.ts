@@ -1,8 +1,8 @@
 import { sendFailure } from '../sent.ts';
-import type { GuardedPoster } from '../web/guarded-poster.ts';
-import { isSuccess, classifyReply } from '../web/http-reply.ts';
+import type { SsrfSafeHttpClient } from '../web/ssrf-safe-http-client.ts';
+import { isSuccess, classifyHttpReply } from '../web/http-reply.ts';
 
-export interface OAuthClient {
+export interface OAuthClientConfig {
   readonly token_url: string;
   readonly client_id: string;
   readonly client_secret: string;
@@ -13,14 +13,14 @@ export interface OAuthClient {
 const RENEW_EARLY_S = 60;
 
 /** Caches an OAuth 2 access token. nodemailer's own client would bypass the address guard and the proxy. */
-export class OAuthTokens {
-  readonly #client: OAuthClient;
-  readonly #poster: GuardedPoster;
+export class OAuthTokenCache {
+  readonly #client: OAuthClientConfig;
+  readonly #poster: SsrfSafeHttpClient;
   #refreshToken: string | undefined;
   #token: { readonly value: string; readonly renewAtMs: number } | undefined;
   #renewal: Promise<string> | undefined;
 
-  constructor(client: OAuthClient, poster: GuardedPoster) {
+  constructor(client: OAuthClientConfig, poster: SsrfSafeHttpClient) {
     this.#client = client;
     this.#poster = poster;
     this.#refreshToken = client.refresh_token;
@@ -48,7 +48,7 @@ export class OAuthTokens {
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     let value = '';
     const sent = await this.#poster.post({ url, headers, body: body.toString(), secrets: this.secrets }, (reply) => {
-      if (!isSuccess(reply)) return classifyReply(reply);
+      if (!isSuccess(reply)) return classifyHttpReply(reply);
       const { access_token: token, expires_in: expiresInS, refresh_token: rotated } = reply.json;
       if (typeof token !== 'string') return sendFailure(`${reply.host} returned no access token`, 'channel');
       value = token;

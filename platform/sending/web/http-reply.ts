@@ -1,4 +1,4 @@
-import { quoteReply } from '../quote-reply.ts';
+import { redactServerReply } from '../redact-server-reply.ts';
 import { sendFailure, type Sent } from '../sent.ts';
 
 const MAX_RETRY_AFTER_S = 3600;
@@ -18,15 +18,15 @@ export interface HttpReply {
 export const isSuccess = ({ status }: HttpReply): boolean => status >= 200 && status < 300;
 
 /** Default classification: 2xx means delivered; any other status is a retryable channel failure. */
-export function classifyReply(reply: HttpReply): Sent {
+export function classifyHttpReply(reply: HttpReply): Sent {
   if (isSuccess(reply)) return { ok: true };
   const { host, status } = reply;
   if (status >= 300 && status < 400) return sendFailure(`${host} redirects (${status}): use the final URL`, 'channel');
-  return sendFailure(describeReply(reply), 'channel', retryAfterOf(reply));
+  return sendFailure(describeHttpError(reply), 'channel', retryAfterOf(reply));
 }
 
 /** Summarises an error response as host, status and the reason from its body. */
-export function describeReply({ host, status, text, json, secrets }: HttpReply): string {
+export function describeHttpError({ host, status, text, json, secrets }: HttpReply): string {
   const reasons = ['error_description', 'description', 'errors', 'error', 'message', 'reason'].map(
     (name) => json[name],
   );
@@ -34,7 +34,7 @@ export function describeReply({ host, status, text, json, secrets }: HttpReply):
   // The start of an HTML error page holds no useful reason.
   const fallback = text.trimStart().startsWith('<') ? '' : text;
   const parts: readonly unknown[] = reason === undefined ? [fallback] : [reason].flat();
-  const quote = quoteReply(
+  const quote = redactServerReply(
     parts.map((part) => (typeof part === 'string' ? part : JSON.stringify(part))).join('; '),
     secrets,
   );

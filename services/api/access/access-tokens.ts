@@ -1,6 +1,6 @@
 import { createLocalJWKSet, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { rejectWith, type Outcome } from '../../../control/outcome.ts';
-import type { SigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import type { TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 
 /** JWT audience of the API, so that alert stream tokens and tokens of other applications are rejected. */
@@ -24,11 +24,11 @@ export interface AlertStreamClaims {
 
 /** Issues and verifies short-lived JWTs (ES256) that identify a session. Permissions are looked up on each use. */
 export class AccessTokens {
-  readonly #keys: SigningKeys;
+  readonly #keys: TokenSigningKeys;
   readonly #alertsAudience: string;
   readonly #getKey: ReturnType<typeof createLocalJWKSet>;
 
-  constructor(keys: SigningKeys, alertsAudience: string) {
+  constructor(keys: TokenSigningKeys, alertsAudience: string) {
     this.#keys = keys;
     this.#alertsAudience = alertsAudience;
     this.#getKey = createLocalJWKSet(readJwksFile(keys.jwksPath));

@@ -4,7 +4,7 @@ import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 const MINUTE_MS = 60_000;
 const MAX_LOCKOUT_MS = 24 * 3_600_000;
@@ -66,7 +66,7 @@ export class AuthAttemptLimiter {
 
   constructor(options: AuthAttemptLimiterOptions) {
     this.#options = options;
-    this.#script = defineScript(options.redis, 'ttCountAttempt', 'count-attempt.lua', import.meta.url);
+    this.#script = defineLuaScript(options.redis, 'ttCountAttempt', 'count-attempt.lua', import.meta.url);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { parseAddress } from '../../../platform/http/client-address.ts';
+import { parseIpAddress } from '../../../platform/http/client-address.ts';
 
 export interface HostOriginGuardOptions {
   /** The API's public URL; undefined allows local access only. */
@@ -79,7 +79,7 @@ export function isNonLoopbackUrl(publicUrl: string | undefined): boolean {
 
 /** Whether the request comes directly from this machine, without a proxy. */
 export function isLocalRequest({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): boolean {
-  const peer = parseAddress(socket.remoteAddress ?? '');
+  const peer = parseIpAddress(socket.remoteAddress ?? '');
   const isDirect = peer?.range() === 'loopback' && FORWARDING_HEADERS.every((name) => headers[name] === undefined);
   return isDirect && isLoopback(headers.host ?? '');
 }

@@ -1,10 +1,10 @@
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import {
-  acknowledgeSchema,
+  acknowledgeAlertSchema,
   addCommentSchema,
-  alertDaysQuerySchema,
-  alertDaysSchema,
+  dailyAlertCountsQuerySchema,
+  dailyAlertCountsSchema,
   alertDetailsSchema,
   alertSchema,
   alertsQuerySchema,
@@ -52,8 +52,8 @@ export function addAlertRoutes(operations: OperationRouter, stores: Stores, send
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    query: alertDaysQuerySchema,
-    reply: alertDaysSchema,
+    query: dailyAlertCountsQuerySchema,
+    reply: dailyAlertCountsSchema,
     handle: async ({ actor }, { query }) => await countAlertsByDay(stores, actor, query),
   });
 
@@ -109,7 +109,7 @@ export function addAlertRoutes(operations: OperationRouter, stores: Stores, send
     needs: 'operator',
     scope: 'zone',
     params,
-    body: acknowledgeSchema,
+    body: acknowledgeAlertSchema,
     reply: alertSchema,
     handle: async (caller, { params: { id }, body, request, reply }) =>
       await respond(caller, {

@@ -1,5 +1,5 @@
 import { jobSchema, startBacktestSchema } from '../../../contracts/api/jobs.ts';
-import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
+import { splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -18,7 +18,7 @@ export function addBacktestRoutes(operations: OperationRouter, jobs: JobService)
     handle: async ({ actor }, { body: { rule: given, period } }) => {
       const rule = parseRuleInput(given, '/rule');
       if (!rule.ok) return rule;
-      const { definition, extensions } = splitRule(rule.value);
+      const { definition, extensions } = splitRuleExtensions(rule.value);
       return await jobs.start(actor, {
         kind: 'rule-backtest',
         about: rule.value.id,

@@ -4,7 +4,7 @@ import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { PlaceDirectory, describeNamedPlace, listNamedPlaces } from '../../../control/alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 
@@ -34,7 +34,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     scope: 'zone',
     reply: placesSchema,
     handle: async ({ actor }) =>
-      accept({ items: (await listNamedPlaces(stores.database, actor)).map(describeNamedPlace), next: null }),
+      successResult({ items: (await listNamedPlaces(stores.database, actor)).map(describeNamedPlace), next: null }),
   });
 
   operations.add({
@@ -49,7 +49,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     reply: placeSchema,
     handle: async ({ actor }, { body }) => {
       const written = await addPlace(stores, actor, body);
-      return written.ok ? accept(written.value.result) : written;
+      return written.ok ? successResult(written.value.result) : written;
     },
   });
 
@@ -65,7 +65,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     reply: placeSchema,
     handle: async ({ actor }, { params, body }) => {
       const written = await changePlace(stores, actor, params.id, body);
-      return written.ok ? accept(written.value.result) : written;
+      return written.ok ? successResult(written.value.result) : written;
     },
   });
 
@@ -80,7 +80,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     reply: placeSchema,
     handle: async ({ actor }, { params }) => {
       const written = await deletePlace(stores, actor, params.id);
-      return written.ok ? accept(written.value.result) : written;
+      return written.ok ? successResult(written.value.result) : written;
     },
   });
 }

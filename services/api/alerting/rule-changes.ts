@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import {
   deletedRuleSchema,
   mutedRuleSchema,
-  ruleCheckSchema,
+  ruleValidationResultSchema,
   ruleDefinitionSchema,
   ruleResourceSchema,
   savedRuleSchema,
@@ -18,7 +18,7 @@ import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { checkRule, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
@@ -110,7 +110,7 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
     reply: deletedRuleSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
       const deleted = await deleteRule(stores, actor, id, readIfMatchVersion(request));
-      return deleted.ok ? accept(deleted.value.result) : deleted;
+      return deleted.ok ? successResult(deleted.value.result) : deleted;
     },
   });
 
@@ -122,12 +122,12 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
     needs: 'operator',
     scope: 'zone',
     body: ruleDefinitionSchema,
-    reply: ruleCheckSchema,
+    reply: ruleValidationResultSchema,
     handle: async ({ actor }, { body }) => {
       const rule = parseRuleInput(body);
-      if (!rule.ok) return accept({ errors: [...(rule.error.errors ?? [])], warnings: [] });
+      if (!rule.ok) return successResult({ errors: [...(rule.error.errors ?? [])], warnings: [] });
       const { errors, warnings } = await checkRule(stores, actor, rule.value);
-      return accept({ errors: [...errors], warnings: [...warnings] });
+      return successResult({ errors: [...errors], warnings: [...warnings] });
     },
   });
 
@@ -140,7 +140,7 @@ function addMuteRoutes(operations: OperationRouter, stores: Stores): void {
   const toResponse = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {
     if (!muted.ok) return muted;
     const { devices, unknown_devices: unknown, ...rest } = muted.value.result;
-    return accept({ ...rest, devices: devices && [...devices], unknown_devices: [...unknown] });
+    return successResult({ ...rest, devices: devices && [...devices], unknown_devices: [...unknown] });
   };
 
   operations.add({
@@ -174,5 +174,5 @@ async function save(
   const warnings = await saveRule(stores, actor, rule.value, expectedVersion);
   if (!warnings.ok) return warnings;
   const saved = await findVisibleRule(stores, actor, rule.value.id);
-  return saved.ok ? accept({ ...saved.value, warnings: [...warnings.value] }) : saved;
+  return saved.ok ? successResult({ ...saved.value, warnings: [...warnings.value] }) : saved;
 }

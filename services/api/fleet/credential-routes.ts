@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import {
   addEnrolmentTokenSchema,
-  addKeySchema,
+  addDeviceKeySchema,
   correctedUnitSchema,
   correctUnitSchema,
   keySchema,
   issuedApiKeySchema,
   issuedEnrolmentTokenSchema,
-  renewApiKeySchema,
+  rotateApiKeySchema,
 } from '../../../contracts/api/credentials.ts';
 import { deviceSchema } from '../../../contracts/api/devices.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
@@ -46,7 +46,7 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     path: '/v1/devices/:id/keys',
     summary: 'Add a device key, or replace the old ones with it',
     params: deviceParams,
-    body: addKeySchema,
+    body: addDeviceKeySchema,
     reply: keySchema,
     status: 201,
     handle: async ({ actor }, { params: { id }, body: { overlap_s: overlapS, ...key }, request, reply }) =>
@@ -76,7 +76,7 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     path: '/v1/devices/:id/api-keys',
     summary: 'Rotate the API key of a device; the old keys expire after the overlap',
     params: deviceParams,
-    body: renewApiKeySchema,
+    body: rotateApiKeySchema,
     reply: issuedApiKeySchema,
     status: 201,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {

@@ -1,7 +1,7 @@
 import {
   addDeviceSchema,
-  addedDeviceSchema,
-  changeDeviceSchema,
+  addDeviceResponseSchema,
+  updateDeviceSchema,
   deviceSchema,
 } from '../../../contracts/api/devices.ts';
 import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
@@ -40,7 +40,7 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
     needs: 'operator',
     scope: 'zone',
     body: addDeviceSchema,
-    reply: addedDeviceSchema,
+    reply: addDeviceResponseSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
       await stores.idempotency.once(request, reply, actor, async () => {
@@ -76,7 +76,7 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
     needs: 'operator',
     scope: 'zone',
     params: deviceParams,
-    body: changeDeviceSchema,
+    body: updateDeviceSchema,
     reply: deviceSchema,
     handle: async ({ actor }, { params: { id }, body: { disabled, retired, ...description }, request, reply }) => {
       const change = parseInput(deviceChangeSchema, description);

@@ -2,17 +2,17 @@ import { createHash } from 'node:crypto';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import {
-  activityQuerySchema,
+  deviceActivityQuerySchema,
   activitySchema,
   deviceClockSchema,
   deviceIdSchema,
   deviceSchema,
   devicesQuerySchema,
-  devicesSchema,
+  deviceListResponseSchema,
   mapDevicesQuerySchema,
   mapDevicesSchema,
   readingsQuerySchema,
-  readingsSchema,
+  readingsResponseSchema,
   deviceRejectionsSchema,
   type Device,
   type MapDevice,
@@ -42,7 +42,7 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     path: '/v1/devices',
     summary: 'List devices, those with problems first',
     query: devicesQuerySchema,
-    reply: devicesSchema,
+    reply: deviceListResponseSchema,
     handle: async ({ actor }, { query }) => await searchDevices(stores, actor, query),
   });
 
@@ -64,7 +64,7 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     ...common,
     path: '/v1/devices/activity',
     summary: 'Get recent peak values of devices, for sparklines',
-    query: activityQuerySchema,
+    query: deviceActivityQuerySchema,
     reply: activitySchema,
     handle: async ({ actor }, { query }) => {
       return { ok: true, value: { items: [...(await loadDeviceActivity(stores, actor, query.device))] } };
@@ -87,7 +87,7 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     summary: 'Get readings of a device, downsampled to fit the time range',
     params: deviceParams,
     query: readingsQuerySchema,
-    reply: readingsSchema,
+    reply: readingsResponseSchema,
     handle: async ({ actor }, { params: { id }, query }) => await loadSeries(stores, actor, id, query),
   });
 

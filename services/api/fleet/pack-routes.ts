@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { sendPackSchema, packResultSchema, type PackResult } from '../../../contracts/api/packs.ts';
+import { sendPackSchema, packIngestResultSchema, type PackIngestResult } from '../../../contracts/api/packs.ts';
 import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -27,7 +27,7 @@ export function addPackRoutes(operations: OperationRouter, { ingest, addressOf }
     needs: 'operator',
     scope: 'zone',
     body: sendPackSchema,
-    reply: packResultSchema,
+    reply: packIngestResultSchema,
     handle: async (_caller, { body: { api_key: apiKey, envelope }, request }) => {
       if (url === undefined)
         return { ok: true, value: unavailable('set TELLTALE_API_INGEST_URL to the address of ingest') };
@@ -41,7 +41,7 @@ export function addPackRoutes(operations: OperationRouter, { ingest, addressOf }
   });
 }
 
-async function post(url: URL, headers: Readonly<Record<string, string>>, body: string): Promise<PackResult> {
+async function post(url: URL, headers: Readonly<Record<string, string>>, body: string): Promise<PackIngestResult> {
   try {
     const signal = AbortSignal.timeout(INGEST_TIMEOUT_MS);
     const response = await fetch(url, { method: 'POST', headers, body, signal, redirect: 'error' });
@@ -54,6 +54,6 @@ async function post(url: URL, headers: Readonly<Record<string, string>>, body: s
 }
 
 /** A 503 makes the device keep its message and retry. */
-const unavailable = (detail: string): PackResult => {
+const unavailable = (detail: string): PackIngestResult => {
   return { accepted: 0, refused: { status: 503, code: 'temporary-reduced-capacity', detail } };
 };

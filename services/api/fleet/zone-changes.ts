@@ -11,7 +11,7 @@ import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { importZoneFile, importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from './zone-routes.ts';
@@ -49,7 +49,7 @@ export function addZoneChangeRoutes(operations: OperationRouter, stores: Databas
       const zone = await findVisibleZone(stores, actor, id);
       if (!zone.ok) return zone;
       setVersionEtag(reply, zone.value.version);
-      return accept({ ...zone.value, changes: [...written.value.result.changes] });
+      return successResult({ ...zone.value, changes: [...written.value.result.changes] });
     },
   });
 
@@ -64,7 +64,7 @@ export function addZoneChangeRoutes(operations: OperationRouter, stores: Databas
     reply: deletedZoneSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
       const deleted = await deleteZone(stores, actor, id, readIfMatchVersion(request));
-      return deleted.ok ? accept(deleted.value.result) : deleted;
+      return deleted.ok ? successResult(deleted.value.result) : deleted;
     },
   });
 
@@ -83,7 +83,7 @@ export function addZoneChangeRoutes(operations: OperationRouter, stores: Databas
       const written = withApiFieldNames(await importZoneFile(stores, actor, file));
       if (!written.ok) return written;
       const { imported, changes } = written.value.result;
-      return accept({ imported: [...imported], changes: [...changes] });
+      return successResult({ imported: [...imported], changes: [...changes] });
     },
   });
 }

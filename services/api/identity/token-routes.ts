@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
-import { addedTokenSchema, tokensSchema } from '../../../contracts/api/tokens.ts';
+import { createdApiTokenSchema, tokensSchema } from '../../../contracts/api/tokens.ts';
 import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
@@ -35,7 +35,7 @@ export function addTokenRoutes(
     needs: 'viewer',
     scope: 'zone',
     body: newTokenSchema,
-    reply: addedTokenSchema,
+    reply: createdApiTokenSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) => {
       void reply.header('cache-control', 'no-store');

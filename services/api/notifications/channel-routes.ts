@@ -4,12 +4,12 @@ import {
   addChannelSchema,
   channelSchema,
   channelsSchema,
-  newChannelReplySchema,
+  channelWithSecretSchema,
   rotateSecretSchema,
-  channelTestSchema,
+  channelTestResponseSchema,
 } from '../../../contracts/api/notifications.ts';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
-import { channelChangeSchema } from '../../../contracts/operations/channels.ts';
+import { channelUpdateSchema } from '../../../contracts/operations/channels.ts';
 import {
   addChannel,
   changeChannel,
@@ -54,7 +54,7 @@ export function addChannelRoutes(
     needs: 'admin',
     scope: 'zone',
     body: addChannelSchema,
-    reply: newChannelReplySchema,
+    reply: channelWithSecretSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
       await idempotency.once(request, reply, actor, async () => {
@@ -85,7 +85,7 @@ export function addChannelRoutes(
     needs: 'admin',
     scope: 'zone',
     params: slugIdParams,
-    body: channelChangeSchema,
+    body: channelUpdateSchema,
     reply: channelSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       const changed = await changeChannel(stores, actor, id, body, readIfMatchVersion(request));
@@ -115,7 +115,7 @@ export function addChannelRoutes(
     scope: 'zone',
     params: slugIdParams,
     body: rotateSecretSchema,
-    reply: newChannelReplySchema,
+    reply: channelWithSecretSchema,
     handle: async ({ actor }, { params: { id }, body, reply }) =>
       await withSecret(stores, actor, reply, await rotateWebhookSecret(stores, actor, id, body.overlap_s)),
   });
@@ -128,7 +128,7 @@ export function addChannelRoutes(
     needs: 'admin',
     scope: 'zone',
     params: slugIdParams,
-    reply: channelTestSchema,
+    reply: channelTestResponseSchema,
     status: 202,
     handle: async ({ actor }, { params: { id } }) => await sendTestNotification(stores, actor, id),
   });
@@ -139,7 +139,7 @@ async function withSecret(
   actor: Actor,
   reply: FastifyReply,
   saved: Outcome<SavedChannel>,
-): Promise<Outcome<z.output<typeof newChannelReplySchema>>> {
+): Promise<Outcome<z.output<typeof channelWithSecretSchema>>> {
   if (!saved.ok) return saved;
   const channel = withVersionEtag(reply, await findChannel(stores, actor, saved.value.id));
   void reply.header('cache-control', 'no-store');

@@ -4,7 +4,7 @@ import {
   deliveriesQuerySchema,
   deliveriesSchema,
   deliverySchema,
-  ownPushSchema,
+  userPushSettingsSchema,
 } from '../../../contracts/api/notifications.ts';
 import { newPushTargetSchema } from '../../../contracts/operations/channels.ts';
 import {
@@ -67,7 +67,7 @@ export function addDeliveryRoutes(operations: OperationRouter, stores: ChannelSt
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
-    reply: ownPushSchema,
+    reply: userPushSettingsSchema,
     handle: async ({ actor }) => await listOwnPushSubscriptions(stores, actor),
   });
 

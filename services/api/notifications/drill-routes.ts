@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import {
-  answerDrillSchema,
+  acknowledgeDrillSchema,
   answeredDrillSchema,
   drillReportSchema,
   drillsSchema,
@@ -90,7 +90,7 @@ export function addDrillRoutes(
     path: '/v1/drills/answers',
     summary: 'Confirm receipt of a drill notification',
     tag: TAG,
-    body: answerDrillSchema,
+    body: acknowledgeDrillSchema,
     reply: answeredDrillSchema,
     handle: async ({ body, request }) => await confirmDrillReceipt(stores, body.receipt, addressOf(request)),
   });

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { recoverySchema, channelTestSchema } from '../../../contracts/api/notifications.ts';
+import { accountRecoveryRequestSchema, channelTestResponseSchema } from '../../../contracts/api/notifications.ts';
 import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
@@ -23,7 +23,7 @@ function addAccountEmailRoutes(operations: OperationRouter, stores: AccountStore
     needs: 'admin',
     scope: 'zone',
     params: z.object({ handle: z.string().max(64) }),
-    reply: channelTestSchema,
+    reply: channelTestResponseSchema,
     status: 202,
     handle: async ({ actor }, { params: { handle } }) => await sendInvitationEmail(stores, actor, handle),
   });
@@ -33,7 +33,7 @@ function addAccountEmailRoutes(operations: OperationRouter, stores: AccountStore
     path: '/v1/recoveries',
     summary: 'Request a password reset email; the response is the same for every address',
     tag: 'Sessions',
-    body: recoverySchema,
+    body: accountRecoveryRequestSchema,
     reply: z.null(),
     status: 204,
     handle: ({ body }) => {

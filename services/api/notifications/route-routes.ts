@@ -1,15 +1,15 @@
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import {
-  changeRouteSchema,
-  listedRouteSchema,
+  updateRouteSchema,
+  routeListItemSchema,
   routePreviewSchema,
   routesSchema,
   savedRouteSchema,
 } from '../../../contracts/api/notifications.ts';
 import { healthQuerySchema } from '../../../contracts/api/health.ts';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
-import { newRouteSchema, routeSchema } from '../../../contracts/operations/routes.ts';
+import { newRouteSchema, notificationRouteSchema } from '../../../contracts/operations/routes.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { findRouteWarnings } from '../../../control/system/health/save-warnings.ts';
 import { addRoute, changeRoute, removeRoute } from '../../../control/notifications/routes/change-routes.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../../control/notifications/routes/list-routes.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
@@ -37,7 +37,7 @@ export function addRouteRoutes(
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
     const found = withVersionEtag(reply, await findRoute(stores, actor, saved.id));
     return found.ok
-      ? accept({ ...found.value, ...warningsField(await findRouteWarnings(stores, actor, saved)) })
+      ? successResult({ ...found.value, ...warningsField(await findRouteWarnings(stores, actor, saved)) })
       : found;
   };
 
@@ -79,13 +79,13 @@ export function addRouteRoutes(
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    body: routeSchema,
+    body: notificationRouteSchema,
     query: healthQuerySchema,
     reply: routePreviewSchema,
     handle: async ({ actor }, { body, query }) => {
       const draft = { id: '', route: { ...body, all_clear: true }, reach: actor.zones, disabled: false };
       const warnings = await findRouteWarnings(stores, actor, draft, query.language);
-      return accept({
+      return successResult({
         alerts: await countRouteMatches(stores, actor, body),
         days: ROUTE_PREVIEW_DAYS,
         ...warningsField(warnings),
@@ -101,7 +101,7 @@ export function addRouteRoutes(
     needs: 'operator',
     scope: 'zone',
     params: slugIdParams,
-    reply: listedRouteSchema,
+    reply: routeListItemSchema,
     handle: async ({ actor }, { params: { id }, reply }) => withVersionEtag(reply, await findRoute(stores, actor, id)),
   });
 
@@ -113,7 +113,7 @@ export function addRouteRoutes(
     needs: 'admin',
     scope: 'zone',
     params: slugIdParams,
-    body: changeRouteSchema,
+    body: updateRouteSchema,
     reply: savedRouteSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       const changed = await changeRoute(stores, actor, id, body, readIfMatchVersion(request));

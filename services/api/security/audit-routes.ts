@@ -4,7 +4,7 @@ import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 import { readAudit } from '../../../control/security/audit/list-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { loadTokenNames } from '../../../control/identity/tokens/token-names.ts';
 
@@ -29,7 +29,7 @@ export function addAuditRoutes(operations: OperationRouter, stores: DatabaseStor
         stores.database,
         entries.value.map((entry) => entry.actor),
       );
-      return accept(
+      return successResult(
         pageOfRows(entries.value, limit, {
           map: (entry) => ({ ...entry, token_name: names.get(entry.actor) }),
           sortKey: ({ seq }) => [seq],

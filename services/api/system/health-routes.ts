@@ -1,9 +1,9 @@
-import { healthQuerySchema, healthSchema } from '../../../contracts/api/health.ts';
-import { platformProblemsSchema } from '../../../contracts/api/platform.ts';
+import { healthQuerySchema, healthResponseSchema } from '../../../contracts/api/health.ts';
+import { systemProblemsSchema } from '../../../contracts/api/platform.ts';
 import { probeStatusSchema } from '../../../contracts/api/probe.ts';
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse, toProbeStatus, toPlatformProblems } from '../../../control/system/health/present.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
 
 const COMMON = { method: 'GET', tag: 'Platform', needs: 'viewer', scope: 'zone' } as const;
@@ -14,16 +14,17 @@ export function addHealthRoutes(operations: OperationRouter, monitor: HealthMoni
     path: '/v1/health',
     summary: 'Check whether each rule can fire and would notify anyone, with the cause and fix of each problem',
     query: healthQuerySchema,
-    reply: healthSchema,
-    handle: async ({ actor }, { query }) => accept(toHealthResponse(await monitor.report(actor), query.language)),
+    reply: healthResponseSchema,
+    handle: async ({ actor }, { query }) =>
+      successResult(toHealthResponse(await monitor.report(actor), query.language)),
   });
 
   operations.add({
     ...COMMON,
     path: '/v1/troubles',
     summary: 'List current problems, worst first',
-    reply: platformProblemsSchema,
-    handle: async ({ actor }) => accept({ items: toPlatformProblems(await monitor.report(actor)) }),
+    reply: systemProblemsSchema,
+    handle: async ({ actor }) => successResult({ items: toPlatformProblems(await monitor.report(actor)) }),
   });
 
   operations.add({
@@ -32,6 +33,6 @@ export function addHealthRoutes(operations: OperationRouter, monitor: HealthMoni
     summary: 'Get the result of the end-to-end probe and the first failing stage',
     tag: 'Notifications',
     reply: probeStatusSchema,
-    handle: async ({ actor }) => accept(toProbeStatus(await monitor.report(actor))),
+    handle: async ({ actor }) => successResult(toProbeStatus(await monitor.report(actor))),
   });
 }

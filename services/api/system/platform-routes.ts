@@ -1,4 +1,4 @@
-import { platformSchema } from '../../../contracts/api/platform.ts';
+import { systemStatusSchema } from '../../../contracts/api/platform.ts';
 import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { countDevices } from '../../../control/system/count-devices.ts';
 import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
@@ -20,7 +20,7 @@ export function addPlatformRoutes(
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    reply: platformSchema,
+    reply: systemStatusSchema,
     handle: async ({ actor }) => {
       const [devices, needsToken, demo, installed] = await Promise.all([
         countDevices(stores, actor),

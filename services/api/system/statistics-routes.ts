@@ -1,4 +1,4 @@
-import { statisticsQuerySchema, statisticsSchema } from '../../../contracts/api/statistics.ts';
+import { statisticsQuerySchema, statisticsResponseSchema } from '../../../contracts/api/statistics.ts';
 import { StatisticsService, type StatisticsStores } from '../../../control/system/statistics/load-statistics.ts';
 import type { OperationRouter } from '../http/operation.ts';
 
@@ -12,7 +12,7 @@ export function addStatisticsRoutes(operations: OperationRouter, stores: Statist
     needs: 'viewer',
     scope: 'zone',
     query: statisticsQuerySchema,
-    reply: statisticsSchema,
+    reply: statisticsResponseSchema,
     handle: async ({ actor }, { query }) => await statistics.load(actor, query),
   });
 }

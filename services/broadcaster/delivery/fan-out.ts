@@ -1,18 +1,18 @@
 import type { BroadcasterMetrics } from '../metrics.ts';
-import type { AlertEntry } from '../stream/alert-entry.ts';
-import type { MatchChange } from '../../../core/alerts/alert-filter.ts';
-import type { FilterSet, FilterSets } from './filter-sets.ts';
+import type { AlertStreamEntry } from '../stream/alert-entry.ts';
+import type { FilterMatchChange } from '../../../core/alerts/alert-filter.ts';
+import type { FilterSet, FilterSetIndex } from './filter-sets.ts';
 
 export interface FanOutTarget {
-  publish(set: FilterSet, entry: AlertEntry, matchChange: MatchChange): void;
+  publish(set: FilterSet, entry: AlertStreamEntry, matchChange: FilterMatchChange): void;
 }
 
 /** Returns a function that publishes a stream entry to all matching subscribers. */
-export function fanOut(
-  sets: FilterSets,
+export function createFanOut(
+  sets: FilterSetIndex,
   targets: readonly FanOutTarget[],
   metrics: BroadcasterMetrics,
-): (entry: AlertEntry) => void {
+): (entry: AlertStreamEntry) => void {
   return (entry) => {
     metrics.published.inc();
     metrics.deliverySeconds.observe(Date.now() / 1000 - entry.facts.decidedUs / 1e6);

@@ -5,13 +5,13 @@ import {
   canonicalFilterKey,
   type AlertFilter,
   type AlertFilters,
-  type MatchChange,
+  type FilterMatchChange,
 } from '../../../core/alerts/alert-filter.ts';
 import { warnedRadiusM } from '../../../core/alerts/warned-area.ts';
-import { boxesAround, mergeOverlapping, type BoundingBox } from '../../../core/geo/box.ts';
+import { boundingBoxesOfCircle, mergeOverlappingBoxes, type BoundingBox } from '../../../core/geo/box.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import type { Shaking } from '../../../core/seismology/shaking.ts';
-import type { AlertEntry } from '../stream/alert-entry.ts';
+import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
+import type { AlertStreamEntry } from '../stream/alert-entry.ts';
 import { audienceKey, limitToAudience, type Audience } from '../views/audience.ts';
 
 const KEY_LENGTH = 22;
@@ -42,7 +42,7 @@ interface IndexedBox {
 }
 
 /** Filter sets in use, indexed by area and zone, so that subscribers elsewhere add no cost to an alert. */
-export class FilterSets {
+export class FilterSetIndex {
   readonly #sets = new Map<string, FilterSet>();
   readonly #boxes = new RBush<IndexedBox>();
   readonly #boxesOf = new Map<FilterSet, readonly IndexedBox[]>();
@@ -91,12 +91,12 @@ export class FilterSets {
   }
 
   /** The sets that must receive the entry. */
-  *matching(entry: AlertEntry): Generator<readonly [FilterSet, MatchChange]> {
+  *matching(entry: AlertStreamEntry): Generator<readonly [FilterSet, FilterMatchChange]> {
     const candidates = new Set(this.#everywhere);
     const { views, previous } = entry;
     const versions = previous === undefined ? [views] : [views, previous];
     // The footprints of an earthquake mostly coincide: searching each would visit every subscriber many times.
-    const warned = mergeOverlapping(versions.flatMap(({ full }) => warnedBoxes(full.facts.shaking)));
+    const warned = mergeOverlappingBoxes(versions.flatMap(({ full }) => warnedBoxes(full.facts.shaking)));
     for (const box of [...warned, ...versions.flatMap(({ positions }) => positions.map(pointBox))]) {
       for (const { set } of this.#boxes.search(toRectangle(box))) candidates.add(set);
     }
@@ -147,10 +147,10 @@ function pointBox({ lat, lon }: Position): BoundingBox {
   return { west: lon, south: lat, east: lon, north: lat };
 }
 
-function warnedBoxes(shaking: Shaking | undefined): readonly BoundingBox[] {
+function warnedBoxes(shaking: ShakingEstimate | undefined): readonly BoundingBox[] {
   return (shaking?.warned ?? []).flatMap((footprint) => {
     const radiusM = warnedRadiusM(footprint);
-    return radiusM === undefined ? [] : boxesAround(footprint, radiusM);
+    return radiusM === undefined ? [] : boundingBoxesOfCircle(footprint, radiusM);
   });
 }
 

@@ -1,28 +1,28 @@
-import type { GapReason, StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
-import { compareCursors, parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
-import { DEFAULT_FILTERS, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
+import type { StreamGapReason, StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
+import { compareCursors, parseCursor, type StreamCursor } from '../../../contracts/alerts/cursor.ts';
+import { DEFAULT_ALERT_FILTERS, type AlertFilters, type FilterMatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
-import type { AlertEntry } from '../stream/alert-entry.ts';
-import type { AlertWindow } from '../stream/alert-window.ts';
+import type { AlertStreamEntry } from '../stream/alert-entry.ts';
+import type { AlertReplayBuffer } from '../stream/alert-replay-buffer.ts';
 import type { Audience } from '../views/audience.ts';
-import type { FilterSet, FilterSets } from './filter-sets.ts';
+import type { FilterSet, FilterSetIndex } from './filter-sets.ts';
 
 export interface SubscriberTransport {
   /** Returns false on backpressure. Call `pump` once the connection has drained. */
-  send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean;
+  send(entry: AlertStreamEntry, matchChange: FilterMatchChange, audience: Audience): boolean;
   /** Adds the connection to the set's live fan-out. */
   join(set: FilterSet): void;
   leave(set: FilterSet): void;
-  onSubscribed(at: Cursor): void;
+  onSubscribed(at: StreamCursor): void;
   /** Called when the replay is complete up to `at`. */
-  onLive(at: Cursor): void;
-  onGap(reason: GapReason, at: Cursor): void;
+  onLive(at: StreamCursor): void;
+  onGap(reason: StreamGapReason, at: StreamCursor): void;
   /** Called if Redis is unreachable and the subscriber may be ahead. It should try another broadcaster. */
   onBehind(): void;
 }
 
 export interface SubscribedStream {
-  readonly window: AlertWindow;
+  readonly window: AlertReplayBuffer;
   /** Catches up with Redis. Resolves to false if that fails. */
   refresh(): Promise<boolean>;
 }
@@ -34,9 +34,9 @@ const ENTRIES_PER_SLICE = 2000;
 
 interface Range {
   /** Entries up to this cursor have been processed. */
-  after: Cursor;
+  after: StreamCursor;
   /** The last entry to process; undefined to continue to the end of the stream and then go live. */
-  readonly until: Cursor | undefined;
+  readonly until: StreamCursor | undefined;
 }
 
 /**
@@ -45,14 +45,14 @@ interface Range {
  * A subscription first replays missed entries from the window, then joins the live fan-out. Backpressure returns it to
  * replay. It goes live in the same tick that finds the window exhausted, so that no entry is lost or duplicated.
  */
-export class Subscription {
+export class AlertStreamSubscription {
   readonly #stream: SubscribedStream;
-  readonly #sets: FilterSets;
+  readonly #sets: FilterSetIndex;
   readonly #transport: SubscriberTransport;
   readonly #metrics: SubscriptionMetrics;
   /** Start position: the end of the stream at connection time, or the resume position. */
-  #from: Cursor;
-  #window: AlertWindow;
+  #from: StreamCursor;
+  #window: AlertReplayBuffer;
   #set: FilterSet | undefined;
   /** Ranges of the window that remain to be replayed, in order. */
   #ranges: Range[] = [];
@@ -61,13 +61,13 @@ export class Subscription {
   #isClosed = false;
   #resuming = 0;
   /** The most recently requested filters, even while a resume is still pending. */
-  #filters: AlertFilters = DEFAULT_FILTERS;
+  #filters: AlertFilters = DEFAULT_ALERT_FILTERS;
   #audience: Audience;
   #nextSlice: NodeJS.Immediate | undefined;
 
   constructor(
     stream: SubscribedStream,
-    sets: FilterSets,
+    sets: FilterSetIndex,
     transport: SubscriberTransport,
     metrics: SubscriptionMetrics,
   ) {
@@ -89,7 +89,7 @@ export class Subscription {
   }
 
   /** The start position for a subscriber that does not resume. */
-  get from(): Cursor {
+  get from(): StreamCursor {
     return this.#from;
   }
 
@@ -149,7 +149,7 @@ export class Subscription {
   }
 
   /** Switches a congested live connection back to replay, starting after this entry. */
-  fallBehind({ at }: AlertEntry): void {
+  fallBehind({ at }: AlertStreamEntry): void {
     if (!this.#isLive || this.#set === undefined) return;
     this.#isLive = false;
     this.#transport.leave(this.#set);
@@ -175,7 +175,7 @@ export class Subscription {
     this.#sets.release(this.#set);
   }
 
-  #reportGap(reason: GapReason, at: Cursor): void {
+  #reportGap(reason: StreamGapReason, at: StreamCursor): void {
     this.#metrics.gaps.inc({ reason });
     this.#transport.onGap(reason, at);
   }
@@ -218,12 +218,12 @@ export class Subscription {
   }
 
   /** The cursor up to which all entries have been processed. */
-  get #position(): Cursor {
+  get #position(): StreamCursor {
     return this.#ranges[0]?.after ?? this.#window.end;
   }
 
   /** A running subscription first replays the entries before its start position, then continues. */
-  #startFrom(cursor: Cursor): void {
+  #startFrom(cursor: StreamCursor): void {
     if (compareCursors(cursor, this.#from) >= 0 && this.#hasBegun) return;
     if (this.#isLive && this.#set !== undefined) {
       this.#isLive = false;
@@ -234,7 +234,7 @@ export class Subscription {
     this.#from = cursor;
   }
 
-  #gapReason(epoch: string, cursor: Cursor): GapReason | undefined {
+  #gapReason(epoch: string, cursor: StreamCursor): StreamGapReason | undefined {
     if (epoch !== this.#window.epoch) return 'other-epoch';
     if (compareCursors(cursor, this.#window.end) > 0) return 'beyond-end';
     return compareCursors(cursor, this.#window.floor) < 0 ? 'too-old' : undefined;
@@ -259,6 +259,6 @@ export class Subscription {
   }
 }
 
-function isPastRange(entry: AlertEntry, { until }: Range): boolean {
+function isPastRange(entry: AlertStreamEntry, { until }: Range): boolean {
   return until !== undefined && compareCursors(entry.at, until) > 0;
 }

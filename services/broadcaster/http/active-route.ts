@@ -1,5 +1,5 @@
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
-import type { ConnectionPolicy } from '../access/connection-policy.ts';
+import type { ConnectionAdmission } from '../access/connection-admission.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import { HttpExchange } from './exchange.ts';
 import { parseFilterQuery } from './filter-query.ts';
@@ -7,7 +7,7 @@ import { parseFilterQuery } from './filter-query.ts';
 const JSON_TYPE = 'application/json';
 
 /** `GET /v1/alerts/active`: the active alerts, with the stream position at which they were read. */
-export function addActiveAlertsRoute(app: TemplatedApp, stream: AlertStream, policy: ConnectionPolicy): void {
+export function addActiveAlertsRoute(app: TemplatedApp, stream: AlertStream, policy: ConnectionAdmission): void {
   app.get('/v1/alerts/active', (response, request) => {
     const exchange = new HttpExchange(response, request, policy);
     void (async () => {

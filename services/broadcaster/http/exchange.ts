@@ -1,13 +1,13 @@
 import type { HttpRequest, HttpResponse } from '../../../platform/http/uws.ts';
-import type { ConnectionPolicy } from '../access/connection-policy.ts';
-import type { TokenAccount } from '../access/token-verifier.ts';
+import type { ConnectionAdmission } from '../access/connection-admission.ts';
+import type { AuthenticatedAccount } from '../access/jwt-verifier.ts';
 import type { Audience } from '../views/audience.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 
-export interface ClientAccess {
+export interface ClientAuthorisation {
   /** Undefined for an anonymous client or a Telltale service. */
-  readonly account: TokenAccount | undefined;
+  readonly account: AuthenticatedAccount | undefined;
   readonly audience: Audience;
 }
 
@@ -20,14 +20,14 @@ export class HttpExchange {
   readonly query: string | undefined;
   readonly lastEventId: string;
   readonly parameter: string;
-  readonly #policy: ConnectionPolicy;
+  readonly #policy: ConnectionAdmission;
   readonly #allowedOrigin: string | undefined;
   readonly #authorization: string;
   readonly #isService: Promise<boolean> | undefined;
   readonly #abortCallbacks = new Set<() => void>();
   #isFinished = false;
 
-  constructor(response: HttpResponse, request: HttpRequest, policy: ConnectionPolicy) {
+  constructor(response: HttpResponse, request: HttpRequest, policy: ConnectionAdmission) {
     this.response = response;
     this.query = request.getQuery();
     this.lastEventId = request.getHeader('last-event-id');
@@ -51,7 +51,7 @@ export class HttpExchange {
   }
 
   /** Authorises the client. Returns undefined after sending a rejection. */
-  async authorize(): Promise<ClientAccess | undefined> {
+  async authorize(): Promise<ClientAuthorisation | undefined> {
     // Telltale's own services may receive all alerts.
     if (this.#isService !== undefined)
       return (await this.acceptsService()) ? { account: undefined, audience: undefined } : undefined;

@@ -38,12 +38,12 @@ const setSchema = z
   })
   .transform(({ filters }) => filters);
 
-export type FilterQuery =
+export type FilterQueryParseResult =
   | { readonly ok: true; readonly filters: AlertFilters }
   | { readonly ok: false; readonly detail: string };
 
 /** Parses filters from a query string: either `filters` as JSON, or the fields of a single filter. */
-export function parseFilterQuery(query: string | undefined): FilterQuery {
+export function parseFilterQuery(query: string | undefined): FilterQueryParseResult {
   const params = new URLSearchParams(query ?? '');
   const names = [...params.keys()];
   const twice = names.find((name, index) => names.indexOf(name) !== index);

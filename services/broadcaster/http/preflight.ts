@@ -1,11 +1,11 @@
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
-import type { ConnectionPolicy } from '../access/connection-policy.ts';
+import type { ConnectionAdmission } from '../access/connection-admission.ts';
 
 const PATHS = ['/v1/alerts/*', '/alerts/stream'];
 const MAX_AGE_S = 600;
 
 /** Responds to CORS preflight requests, which browsers send before a cross-origin request with a token. */
-export function addCorsPreflight(app: TemplatedApp, policy: ConnectionPolicy): void {
+export function addCorsPreflight(app: TemplatedApp, policy: ConnectionAdmission): void {
   for (const path of PATHS) {
     app.options(path, (response, request) => {
       const origin = policy.allowedOrigin(request);

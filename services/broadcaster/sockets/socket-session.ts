@@ -1,40 +1,40 @@
 import {
   CLIENT_MESSAGE_TYPES,
-  clientMessageSchema,
+  streamClientMessageSchema,
   closeCodes,
-  type ClientMessage,
-  type ErrorCode,
-  type GapReason,
-  type ServerMessage,
+  type StreamClientMessage,
+  type StreamErrorCode,
+  type StreamGapReason,
+  type StreamServerMessage,
 } from '../../../contracts/alerts/alert-stream.ts';
-import type { Cursor } from '../../../contracts/alerts/cursor.ts';
-import { DEFAULT_FILTERS, type MatchChange } from '../../../core/alerts/alert-filter.ts';
+import type { StreamCursor } from '../../../contracts/alerts/cursor.ts';
+import { DEFAULT_ALERT_FILTERS, type FilterMatchChange } from '../../../core/alerts/alert-filter.ts';
 import type { WebSocket } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { ConnectionPolicy } from '../access/connection-policy.ts';
+import type { ConnectionAdmission } from '../access/connection-admission.ts';
 import { MessageRateLimiter } from '../access/message-rate-limiter.ts';
-import type { TokenAccount } from '../access/token-verifier.ts';
-import type { FilterSet, FilterSets } from '../delivery/filter-sets.ts';
-import { Subscription, type SubscriberTransport } from '../delivery/subscription.ts';
+import type { AuthenticatedAccount } from '../access/jwt-verifier.ts';
+import type { FilterSet, FilterSetIndex } from '../delivery/filter-sets.ts';
+import { AlertStreamSubscription, type SubscriberTransport } from '../delivery/subscription.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
-import type { AlertEntry } from '../stream/alert-entry.ts';
+import type { AlertStreamEntry } from '../stream/alert-entry.ts';
 import type { Audience } from '../views/audience.ts';
 
-export interface SocketData {
+export interface WebSocketUserData {
   /** The client address that the connection counts against. */
   readonly address: string;
   token: string | undefined;
   readonly hasSubprotocol: boolean;
   /** True if the URL has `auth=required`: the client must authenticate and never gets the public view. */
   readonly wantsAuth: boolean;
-  session: SocketSession | undefined;
+  session: WebSocketSession | undefined;
 }
 
-export interface SessionContext {
+export interface WebSocketSessionContext {
   readonly stream: Pick<AlertStream, 'window' | 'refresh' | 'alive'>;
-  readonly sets: FilterSets;
-  readonly policy: ConnectionPolicy;
+  readonly sets: FilterSetIndex;
+  readonly policy: ConnectionAdmission;
   readonly heartbeatS: number;
   readonly log: Logger;
   readonly metrics: BroadcasterMetrics;
@@ -54,28 +54,28 @@ const PING_COST = 0.2;
 /** Result of uWebSockets' `send` when the backpressure limit is exceeded; the socket is about to close. */
 const DROPPED = 2;
 
-export class SocketSession implements SubscriberTransport {
-  readonly #socket: WebSocket<SocketData>;
-  readonly #context: SessionContext;
-  readonly #subscription: Subscription;
+export class WebSocketSession implements SubscriberTransport {
+  readonly #socket: WebSocket<WebSocketUserData>;
+  readonly #context: WebSocketSessionContext;
+  readonly #subscription: AlertStreamSubscription;
   readonly #rateLimiter: MessageRateLimiter;
   readonly #openedAtMs: number;
   /** Messages received during token verification. Bounded by the message rate limit. */
-  readonly #queued: ClientMessage[] = [];
+  readonly #queued: StreamClientMessage[] = [];
   readonly #needsToken: boolean;
-  #account: TokenAccount | undefined;
+  #account: AuthenticatedAccount | undefined;
   #isVerifying = false;
   #mayAutoSubscribe = false;
   #quietSinceMs: number;
   #isClosed = false;
 
-  constructor(socket: WebSocket<SocketData>, context: SessionContext) {
+  constructor(socket: WebSocket<WebSocketUserData>, context: WebSocketSessionContext) {
     this.#socket = socket;
     this.#context = context;
     this.#openedAtMs = performance.now();
     this.#quietSinceMs = this.#openedAtMs;
     this.#rateLimiter = new MessageRateLimiter(this.#openedAtMs);
-    this.#subscription = new Subscription(context.stream, context.sets, this, context.metrics);
+    this.#subscription = new AlertStreamSubscription(context.stream, context.sets, this, context.metrics);
     const { anonymousAudience, allowsAnonymous, isPublic } = context.policy;
     this.#subscription.limitTo(anonymousAudience);
     this.#needsToken = !allowsAnonymous || (!isPublic && socket.getUserData().wantsAuth);
@@ -112,7 +112,7 @@ export class SocketSession implements SubscriberTransport {
     } catch {
       return this.fail('not-json', 'the message is not valid JSON', closeCodes.invalidPayload);
     }
-    const parsed = clientMessageSchema.safeParse(value);
+    const parsed = streamClientMessageSchema.safeParse(value);
     if (parsed.success) {
       this.#context.metrics.messages.inc({ type: parsed.data.type });
       return this.#handleOrQueue(parsed.data);
@@ -147,7 +147,7 @@ export class SocketSession implements SubscriberTransport {
     }
     const needsSubscription = this.#mayAutoSubscribe && this.#subscription.isWaiting;
     if (needsSubscription && !this.#isVerifying && nowMs - this.#quietSinceMs > AUTO_SUBSCRIBE_AFTER_MS) {
-      this.#handle({ type: 'subscribe', filters: [...DEFAULT_FILTERS] });
+      this.#handle({ type: 'subscribe', filters: [...DEFAULT_ALERT_FILTERS] });
     }
     return !policy.isPublic || (this.#mayAutoSubscribe && this.#subscription.isWaiting);
   }
@@ -174,13 +174,13 @@ export class SocketSession implements SubscriberTransport {
     if (this.#account !== undefined) this.#context.policy.limits.releaseAccount(this.#account.name);
   }
 
-  fail(code: ErrorCode, detail: string, closeCode: number): void {
+  fail(code: StreamErrorCode, detail: string, closeCode: number): void {
     if (this.#isClosed) return;
     this.#sendError(code, detail);
     this.#socket.end(closeCode, code);
   }
 
-  send(entry: AlertEntry, matchChange: MatchChange, audience: Audience): boolean {
+  send(entry: AlertStreamEntry, matchChange: FilterMatchChange, audience: Audience): boolean {
     if (this.#isClosed) return false;
     if (this.#socket.send(entry.message(matchChange, audience), false, false) === DROPPED) return false;
     return this.#socket.getBufferedAmount() < PAUSE_REPLAY_BYTES;
@@ -194,17 +194,17 @@ export class SocketSession implements SubscriberTransport {
     if (!this.#isClosed) this.#socket.unsubscribe(set.key);
   }
 
-  onSubscribed(at: Cursor): void {
+  onSubscribed(at: StreamCursor): void {
     this.#sendMessage({ type: 'subscribed', ...this.#position(at) });
   }
 
-  onLive(at: Cursor): void {
+  onLive(at: StreamCursor): void {
     this.#sendMessage({ type: 'live', ...this.#position(at) });
     // Report a disconnected alert stream now rather than at the next heartbeat.
     if (!this.#context.stream.alive) this.#sendMessage({ type: 'heartbeat', ...this.#position(at), live: false });
   }
 
-  onGap(reason: GapReason, at: Cursor): void {
+  onGap(reason: StreamGapReason, at: StreamCursor): void {
     this.#sendMessage({ type: 'gap', reason, ...this.#position(at) });
   }
 
@@ -217,14 +217,14 @@ export class SocketSession implements SubscriberTransport {
   }
 
   /** Handles a message, or queues it while a token is being verified. */
-  #handleOrQueue(message: ClientMessage): void {
+  #handleOrQueue(message: StreamClientMessage): void {
     // The client subscribes explicitly, so the default subscription must not override it.
     if (message.type !== 'authenticate') this.#mayAutoSubscribe = false;
     if (this.#isVerifying) this.#queued.push(message);
     else this.#handle(message);
   }
 
-  #handle(message: ClientMessage): void {
+  #handle(message: StreamClientMessage): void {
     if (message.type === 'authenticate') {
       this.#run(this.#authenticate(message.token));
       return;
@@ -270,7 +270,7 @@ export class SocketSession implements SubscriberTransport {
     }
   }
 
-  #setAccount(account: TokenAccount): void {
+  #setAccount(account: AuthenticatedAccount): void {
     const { limits } = this.#context.policy;
     if (this.#account?.name !== account.name) {
       if (!limits.admitAccount(account.name)) {
@@ -298,16 +298,16 @@ export class SocketSession implements SubscriberTransport {
     this.fail('too-many-messages', 'message rate limit exceeded', closeCodes.policyViolation);
   }
 
-  #sendError(code: ErrorCode, detail: string): void {
+  #sendError(code: StreamErrorCode, detail: string): void {
     this.#context.metrics.errors.inc({ code });
     this.#sendMessage({ type: 'error', code, detail });
   }
 
-  #sendMessage(message: ServerMessage): void {
+  #sendMessage(message: StreamServerMessage): void {
     if (!this.#isClosed) this.#socket.send(JSON.stringify(message), false, false);
   }
 
-  #position({ ms, seq }: Cursor): { epoch: string; cursor: string } {
+  #position({ ms, seq }: StreamCursor): { epoch: string; cursor: string } {
     return { epoch: this.#context.stream.window.epoch, cursor: `${ms}-${seq}` };
   }
 }

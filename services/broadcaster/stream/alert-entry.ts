@@ -1,32 +1,41 @@
 import { parseTransition, type Transition } from '../../../contracts/alerts/alert-transition.ts';
-import type { Cursor } from '../../../contracts/alerts/cursor.ts';
-import { decideMatchChange, type AlertFilters, type MatchChange } from '../../../core/alerts/alert-filter.ts';
-import type { AlertFacts } from '../views/alert-facts.ts';
-import type { AlertView, AlertViews } from '../views/alert-views.ts';
+import type { StreamCursor } from '../../../contracts/alerts/cursor.ts';
+import {
+  decideFilterMatchChange,
+  type AlertFilters,
+  type FilterMatchChange,
+} from '../../../core/alerts/alert-filter.ts';
+import type { AlertFilterFields } from '../views/alert-filter-fields.ts';
+import type { AlertView, AlertViewsByAudience } from '../views/alert-views.ts';
 import type { Audience } from '../views/audience.ts';
 
 /** An alert stream entry, with its serialised messages for subscribers. */
-export class AlertEntry {
-  readonly at: Cursor;
-  readonly views: AlertViews;
+export class AlertStreamEntry {
+  readonly at: StreamCursor;
+  readonly views: AlertViewsByAudience;
   /** The alert's previous transition; undefined for a new alert, or if it is no longer known. */
-  readonly previous: AlertViews | undefined;
+  readonly previous: AlertViewsByAudience | undefined;
   readonly #epoch: string;
-  readonly #messages = new Map<AlertView, Partial<Record<MatchChange, string>>>();
+  readonly #messages = new Map<AlertView, Partial<Record<FilterMatchChange, string>>>();
   #isRecent = true;
 
-  constructor(epoch: string, at: Cursor, views: AlertViews, previous: AlertViews | undefined) {
+  constructor(
+    epoch: string,
+    at: StreamCursor,
+    views: AlertViewsByAudience,
+    previous: AlertViewsByAudience | undefined,
+  ) {
     this.#epoch = epoch;
     this.at = at;
     this.views = views;
     this.previous = previous;
   }
 
-  get facts(): AlertFacts {
+  get facts(): AlertFilterFields {
     return this.views.full.facts;
   }
 
-  get before(): AlertFacts | undefined {
+  get before(): AlertFilterFields | undefined {
     return this.previous?.full.facts;
   }
 
@@ -40,13 +49,13 @@ export class AlertEntry {
   }
 
   /** Undefined if subscribers with these filters get no message. */
-  match(filters: AlertFilters, audience: Audience): MatchChange | undefined {
+  match(filters: AlertFilters, audience: Audience): FilterMatchChange | undefined {
     const facts = this.views.for(audience)?.facts;
-    return facts && decideMatchChange(filters, this.previous?.for(audience)?.facts, facts, facts.isEnd);
+    return facts && decideFilterMatchChange(filters, this.previous?.for(audience)?.facts, facts, facts.isEnd);
   }
 
   /** The frame (contracts/alerts/alert-stream.ts), shared by all subscribers with the same view and match. */
-  message(matchChange: MatchChange, audience: Audience): string {
+  message(matchChange: FilterMatchChange, audience: Audience): string {
     const view = this.views.for(audience);
     if (view === undefined) throw new Error('a private alert must not match a public subscription');
     // The message for an alert that left the audience's zones repeats only what this audience saw before.
@@ -70,7 +79,7 @@ export class AlertEntry {
 }
 
 /** A redacted transition for subscribers who lost access to the alert. It contains only what they already knew. */
-function redactTransition(body: string, { severity, status, subject }: AlertFacts): string {
+function redactTransition(body: string, { severity, status, subject }: AlertFilterFields): string {
   const transition = parseTransition(body);
   if (transition === undefined) throw new Error('a stream entry must contain a valid transition');
   const { alert_id, rule, rule_kind, version, headline, at_us, decided_us, evidence } = transition;

@@ -3,41 +3,46 @@ import {
   publishedTransitionSchema,
   type Transition,
 } from '../../../contracts/alerts/alert-transition.ts';
-import { compareCursors, FIRST_CURSOR, parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
+import { compareCursors, FIRST_CURSOR, parseCursor, type StreamCursor } from '../../../contracts/alerts/cursor.ts';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
-import { parseJsonWith } from '../../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
-import { alertFactsOf } from '../views/alert-facts.ts';
-import { AlertViews } from '../views/alert-views.ts';
-import { EMPTY_EXCERPT, isQuorumAlert, type RegistryExcerpt, type RegistryLookup } from '../views/registry-lookup.ts';
+import { alertFilterFieldsOf } from '../views/alert-filter-fields.ts';
+import { AlertViewsByAudience } from '../views/alert-views.ts';
+import {
+  EMPTY_REGISTRY_SUBSET,
+  isQuorumAlert,
+  type RegistrySubset,
+  type RegistryLookup,
+} from '../views/registry-lookup.ts';
 import { ActiveAlerts } from './active-alerts.ts';
-import { AlertEntry } from './alert-entry.ts';
-import { AlertWindow, type WindowLimits } from './alert-window.ts';
-import type { RawStreamEntry, StreamEnd, AlertStreamReader } from './stream-reader.ts';
+import { AlertStreamEntry } from './alert-entry.ts';
+import { AlertReplayBuffer, type ReplayBufferLimits } from './alert-replay-buffer.ts';
+import type { RawStreamEntry, StreamEndPosition, AlertStreamReader } from './stream-reader.ts';
 
 const POLL_INTERVAL_MS = 1000;
 /** The stream counts as down after three poll intervals without a response from Redis. */
 const DOWN_AFTER_MS = 3000;
 const PUBLISHED_HEAD = /^\{"type":"alert","cursor":"[0-9-]+",(?:"previous":"[0-9-]+",)?/;
-const ZERO_CURSOR: Cursor = { ms: 0, seq: 0 };
+const ZERO_CURSOR: StreamCursor = { ms: 0, seq: 0 };
 
 export interface AlertStreamOptions {
   /** Dedicated connection: one in subscriber mode cannot run other commands. */
   readonly subscriber: RedisConnection;
   readonly reader: Pick<AlertStreamReader, 'end' | 'after' | 'last' | 'records'>;
   readonly lookup: Pick<RegistryLookup, 'find'>;
-  readonly window: WindowLimits;
+  readonly window: ReplayBufferLimits;
   /**
    * How long to wait for further transitions to send in one batch, which costs little more per connection than a single
    * one. Below 1 ms there is no batching.
    */
   readonly batchMs: () => number;
-  readonly onEntry: (entry: AlertEntry) => void;
+  readonly onEntry: (entry: AlertStreamEntry) => void;
   /** Called when the stream was replaced or lost data, so earlier entries may no longer exist. */
   readonly onReset: () => void;
   readonly metrics: BroadcasterMetrics;
@@ -50,7 +55,7 @@ export interface AlertStreamOptions {
  */
 export class AlertStream {
   readonly #options: AlertStreamOptions;
-  #window: AlertWindow;
+  #window: AlertReplayBuffer;
   #active = new ActiveAlerts();
   #respondedAtMs = -Infinity;
   #caughtUpAtMs = -Infinity;
@@ -65,10 +70,10 @@ export class AlertStream {
 
   constructor(options: AlertStreamOptions) {
     this.#options = options;
-    this.#window = new AlertWindow('', options.window, ZERO_CURSOR, ZERO_CURSOR);
+    this.#window = new AlertReplayBuffer('', options.window, ZERO_CURSOR, ZERO_CURSOR);
   }
 
-  get window(): AlertWindow {
+  get window(): AlertReplayBuffer {
     return this.#window;
   }
 
@@ -85,7 +90,7 @@ export class AlertStream {
   /** Resolves once the stream has been loaded. */
   async start(): Promise<void> {
     const { subscriber, log } = this.#options;
-    const alerts = scopedChannel(subscriber, redisChannels.alerts);
+    const alerts = databaseScopedChannel(subscriber, redisChannels.alerts);
     subscriber.on('message', (channel, message) => {
       if (channel === alerts) this.#addToBatch(message);
     });
@@ -164,7 +169,7 @@ export class AlertStream {
   }
 
   /** Rebuilds the window and the active alerts from the entries that Redis retains. */
-  async #load({ epoch, end, added, length }: StreamEnd): Promise<void> {
+  async #load({ epoch, end, added, length }: StreamEndPosition): Promise<void> {
     const { reader, window: limits, onReset, log } = this.#options;
     // Ignore entries added since `end` was read; the next catch-up handles them.
     const raw = (await reader.last(limits.count + 1)).filter(({ at }) => compareCursors(at, end) <= 0);
@@ -177,7 +182,7 @@ export class AlertStream {
     const entries = (isAll ? raw : raw.slice(1)).map(parseEntry);
     const registry = await this.#lookUp([...entries, ...records]);
     const isFirst = this.#window.epoch === '';
-    const window = new AlertWindow(epoch, limits, isAll ? ZERO_CURSOR : (first ?? end), end);
+    const window = new AlertReplayBuffer(epoch, limits, isAll ? ZERO_CURSOR : (first ?? end), end);
     const active = new ActiveAlerts();
     for (const entry of entries) {
       const read = readEntry(window, active, entry, registry);
@@ -188,8 +193,8 @@ export class AlertStream {
     window.skipTo(end);
     window.dropOlderThan(Date.now());
     for (const { transition } of records) {
-      if (changedSince.has(alertFactsOf(transition).field)) continue;
-      active.apply(new AlertViews(transition, JSON.stringify(transition), registry));
+      if (changedSince.has(alertFilterFieldsOf(transition).field)) continue;
+      active.apply(new AlertViewsByAudience(transition, JSON.stringify(transition), registry));
     }
     this.#window = window;
     this.#active = active;
@@ -199,19 +204,19 @@ export class AlertStream {
     onReset();
   }
 
-  async #lookUp(entries: readonly Pick<ParsedEntry, 'transition'>[]): Promise<RegistryExcerpt> {
+  async #lookUp(entries: readonly Pick<ParsedEntry, 'transition'>[]): Promise<RegistrySubset> {
     return await this.#options.lookup.find(entries.flatMap(({ transition }) => transition ?? []));
   }
 
   /** The `<rule>|<subject>` keys of alerts with transitions after the cursor. */
-  async #fieldsAfter(cursor: Cursor): Promise<ReadonlySet<string>> {
+  async #fieldsAfter(cursor: StreamCursor): Promise<ReadonlySet<string>> {
     const fields = new Set<string>();
-    let at: Cursor | undefined = cursor;
+    let at: StreamCursor | undefined = cursor;
     while (at !== undefined) {
       const page: readonly RawStreamEntry[] = await this.#options.reader.after(at);
       for (const { json } of page) {
         const transition = parseTransition(json ?? '');
-        if (transition !== undefined) fields.add(alertFactsOf(transition).field);
+        if (transition !== undefined) fields.add(alertFilterFieldsOf(transition).field);
       }
       at = page.at(-1)?.at;
     }
@@ -235,7 +240,7 @@ export class AlertStream {
 
   #receive(message: string): void {
     const { metrics, log } = this.#options;
-    const published = parseJsonWith(publishedTransitionSchema, message);
+    const published = parseJsonWithSchema(publishedTransitionSchema, message);
     const at = parseCursor(published?.cursor ?? '');
     if (published === undefined || at === undefined) {
       metrics.foreignMessages.inc();
@@ -244,12 +249,12 @@ export class AlertStream {
     }
     const entry = parseEntry({ at, json: message.replace(PUBLISHED_HEAD, '{') });
     const previous = parseCursor(published.previous ?? FIRST_CURSOR);
-    if (!isQuorumAlert(published)) return this.#appendIfNext(entry, previous, EMPTY_EXCERPT);
+    if (!isQuorumAlert(published)) return this.#appendIfNext(entry, previous, EMPTY_REGISTRY_SUBSET);
     // Order is preserved: a message that overtakes this lookup is not contiguous, so both are read from the stream.
     void this.#lookUp([entry]).then((registry) => this.#appendIfNext(entry, previous, registry));
   }
 
-  #appendIfNext(entry: ParsedEntry, previous: Cursor | undefined, registry: RegistryExcerpt): void {
+  #appendIfNext(entry: ParsedEntry, previous: StreamCursor | undefined, registry: RegistrySubset): void {
     const { end } = this.#window;
     if (compareCursors(entry.at, end) <= 0) return;
     const isContiguous = previous !== undefined && compareCursors(previous, end) === 0;
@@ -260,7 +265,7 @@ export class AlertStream {
     this.#append(entry, registry);
   }
 
-  #append(raw: ParsedEntry, registry: RegistryExcerpt): void {
+  #append(raw: ParsedEntry, registry: RegistrySubset): void {
     if (compareCursors(raw.at, this.#window.end) <= 0) return;
     this.#entryCount += 1;
     const entry = readEntry(this.#window, this.#active, raw, registry);
@@ -290,12 +295,17 @@ const parseEntry = ({ at, json }: RawStreamEntry): ParsedEntry => ({
 });
 
 function readEntry(
-  window: AlertWindow,
+  window: AlertReplayBuffer,
   active: ActiveAlerts,
   { at, json, transition }: ParsedEntry,
-  registry: RegistryExcerpt,
-): AlertEntry | undefined {
+  registry: RegistrySubset,
+): AlertStreamEntry | undefined {
   if (json === undefined || transition === undefined) return undefined;
-  const previous = active.before(alertFactsOf(transition));
-  return new AlertEntry(window.epoch, at, new AlertViews(transition, json, registry, previous), previous);
+  const previous = active.before(alertFilterFieldsOf(transition));
+  return new AlertStreamEntry(
+    window.epoch,
+    at,
+    new AlertViewsByAudience(transition, json, registry, previous),
+    previous,
+  );
 }

@@ -1,6 +1,6 @@
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 
@@ -11,7 +11,7 @@ export class ReceivedProbes {
   readonly #nonces = new Set<string>();
 
   async start(subscriber: RedisConnection, log: Logger): Promise<void> {
-    const probeChannel = scopedChannel(subscriber, redisChannels.probes);
+    const probeChannel = databaseScopedChannel(subscriber, redisChannels.probes);
     subscriber.on('message', (channel, nonce) => {
       if (channel === probeChannel) this.#add(nonce);
     });

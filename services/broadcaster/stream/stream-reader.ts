@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { parseAlertRecord, type AlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { parseLatestAlertRecord, type LatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
-import { parseCursor, type Cursor } from '../../../contracts/alerts/cursor.ts';
+import { parseCursor, type StreamCursor } from '../../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 
-export interface StreamEnd {
+export interface StreamEndPosition {
   readonly epoch: string;
-  readonly end: Cursor;
+  readonly end: StreamCursor;
   /** Number of entries ever added to the stream. */
   readonly added: number;
   /** Number of entries that the stream still holds. */
@@ -16,7 +16,7 @@ export interface StreamEnd {
 }
 
 export interface RawStreamEntry {
-  readonly at: Cursor;
+  readonly at: StreamCursor;
   readonly json: string | undefined;
 }
 
@@ -31,14 +31,14 @@ export class AlertStreamReader {
 
   constructor(redis: Redis) {
     this.#redis = redis;
-    this.#settle = defineScript(redis, 'ttSettleAlertEpoch', 'settle-epoch.lua', import.meta.url);
+    this.#settle = defineLuaScript(redis, 'ttSettleAlertEpoch', 'settle-epoch.lua', import.meta.url);
   }
 
   /**
    * @param seen the caller's epoch and last cursor
    * @param hasGap true if entries after that cursor are missing, which starts a new epoch
    */
-  async end(seen: { readonly epoch: string; readonly end: Cursor }, hasGap = false): Promise<StreamEnd> {
+  async end(seen: { readonly epoch: string; readonly end: StreamCursor }, hasGap = false): Promise<StreamEndPosition> {
     const newEpoch = randomBytes(EPOCH_BYTES).toString('base64url');
     const reply = await this.#settle(
       [redisKeys.alerts, redisKeys.alertEpoch],
@@ -49,7 +49,7 @@ export class AlertStreamReader {
   }
 
   /** One page of entries after the cursor, oldest first. */
-  async after({ ms, seq }: Cursor): Promise<readonly RawStreamEntry[]> {
+  async after({ ms, seq }: StreamCursor): Promise<readonly RawStreamEntry[]> {
     return (await this.#redis.xrange(redisKeys.alerts, `(${ms}-${seq}`, '+', 'COUNT', PAGE_SIZE)).map(rawEntry);
   }
 
@@ -68,13 +68,13 @@ export class AlertStreamReader {
     return newestFirst.reverse();
   }
 
-  async records(): Promise<readonly AlertRecord[]> {
-    const records: AlertRecord[] = [];
+  async records(): Promise<readonly LatestAlertRecord[]> {
+    const records: LatestAlertRecord[] = [];
     let cursor = '0';
     do {
       const [next, flat] = await this.#redis.hscan(redisKeys.alertRecords, cursor, 'COUNT', SCAN_COUNT);
       for (let i = 1; i < flat.length; i += 2) {
-        const record = parseAlertRecord(flat[i] ?? '');
+        const record = parseLatestAlertRecord(flat[i] ?? '');
         if (record !== undefined) records.push(record);
       }
       cursor = next;
@@ -88,7 +88,7 @@ function rawEntry([id, fields]: [id: string, fields: string[]]): RawStreamEntry 
   return { at: cursorOf(id), json: at < 0 ? undefined : fields[at + 1] };
 }
 
-function cursorOf(id: string): Cursor {
+function cursorOf(id: string): StreamCursor {
   const cursor = parseCursor(id);
   if (cursor === undefined) throw new Error(`Redis returned ${id} instead of a cursor`);
   return cursor;

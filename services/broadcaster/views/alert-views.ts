@@ -1,13 +1,13 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { alertFactsOf, type AlertFacts } from './alert-facts.ts';
+import { alertFilterFieldsOf, type AlertFilterFields } from './alert-filter-fields.ts';
 import type { Audience } from './audience.ts';
-import { QuorumViews } from './quorum-views.ts';
-import { isQuorumAlert, type RegistryExcerpt } from './registry-lookup.ts';
+import { RestrictedQuorumViews } from './quorum-views.ts';
+import { isQuorumAlert, type RegistrySubset } from './registry-lookup.ts';
 
 export interface AlertView {
   /** Filters match on these facts, never on the full transition, so that they cannot probe for hidden fields. */
-  readonly facts: AlertFacts;
+  readonly facts: AlertFilterFields;
   /** The transition, serialised as JSON. */
   readonly body: string;
 }
@@ -16,16 +16,18 @@ export interface AlertView {
 const MAX_LISTED_ZONES = 100;
 
 /** One transition as each audience sees it, serialised once per view. */
-export class AlertViews {
+export class AlertViewsByAudience {
   readonly full: AlertView;
-  readonly #quorum: QuorumViews | undefined;
+  readonly #quorum: RestrictedQuorumViews | undefined;
   #restricted: Map<Transition, AlertView> | undefined;
 
-  constructor(received: Transition, body: string, registry: RegistryExcerpt, previous?: AlertViews) {
+  constructor(received: Transition, body: string, registry: RegistrySubset, previous?: AlertViewsByAudience) {
     const transition = inheritShaking(received, previous?.full.facts);
     const listed = capWarnedZones(transition);
-    this.full = { facts: alertFactsOf(transition), body: listed === received ? body : JSON.stringify(listed) };
-    this.#quorum = isQuorumAlert(transition) ? new QuorumViews(transition, registry, previous?.isPublic) : undefined;
+    this.full = { facts: alertFilterFieldsOf(transition), body: listed === received ? body : JSON.stringify(listed) };
+    this.#quorum = isQuorumAlert(transition)
+      ? new RestrictedQuorumViews(transition, registry, previous?.isPublic)
+      : undefined;
   }
 
   get isPublic(): boolean {
@@ -48,7 +50,7 @@ export class AlertViews {
   #serialise(transition: Transition): AlertView {
     this.#restricted ??= new Map();
     const view = this.#restricted.get(transition) ?? {
-      facts: alertFactsOf(transition),
+      facts: alertFilterFieldsOf(transition),
       body: JSON.stringify(capWarnedZones(transition)),
     };
     this.#restricted.set(transition, view);
@@ -57,7 +59,7 @@ export class AlertViews {
 }
 
 /** An older release drops `shaking` when it acknowledges or cancels an alert. That must not withdraw the warning. */
-function inheritShaking(transition: Transition, previous: AlertFacts | undefined): Transition {
+function inheritShaking(transition: Transition, previous: AlertFilterFields | undefined): Transition {
   if (transition.evidence.shaking !== undefined || previous?.shaking === undefined) return transition;
   return { ...transition, evidence: { ...transition.evidence, shaking: previous.shaking } };
 }

@@ -1,10 +1,10 @@
-import { limitToZones, type AlertFilters } from '../../../core/alerts/alert-filter.ts';
+import { restrictFiltersToZones, type AlertFilters } from '../../../core/alerts/alert-filter.ts';
 
 /** What a client may see: the public view of earthquakes, the zones of its token, or everything (undefined). */
 export type Audience = 'public' | ReadonlySet<string> | undefined;
 
 export function limitToAudience(filters: AlertFilters, audience: Audience): AlertFilters {
-  return audience === 'public' ? filters : limitToZones(filters, audience);
+  return audience === 'public' ? filters : restrictFiltersToZones(filters, audience);
 }
 
 export function audienceKey(audience: Audience): string {

@@ -1,23 +1,23 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { canAccessAnyZone } from '../../../core/alerts/alert-filter.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
-import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
+import { toPublicView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import { limitWarnedZones, matchZones } from '../../../core/alerts/warned-area.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import type { RegistryExcerpt } from './registry-lookup.ts';
+import type { RegistrySubset } from './registry-lookup.ts';
 
 /** The restricted views of one quorum transition. Audiences with the same access share one object. */
-export class QuorumViews {
+export class RestrictedQuorumViews {
   /** Undefined unless the alert is an earthquake. */
-  readonly publicView: PublicView | undefined;
+  readonly publicView: PublicEarthquakeView | undefined;
   readonly #transition: Transition;
   /** For each reading, the zones of its device. */
   readonly #readingZones: readonly (readonly string[])[];
   readonly #byVisibleParts = new Map<string, Transition>();
 
   /** @param wasPublic a public alert stays public to its end, even if its rule changes */
-  constructor(transition: Transition, { rules, devices }: RegistryExcerpt, wasPublic = false) {
+  constructor(transition: Transition, { rules, devices }: RegistrySubset, wasPublic = false) {
     this.#transition = transition;
     this.#readingZones = transition.evidence.readings.map(({ device }) => devices.get(device)?.zones ?? []);
     const isPublic = wasPublic || isEarthquake(transition, rules.get(transition.rule));

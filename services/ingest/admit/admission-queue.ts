@@ -2,7 +2,7 @@ import { Cluster } from 'ioredis';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
+import { RedisCallBatcher } from '../../../platform/redis/call-batcher.ts';
 import {
   AdmitScript,
   type AdmissionResult,
@@ -53,7 +53,7 @@ export class AdmissionQueue {
   readonly #fullAtMs = new Map<number, number>();
   #admittedAtMs = -Infinity;
   readonly #observeSeconds: (seconds: number) => void;
-  readonly #batcher: CallBatcher<QueuedEnvelope, AdmissionOutcome>;
+  readonly #batcher: RedisCallBatcher<QueuedEnvelope, AdmissionOutcome>;
 
   /** @param observeSeconds receives the round-trip time of each batch */
   constructor(
@@ -69,7 +69,7 @@ export class AdmissionQueue {
     redis.on('ready', () => {
       for (const shard of this.#newestEntryIds.keys()) this.#unconfirmedShards.add(shard);
     });
-    this.#batcher = new CallBatcher({ redis, maxBatch: MAX_BATCH, run: (waiting) => this.#admitAll(waiting) });
+    this.#batcher = new RedisCallBatcher({ redis, maxBatch: MAX_BATCH, run: (waiting) => this.#admitAll(waiting) });
   }
 
   /** Shards that recently rejected an envelope because their storage backlog was full. */

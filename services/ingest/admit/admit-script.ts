@@ -2,7 +2,7 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import { MAX_CLOCK_AHEAD_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { waitForDurability, type DurabilityRequirement } from '../../../platform/redis/wait-for-durability.ts';
 
 /** Unit by metric name; null for a unitless metric. */
@@ -18,7 +18,7 @@ export interface AdmissibleEnvelope {
   readonly createdMs: number;
   /** The encoded pack; empty for a request that only consumes its nonce. */
   readonly pack: string;
-  /** Which readings have relative times, encoded as in contracts/redis/own-times.ts. */
+  /** Which readings have relative times, encoded as in contracts/redis/time-offset.ts. */
   readonly relative?: string | undefined;
   /** The device's registered metrics and the pack's new ones; undefined if the pack adds none. */
   readonly metrics: { readonly known: UnitsByMetric; readonly new: UnitsByMetric } | undefined;
@@ -78,7 +78,7 @@ export class AdmitScript {
   constructor(redis: Redis, options: AdmitOptions) {
     this.#redis = redis;
     this.#options = options;
-    this.#script = defineScript(redis, 'ttAdmit', 'admit.lua', import.meta.url);
+    this.#script = defineLuaScript(redis, 'ttAdmit', 'admit.lua', import.meta.url);
   }
 
   /** Returns one reply per request, in order. */

@@ -17,7 +17,7 @@
 -- New metrics are "" or JSON [known, new], each mapping name to unit ("" for unitless). The first admitted pack fixes a
 -- metric's unit.
 -- Relative readings are "" if there are none. Otherwise the pack gets the device's next sequence number, whichever key
--- signed it, so that no two envelopes get the same timestamps (contracts/redis/own-times.ts).
+-- signed it, so that no two envelopes get the same timestamps (contracts/redis/time-offset.ts).
 --
 -- Returns one of these per shard:
 -- {"epoch", <epoch or "">}: the caller's epoch is outdated; nothing was done.

@@ -1,5 +1,5 @@
 import type { Counter, Registry } from 'prom-client';
-import { MetricSet } from '../../../platform/metrics/metric-set.ts';
+import { MetricFactory } from '../../../platform/metrics/metric-factory.ts';
 
 export interface BlockingMetrics {
   readonly blocks: Counter<'scope'>;
@@ -8,7 +8,7 @@ export interface BlockingMetrics {
 }
 
 export function createBlockingMetrics(registry: Registry): BlockingMetrics {
-  const metrics = new MetricSet(registry);
+  const metrics = new MetricFactory(registry);
   return {
     blocks: metrics.counter(
       'ingest_blocks_total',

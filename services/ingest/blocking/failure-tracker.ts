@@ -1,12 +1,12 @@
 import {
   addFailurePoints,
-  isOverLimit,
+  hasReachedFailureLimit,
   failurePointsAt,
-  type FailurePolicy,
+  type FailureScorePolicy,
   type FailureScore,
 } from '../../../core/limits/failure-score.ts';
 import { formatBlockedSource, type BlockedSource } from '../../../contracts/redis/source-block.ts';
-import { FAILURE_POINTS, type AuthFailure } from './failure.ts';
+import { AUTH_FAILURE_POINTS, type AuthFailure } from './failure.ts';
 import type { RecentAdmissions } from './recent-admissions.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
@@ -20,14 +20,14 @@ const MAX_SCORES = 100_000;
  * device was recently admitted from it. Otherwise one claimant at one address is blocked, unless that device was
  * recently admitted from there. See docs/adr/0007-ingest-blocking.md.
  */
-export class FailureTracker {
-  readonly #policy: FailurePolicy;
+export class AuthFailureTracker {
+  readonly #policy: FailureScorePolicy;
   readonly #admissions: Pick<RecentAdmissions, 'has'>;
   /** Separate maps, so that forged claimants cannot evict the score of their address. */
   readonly #addresses = new Map<string, FailureScore>();
   readonly #pairs = new Map<string, FailureScore>();
 
-  constructor(policy: FailurePolicy, admissions: Pick<RecentAdmissions, 'has'>) {
+  constructor(policy: FailureScorePolicy, admissions: Pick<RecentAdmissions, 'has'>) {
     this.#policy = policy;
     this.#admissions = admissions;
   }
@@ -38,7 +38,7 @@ export class FailureTracker {
 
   /** Scores a failure. Returns the source to block if the failure exceeds the limit. */
   decide({ kind, source, claimant }: AuthFailure, nowMs: number): BlockedSource | undefined {
-    const points = FAILURE_POINTS[kind];
+    const points = AUTH_FAILURE_POINTS[kind];
     if (source === undefined || points === 0) return undefined;
     if (kind === 'api-key-unknown' && this.#addAndCheck(this.#addresses, source, points, nowMs)) {
       const wholeAddress = { address: source, claimant: null };
@@ -69,6 +69,6 @@ export class FailureTracker {
     if (before === undefined) evictOldest(scores, MAX_SCORES);
     const score = addFailurePoints(before, points, this.#policy, nowMs);
     scores.set(name, score);
-    return isOverLimit(score, this.#policy);
+    return hasReachedFailureLimit(score, this.#policy);
   }
 }

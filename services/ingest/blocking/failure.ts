@@ -12,7 +12,7 @@ export type AuthFailureKind = Extract<
  * packs in a row. A revoked key scores nothing: rejecting it is cheap, and the device must get through with its next
  * key.
  */
-export const FAILURE_POINTS: Readonly<Record<AuthFailureKind, number>> = {
+export const AUTH_FAILURE_POINTS: Readonly<Record<AuthFailureKind, number>> = {
   'api-key-unknown': 1,
   'bad-signature': 1,
   'malformed-envelope': 1,
@@ -21,7 +21,7 @@ export const FAILURE_POINTS: Readonly<Record<AuthFailureKind, number>> = {
 };
 
 /** Classifies the rejection of a message whose claim could not be parsed. */
-export function failureOfClaim(code: ProblemCode): AuthFailureKind | undefined {
+export function classifyParseFailure(code: ProblemCode): AuthFailureKind | undefined {
   if (code === 'malformed-body') return 'malformed-envelope';
   return code === 'signature-invalid' ? 'bad-signature' : undefined;
 }
@@ -30,7 +30,7 @@ export function failureOfClaim(code: ProblemCode): AuthFailureKind | undefined {
  * Classifies a rejection at or after signature verification. A malformed pack with a valid signature is a device bug,
  * not an attack.
  */
-export function failureOfVerification(code: ProblemCode): AuthFailureKind | undefined {
+export function classifyVerificationFailure(code: ProblemCode): AuthFailureKind | undefined {
   if (code === 'signature-invalid') return 'bad-signature';
   return code === 'replay-detected' ? 'replay' : undefined;
 }

@@ -1,9 +1,9 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseIpBlockRecord } from '../../../contracts/redis/registry.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { parseAddress, parseNetwork, isInNetworks } from '../../../platform/http/client-address.ts';
+import { parseIpAddress, parseCidr, isInNetworks } from '../../../platform/http/client-address.ts';
 
-type Network = NonNullable<ReturnType<typeof parseNetwork>>;
+type Network = NonNullable<ReturnType<typeof parseCidr>>;
 
 interface NetworkBlock {
   readonly network: Network;
@@ -15,7 +15,7 @@ const MAX_CACHED_SOURCES = 50_000;
 const NOT_BLOCKED = 0;
 
 /** Networks blocked by operators, read from the registry projection. */
-export class NetworkBlocks {
+export class NetworkBlocklist {
   readonly #redis: Redis;
   #blocks: readonly NetworkBlock[] = [];
   /** Cache of block expiry by source, to avoid matching every message against every network. */
@@ -42,7 +42,7 @@ export class NetworkBlocks {
     try {
       const records = await this.#redis.hgetall(redisKeys.ipBlocks);
       this.#blocks = Object.entries(records).flatMap(([text, json]) => {
-        const network = parseNetwork(text);
+        const network = parseCidr(text);
         const untilMs = parseIpBlockRecord(json).expires_at_ms ?? Infinity;
         return network === undefined ? [] : [{ network, untilMs }];
       });
@@ -62,7 +62,7 @@ export class NetworkBlocks {
 
   #find(source: string): number {
     const [text = ''] = source.split('/');
-    const address = parseAddress(text);
+    const address = parseIpAddress(text);
     const matching = this.#blocks.filter(({ network }) => address !== undefined && isInNetworks(address, [network]));
     const untilMs = Math.max(NOT_BLOCKED, ...matching.map((block) => block.untilMs));
     if (this.#untilMs.size >= MAX_CACHED_SOURCES) this.#untilMs.clear();

@@ -19,20 +19,20 @@ interface Series {
   dueMs: number;
 }
 
-export interface SecurityReporterOptions {
+export interface SecurityEventReporterOptions {
   readonly append: (events: readonly SecurityEvent[]) => Promise<void>;
   readonly metrics: BlockingMetrics;
   readonly log: Logger;
 }
 
 /** Aggregates security events and writes them off the request path, so that a flood of failures produces few events. */
-export class SecurityReporter {
-  readonly #options: SecurityReporterOptions;
+export class SecurityEventReporter {
+  readonly #options: SecurityEventReporterOptions;
   readonly #series = new Map<string, Series>();
   #pending: SecurityEvent[] = [];
   #sending: Promise<void> | undefined;
 
-  constructor(options: SecurityReporterOptions) {
+  constructor(options: SecurityEventReporterOptions) {
     this.#options = options;
   }
 

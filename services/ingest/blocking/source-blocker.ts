@@ -1,29 +1,33 @@
-import { formatBlockedSource, type BlockChange, type BlockedSource } from '../../../contracts/redis/source-block.ts';
+import {
+  formatBlockedSource,
+  type SourceBlockChange,
+  type BlockedSource,
+} from '../../../contracts/redis/source-block.ts';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
-import type { BlockPolicy, BlockTerm } from '../../../core/limits/block-term.ts';
-import type { FailurePolicy } from '../../../core/limits/failure-score.ts';
-import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import type { BlockBackoffPolicy, BlockPeriod } from '../../../core/limits/block-period.ts';
+import type { FailureScorePolicy } from '../../../core/limits/failure-score.ts';
+import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
-import { rejected, type Rejected } from '../outcome.ts';
-import { ActiveBlocks, type ExpiredBlock } from './active-blocks.ts';
+import { rejectedOutcome, type Rejected } from '../outcome.ts';
+import { SourceBlockCache, type ExpiredBlock } from './source-block-cache.ts';
 import type { AuthFailure } from './failure.ts';
 import type { BlockingMetrics } from './blocking-metrics.ts';
-import type { NetworkBlocks } from './network-blocks.ts';
+import type { NetworkBlocklist } from './network-blocks.ts';
 import { RecentAdmissions, ADMISSION_REPORT_TTL_MS } from './recent-admissions.ts';
-import type { SecurityReporter } from './security-reporter.ts';
-import { FailureTracker } from './failure-tracker.ts';
+import type { SecurityEventReporter } from './security-reporter.ts';
+import { AuthFailureTracker } from './failure-tracker.ts';
 
-export interface SourceBlockerParts {
+export interface SourceBlockerDependencies {
   readonly blocks: SourceBlockStore;
-  readonly networks: NetworkBlocks;
-  readonly reporter: SecurityReporter;
+  readonly networks: NetworkBlocklist;
+  readonly reporter: SecurityEventReporter;
   readonly metrics: BlockingMetrics;
 }
 
 export interface SourceBlockerOptions {
-  readonly failures: FailurePolicy;
-  readonly terms: BlockPolicy;
+  readonly failures: FailureScorePolicy;
+  readonly terms: BlockBackoffPolicy;
   readonly log: Logger;
 }
 
@@ -39,21 +43,21 @@ const MAX_GRACE_MS = 10_000;
  * are written to Redis, which shares them between processes and across restarts.
  */
 export class SourceBlocker {
-  readonly #parts: SourceBlockerParts;
+  readonly #parts: SourceBlockerDependencies;
   readonly #options: SourceBlockerOptions;
   readonly #admissions = new RecentAdmissions();
-  readonly #suspects: FailureTracker;
-  readonly #active: ActiveBlocks;
+  readonly #suspects: AuthFailureTracker;
+  readonly #active: SourceBlockCache;
   readonly #pendingBlocks = new Set<string>();
   readonly #timers: NodeJS.Timeout[] = [];
   #syncing = false;
   #loaded = false;
 
-  constructor(parts: SourceBlockerParts, options: SourceBlockerOptions) {
+  constructor(parts: SourceBlockerDependencies, options: SourceBlockerOptions) {
     this.#parts = parts;
     this.#options = options;
-    this.#suspects = new FailureTracker(options.failures, this.#admissions);
-    this.#active = new ActiveBlocks(Math.min(MAX_GRACE_MS, options.terms.firstMs));
+    this.#suspects = new AuthFailureTracker(options.failures, this.#admissions);
+    this.#active = new SourceBlockCache(Math.min(MAX_GRACE_MS, options.terms.firstMs));
   }
 
   get blocks(): number {
@@ -117,7 +121,7 @@ export class SourceBlocker {
 
   async #block(source: BlockedSource, nowMs: number): Promise<void> {
     const { blocks, metrics } = this.#parts;
-    let verdict: BlockTerm | 'admitted';
+    let verdict: BlockPeriod | 'admitted';
     try {
       // Flush recent admissions first: they exempt a source from blocking.
       await this.#flushAdmissions();
@@ -158,7 +162,7 @@ export class SourceBlocker {
     const { blocks, networks } = this.#parts;
     await this.#flushAdmissions();
     await networks.refresh();
-    const changes: readonly BlockChange[] = this.#loaded ? await blocks.readChanges() : await blocks.load();
+    const changes: readonly SourceBlockChange[] = this.#loaded ? await blocks.readChanges() : await blocks.load();
     this.#loaded = true;
     for (const change of changes) {
       if (change.until_ms > nowMs && this.#admissions.has(change, nowMs)) await this.#liftBlock(change, nowMs);
@@ -167,7 +171,7 @@ export class SourceBlocker {
   }
 
   /** Lifts a block that another process imposed on a source recently admitted by this one. */
-  async #liftBlock({ address, claimant, offence }: BlockChange, nowMs: number): Promise<void> {
+  async #liftBlock({ address, claimant, offence }: SourceBlockChange, nowMs: number): Promise<void> {
     const source = { address, claimant };
     await this.#parts.blocks.end([source]);
     this.#parts.reporter.report({ ...this.#eventOf('source-unblocked', source, nowMs), detail: { offence } });
@@ -193,7 +197,7 @@ export class SourceBlocker {
   #reportExpiry({ term, ...source }: ExpiredBlock): void {
     this.#parts.reporter.report({
       ...this.#eventOf('source-unblocked', source, term.untilMs),
-      id: nameBasedId(`${formatBlockedSource(source)} ${term.untilMs}`),
+      id: nameBasedUuid(`${formatBlockedSource(source)} ${term.untilMs}`),
       detail: { offence: term.offence },
     });
   }
@@ -230,5 +234,5 @@ const JITTER_S = 4;
 function blockedOutcome(detail: string, untilMs: number, nowMs: number): Rejected {
   const remainingS = untilMs === Infinity ? PERMANENT_RETRY_AFTER_S : Math.ceil((untilMs - nowMs) / 1000);
   const retryAfterS = Math.max(1, Math.min(MAX_RETRY_AFTER_S, remainingS)) + Math.floor(Math.random() * JITTER_S);
-  return { ...rejected('blocked', { detail }), retryAfterS };
+  return { ...rejectedOutcome('blocked', { detail }), retryAfterS };
 }

@@ -1,14 +1,14 @@
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
-import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
-import type { OutcomeObserver } from '../outcome-observer.ts';
-import { reducedCapacity, rejected, type HttpOutcome, type Rejected } from '../outcome.ts';
+import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import type { IngestOutcomeRecorder } from '../outcome-recorder.ts';
+import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type Rejected } from '../outcome.ts';
 import { BodyCollector } from './body-collector.ts';
 import type { ClientAddressResolver } from '../../../platform/http/client-address.ts';
 import { readHeaders } from './read-headers.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
 import { writeResponse } from './reply.ts';
-import type { BodyHandler, FindResource, HttpResource } from './resource.ts';
+import type { BodyHandler, ResourceRouter, HttpResource } from './resource.ts';
 import type { Tarpit, TarpitClient } from './tarpit.ts';
 
 /**
@@ -34,9 +34,9 @@ interface Exchange {
 
 /** Validates HTTP framing and size, then passes the request to its resource. */
 export class HttpEndpoint {
-  readonly #findResource: FindResource;
+  readonly #findResource: ResourceRouter;
   readonly #clientAddress: ClientAddressResolver;
-  readonly #observer: OutcomeObserver;
+  readonly #observer: IngestOutcomeRecorder;
   readonly #tarpit: Tarpit;
   /** Exchanges whose body is still being received. */
   readonly #receiving = new Set<Exchange>();
@@ -46,9 +46,9 @@ export class HttpEndpoint {
   #whenIdle: (() => void) | undefined;
 
   constructor(
-    findResource: FindResource,
+    findResource: ResourceRouter,
     clientAddress: ClientAddressResolver,
-    observer: OutcomeObserver,
+    observer: IngestOutcomeRecorder,
     tarpit: Tarpit,
   ) {
     this.#tarpit = tarpit;
@@ -129,7 +129,7 @@ export class HttpEndpoint {
       outcome = await decision;
     } catch (error) {
       this.#observer.recordError(error);
-      outcome = reducedCapacity('fault');
+      outcome = serviceUnavailable('fault');
     }
     this.#respond(exchange, outcome, false);
   }
@@ -170,14 +170,14 @@ export class HttpEndpoint {
     for (const exchange of this.#receiving) {
       if (exchange.startedMs > startedBeforeMs) continue;
       this.#receiving.delete(exchange);
-      this.#respond(exchange, rejected('request-timeout'), true);
+      this.#respond(exchange, rejectedOutcome('request-timeout'), true);
     }
   }
 
   /** The order of the checks is the precedence of the problem codes. */
   #checkFraming(request: HttpRequest): Result<FramedRequest, Rejected> {
     const fail = (code: ProblemCode, detail?: string) =>
-      reject(rejected(code, detail === undefined ? undefined : { detail }));
+      failureResult(rejectedOutcome(code, detail === undefined ? undefined : { detail }));
     if (request.getQuery() !== undefined) return fail('malformed-request', 'no query string is accepted');
     const headers = readHeaders(request);
     if (!headers.ok && headers.error.code === 'malformed-request')
@@ -185,9 +185,11 @@ export class HttpEndpoint {
     const resource = this.#findResource(request.getUrl());
     if (resource === undefined) return fail('not-found');
     if (request.getCaseSensitiveMethod() !== resource.method) {
-      return reject({ ...rejected('method-not-allowed'), allow: resource.method });
+      return failureResult({ ...rejectedOutcome('method-not-allowed'), allow: resource.method });
     }
-    return headers.ok ? accept({ headers: headers.value, resource }) : fail(headers.error.code, headers.error.detail);
+    return headers.ok
+      ? successResult({ headers: headers.value, resource })
+      : fail(headers.error.code, headers.error.detail);
   }
 }
 
@@ -198,11 +200,11 @@ interface FramedRequest {
 
 function openResource({ headers, resource }: FramedRequest): Result<BodyHandler, Rejected> {
   if (headers.contentLength !== undefined && headers.contentLength > resource.maxContentBytes) {
-    return reject(tooLarge(resource));
+    return failureResult(tooLarge(resource));
   }
   return resource.open(headers);
 }
 
 function tooLarge({ maxContentBytes }: HttpResource): Rejected {
-  return rejected('payload-too-large', { detail: `at most ${maxContentBytes} bytes of content` });
+  return rejectedOutcome('payload-too-large', { detail: `at most ${maxContentBytes} bytes of content` });
 }

@@ -1,19 +1,19 @@
 import { KEYS_PATH, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { ENROLMENT_PATH } from '../../../contracts/protocol/possession.ts';
-import type { RegistryRequests } from '../registry-requests/registry-requests.ts';
+import type { RegistryRequestQueue } from '../registry-requests/registry-request-queue.ts';
 import { createRequestStatusResource } from './registry-resources.ts';
-import type { FindResource, HttpResource } from './resource.ts';
+import type { ResourceRouter, HttpResource } from './resource.ts';
 
 export interface IngestResources {
   readonly telemetry: HttpResource;
   readonly enrolments: HttpResource;
   readonly keys: HttpResource;
-  readonly requests: RegistryRequests;
+  readonly requests: RegistryRequestQueue;
 }
 
 const REQUEST_PATH = /^\/v1\/(enrolments|keys)\/([A-Za-z0-9_-]{22})$/;
 
-export function createFindResource({ telemetry, enrolments, keys, requests }: IngestResources): FindResource {
+export function createResourceRouter({ telemetry, enrolments, keys, requests }: IngestResources): ResourceRouter {
   const fixed = new Map([
     [TELEMETRY_PATH, telemetry],
     [ENROLMENT_PATH, enrolments],

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { tlsFilesFingerprint, validateTlsFiles, type TlsFiles } from '../../../platform/http/tls-files.ts';
 import {
-  createApp,
+  createHttpApp,
   listenExclusively,
   listenShared,
   stopListening,
@@ -74,7 +74,7 @@ export class HttpServer {
     if (unusable !== undefined) throw new StartupError(`The TLS files cannot be used: ${unusable}.`);
     this.#fingerprint = tlsFilesFingerprint(tls);
     // Generations share the port (SO_REUSEPORT), so first check that no other process is using it.
-    stopListening(await listenExclusively(createApp(), host, port, portSetting));
+    stopListening(await listenExclusively(createHttpApp(), host, port, portSetting));
     await this.#open((app) => listenShared(app, host, port));
     this.#timer = setInterval(() => {
       this.#renewing = this.#renewing.then(() => this.#renew(tls));
@@ -89,7 +89,7 @@ export class HttpServer {
   }
 
   async #open(listen: (app: TemplatedApp) => Promise<ListenSocket>): Promise<void> {
-    const app = createApp(this.#options.tls);
+    const app = createHttpApp(this.#options.tls);
     const endpoint = this.#options.createEndpoint();
     addPublicRoutes(app, this.#options.unready);
     app.any('/*', (response, request) => endpoint.handle(response, request));

@@ -1,7 +1,7 @@
 import type { HttpRequest } from '../../../platform/http/uws.ts';
 import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
-import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
 import type { RequestHeaders } from '../http-request.ts';
 
 export type HeadersResult = Result<RequestHeaders, { readonly code: ProblemCode; readonly detail: string }>;
@@ -55,14 +55,14 @@ export function readHeaders(request: Pick<HttpRequest, 'forEach'>): HeadersResul
       default:
     }
   });
-  if (repeated !== undefined) return reject({ code: 'malformed-request', detail: `${repeated} is given twice` });
+  if (repeated !== undefined) return failureResult({ code: 'malformed-request', detail: `${repeated} is given twice` });
   if (contentLength !== undefined && !DIGITS.test(contentLength)) {
-    return reject({ code: 'malformed-request', detail: 'content-length is not a number of bytes' });
+    return failureResult({ code: 'malformed-request', detail: 'content-length is not a number of bytes' });
   }
   if (bytes > MAX_HEADER_BYTES) {
-    return reject({ code: 'headers-too-large', detail: `at most ${MAX_HEADER_BYTES} bytes of header fields` });
+    return failureResult({ code: 'headers-too-large', detail: `at most ${MAX_HEADER_BYTES} bytes of header fields` });
   }
-  return accept({
+  return successResult({
     apiKey: apiKey ?? '',
     contentType: contentType ?? '',
     contentLength: contentLength === undefined ? undefined : Number(contentLength),

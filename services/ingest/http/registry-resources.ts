@@ -1,11 +1,11 @@
 import { MAX_REGISTRY_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
 import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
 import type { RegistryRequestKind } from '../../../contracts/redis/registry-request.ts';
-import { accept, reject } from '../../../core/mqtt-closed-loop-load.ts';
-import { rejected } from '../outcome.ts';
+import { successResult, failureResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { rejectedOutcome } from '../outcome.ts';
 import type { EnrolmentHandler } from '../registry-requests/enrolment-handler.ts';
-import type { NewKeyHandler } from '../registry-requests/new-key-handler.ts';
-import type { RegistryRequests } from '../registry-requests/registry-requests.ts';
+import type { KeyRotationHandler } from '../registry-requests/key-rotation-handler.ts';
+import type { RegistryRequestQueue } from '../registry-requests/registry-request-queue.ts';
 import type { RequestHeaders } from '../http-request.ts';
 import type { BodyHandler, HttpResource } from './resource.ts';
 
@@ -15,20 +15,20 @@ export function createEnrolmentsResource(handler: EnrolmentHandler): HttpResourc
 }
 
 /** POST /v1/keys: registers a new key for a device. */
-export function createKeysResource(handler: NewKeyHandler): HttpResource {
+export function createKeysResource(handler: KeyRotationHandler): HttpResource {
   return jsonResource((headers) => (arrival, content) => handler.handle(headers, arrival, content));
 }
 
 /** Returns the status of an enrolment or key request. Its unguessable id is the only authorisation. */
 export function createRequestStatusResource(
-  requests: RegistryRequests,
+  requests: RegistryRequestQueue,
   kind: RegistryRequestKind,
   id: string,
 ): HttpResource {
   return {
     method: 'GET',
     maxContentBytes: 0,
-    open: () => accept((arrival) => requests.read(kind, id, arrival)),
+    open: () => successResult((arrival) => requests.read(kind, id, arrival)),
   };
 }
 
@@ -38,7 +38,9 @@ function jsonResource(decide: (headers: RequestHeaders) => BodyHandler): HttpRes
     maxContentBytes: MAX_REGISTRY_REQUEST_BYTES,
     open: (headers) =>
       normaliseMediaType(headers.contentType) === REQUEST_MEDIA_TYPE
-        ? accept(decide(headers))
-        : reject(rejected('unsupported-media-type', { detail: `the content type must be ${REQUEST_MEDIA_TYPE}` })),
+        ? successResult(decide(headers))
+        : failureResult(
+            rejectedOutcome('unsupported-media-type', { detail: `the content type must be ${REQUEST_MEDIA_TYPE}` }),
+          ),
   };
 }

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
 import { problemOf } from '../../../contracts/protocol/problem.ts';
-import { formatRateLimitPolicy, formatRateLimit } from '../../../core/limits/rate-limit-status.ts';
+import { formatRateLimitPolicy, formatRateLimitHeader } from '../../../core/limits/rate-limit-status.ts';
 import type { RegistryResponse, HttpOutcome, IngestOutcome } from '../outcome.ts';
 
 /**
@@ -51,7 +51,7 @@ function writeRateLimit(response: HttpResponse, { rateLimit }: Pick<IngestOutcom
   if (rateLimit === undefined) return;
   response
     .writeHeader('RateLimit-Policy', formatRateLimitPolicy(rateLimit.policy))
-    .writeHeader('RateLimit', formatRateLimit(rateLimit));
+    .writeHeader('RateLimit', formatRateLimitHeader(rateLimit));
 }
 
 function end(response: HttpResponse, body: string, closeConnection: boolean): void {

@@ -13,4 +13,4 @@ export interface HttpResource {
 }
 
 /** Returns undefined for an unknown path. */
-export type FindResource = (path: string) => HttpResource | undefined;
+export type ResourceRouter = (path: string) => HttpResource | undefined;

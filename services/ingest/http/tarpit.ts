@@ -1,18 +1,18 @@
-import { checkRateLimit, type LimitPolicy } from '../../../core/limits/gcra.ts';
+import { checkRateLimit, type RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { Rejected } from '../outcome.ts';
 
 /** Rejections that the whole process sends immediately. Below this rate they cost too little to be worth delaying. */
-const OVERALL_BUDGET: LimitPolicy = { name: 'overall', quota: 200, windowS: 1 };
+const OVERALL_BUDGET: RateLimitPolicy = { name: 'overall', quota: 200, windowS: 1 };
 /** Rejections that each sender still gets immediately during a flood: one a second suffices if it obeys Retry-After. */
-const SENDER_BUDGET: LimitPolicy = { name: 'sender', quota: 2, windowS: 2 };
+const SENDER_BUDGET: RateLimitPolicy = { name: 'sender', quota: 2, windowS: 2 };
 /** Memory bound, about 100 bytes each. */
 const MAX_SENDERS = 50_000;
 const MIN_DELAY_MS = 1000;
 /** The delay grows with the number of held responses, so that more connections do not get more of them per second. */
 const DELAY_PER_HELD_MS = 2;
 /** A held response retains its socket and request headers (4 kB at most), but not the request body. */
-export const MAX_HELD = 10_000;
+export const MAX_TARPITTED_RESPONSES = 10_000;
 /** Each held response occupies an upstream connection of the proxy, whose pool legitimate devices need too. */
 export const MAX_HELD_PER_PROXY = 128;
 
@@ -62,7 +62,7 @@ export class Tarpit {
     if (maxDelayMs === 0 || !isUnmetered(outcome) || this.#tryBudgets(`${source} ${outcome.deviceId}`, nowMs * 1000))
       return undefined;
     const atProxy = proxy === undefined ? 0 : (this.#heldByProxy.get(proxy) ?? 0);
-    const isFull = this.#held.size >= MAX_HELD || atProxy >= MAX_HELD_PER_PROXY;
+    const isFull = this.#held.size >= MAX_TARPITTED_RESPONSES || atProxy >= MAX_HELD_PER_PROXY;
     observe(isFull ? 'overflow' : 'delayed');
     if (isFull) return undefined;
     const release = (): void => {

@@ -1,8 +1,8 @@
-import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
-import { accept, reject } from '../../../core/mqtt-closed-loop-load.ts';
+import { MAX_PACK_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
+import { successResult, failureResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { PackHandler } from '../pack-handler.ts';
-import { rejected } from '../outcome.ts';
-import { ACCEPTED_MEDIA_TYPES, envelopeFormOf, readEnvelope } from './read-envelope.ts';
+import { rejectedOutcome } from '../outcome.ts';
+import { ACCEPTED_MEDIA_TYPES, envelopeFormatOf, parseRequestEnvelope } from './parse-request-envelope.ts';
 import type { HttpResource } from './resource.ts';
 
 const MAX_QUOTED_LENGTH = 80;
@@ -11,21 +11,21 @@ const MAX_QUOTED_LENGTH = 80;
 export function createTelemetryResource(packHandler: PackHandler): HttpResource {
   return {
     method: 'POST',
-    maxContentBytes: MAX_CONTENT_BYTES,
+    maxContentBytes: MAX_PACK_CONTENT_BYTES,
     open: (headers) => {
-      const form = envelopeFormOf(headers.contentType);
+      const form = envelopeFormatOf(headers.contentType);
       if (form === undefined) {
         const given = headers.contentType === '' ? '' : `, and not ${headers.contentType.slice(0, MAX_QUOTED_LENGTH)}`;
         const detail = `the content type must be one of ${ACCEPTED_MEDIA_TYPES}${given}`;
-        return reject(rejected('unsupported-media-type', { detail }));
+        return failureResult(rejectedOutcome('unsupported-media-type', { detail }));
       }
-      return accept(({ source, receivedMs }, content) =>
+      return successResult(({ source, receivedMs }, content) =>
         packHandler.handle({
           sender: { kind: 'api-key', text: headers.apiKey },
           source,
           mayBeHeld: form.kind !== 'http-signature',
           receivedMs,
-          readClaim: () => readEnvelope(form, headers, content),
+          readClaim: () => parseRequestEnvelope(form, headers, content),
         }),
       );
     },

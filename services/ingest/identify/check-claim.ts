@@ -1,7 +1,7 @@
 import { explainTimeUnitError } from '../../../core/telemetry/senml/errors/time-unit.ts';
-import type { StatedOrigin } from '../../../contracts/protocol/envelope-claim.ts';
+import type { ClaimedKeyAndTime } from '../../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { rejected, type Rejected } from '../outcome.ts';
+import { rejectedOutcome, type Rejected } from '../outcome.ts';
 
 export interface FreshnessWindow {
   readonly lateMs: number;
@@ -16,18 +16,18 @@ export interface EnvelopeArrival {
 }
 
 /** Returns the device's key that the claim names, or undefined. The signature check reports a missing key later. */
-export function claimedKey(device: DeviceRecord, { keyName }: StatedOrigin): DeviceKeyRecord | undefined {
+export function findClaimedKey(device: DeviceRecord, { keyName }: ClaimedKeyAndTime): DeviceKeyRecord | undefined {
   return keyName?.deviceId === device.id ? device.keys.get(keyName.keyId) : undefined;
 }
 
 /** Runs the checks that need no cryptography: key validity and timestamp freshness. */
-export function checkClaim(
+export function checkKeyAndFreshness(
   device: DeviceRecord,
-  origin: StatedOrigin,
+  origin: ClaimedKeyAndTime,
   arrival: EnvelopeArrival,
   freshness: FreshnessWindow,
 ): Rejected | undefined {
-  const key = claimedKey(device, origin);
+  const key = findClaimedKey(device, origin);
   return (
     (key === undefined ? undefined : checkKeyValidity(key, arrival.receivedMs)) ??
     checkFreshness(origin, arrival, freshness)
@@ -35,15 +35,15 @@ export function checkClaim(
 }
 
 function checkKeyValidity(key: DeviceKeyRecord, nowMs: number): Rejected | undefined {
-  if (key.revoked_at_ms !== null && nowMs >= key.revoked_at_ms) return rejected('key-revoked');
-  if (key.not_before_ms !== null && nowMs < key.not_before_ms) return rejected('key-not-yet-valid');
-  if (key.not_after_ms !== null && nowMs > key.not_after_ms) return rejected('key-expired');
+  if (key.revoked_at_ms !== null && nowMs >= key.revoked_at_ms) return rejectedOutcome('key-revoked');
+  if (key.not_before_ms !== null && nowMs < key.not_before_ms) return rejectedOutcome('key-not-yet-valid');
+  if (key.not_after_ms !== null && nowMs > key.not_after_ms) return rejectedOutcome('key-expired');
   return undefined;
 }
 
 /** Returns a `timestamp-skew` rejection, or undefined if the signature time is within the freshness window. */
 export function checkFreshness(
-  { createdS, expiresS }: Pick<StatedOrigin, 'createdS' | 'expiresS'>,
+  { createdS, expiresS }: Pick<ClaimedKeyAndTime, 'createdS' | 'expiresS'>,
   arrival: EnvelopeArrival,
   freshness: FreshnessWindow,
 ): Rejected | undefined {
@@ -53,7 +53,7 @@ export function checkFreshness(
   const maxLateMs = arrival.mayBeHeld ? freshness.holdMs : freshness.lateMs;
   const expired = expiresS !== undefined && nowMs > expiresS * 1000;
   if (lateMs <= maxLateMs && -lateMs <= freshness.earlyMs && !expired) return undefined;
-  return rejected('timestamp-skew', {
+  return rejectedOutcome('timestamp-skew', {
     detail: expired
       ? 'the signature has expired'
       : (explainTimeUnitError(createdS) ?? 'created lies outside the accepted window; set the clock by server_time'),

@@ -8,8 +8,8 @@ import {
 } from '../../../contracts/redis/registry.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { ProjectionCache } from '../../../platform/redis/projection-cache.ts';
-import { CallBatcher } from '../../../platform/redis/call-batcher.ts';
+import { RegistryRecordCache } from '../../../platform/redis/registry-record-cache.ts';
+import { RedisCallBatcher } from '../../../platform/redis/call-batcher.ts';
 import type { ClaimedSender } from '../message.ts';
 
 interface CachedApiKey {
@@ -24,14 +24,17 @@ const MAX_BATCH = 64;
 type Maybe<T> = T | undefined | Promise<T | undefined>;
 
 /** Resolves senders to devices through a cache of the registry projection. Lookups reject if Redis fails. */
-export class IdentityCache {
-  readonly #apiKeys: ProjectionCache<CachedApiKey>;
-  readonly #devices: ProjectionCache<DeviceRecord>;
+export class DeviceIdentityCache {
+  readonly #apiKeys: RegistryRecordCache<CachedApiKey>;
+  readonly #devices: RegistryRecordCache<DeviceRecord>;
 
   /** @param maxKnown capacity of each cache; an API key and its device take 1.4 kB together */
   constructor(redis: Redis, maxKnown: number) {
-    this.#apiKeys = new ProjectionCache({ read: createBatchedReader(redis, redisKeys.apiKeys, readApiKey), maxKnown });
-    this.#devices = new ProjectionCache({
+    this.#apiKeys = new RegistryRecordCache({
+      read: createBatchedReader(redis, redisKeys.apiKeys, readApiKey),
+      maxKnown,
+    });
+    this.#devices = new RegistryRecordCache({
       read: createBatchedReader(redis, redisKeys.devices, parseDeviceRecord),
       maxKnown,
     });
@@ -83,7 +86,7 @@ function createBatchedReader<V>(
   hash: string,
   parse: (json: string) => V,
 ): (id: string) => Promise<V | undefined> {
-  const batcher = new CallBatcher<string, string | null>({
+  const batcher = new RedisCallBatcher<string, string | null>({
     redis,
     maxBatch: MAX_BATCH,
     run: (ids) => redis.hmget(hash, ...ids),

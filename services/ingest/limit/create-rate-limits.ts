@@ -1,4 +1,4 @@
-import type { LimitPolicy } from '../../../core/limits/gcra.ts';
+import type { RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import type { RateLimits } from './rate-limiter.ts';
 
 export interface RequestRatesPerS {
@@ -23,7 +23,7 @@ export function createRateLimits({ device, byClass, address, overall }: RequestR
   };
 }
 
-function devicePolicies(ratePerS: number): readonly LimitPolicy[] {
+function devicePolicies(ratePerS: number): readonly RateLimitPolicy[] {
   return [
     { name: 'burst', quota: BURST_FACTOR * ratePerS, windowS: 1 },
     { name: 'sustained', quota: SUSTAINED_S * ratePerS, windowS: SUSTAINED_S },

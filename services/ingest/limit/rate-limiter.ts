@@ -1,18 +1,18 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import type { LimitPolicy } from '../../../core/limits/gcra.ts';
+import type { RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { LimitScript } from '../../../platform/redis/limit-script.ts';
+import { RateLimitScript } from '../../../platform/redis/limit-script.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { Allowance, consumeAllowances, type LimitVerdict } from '../../../core/limits/allowance.ts';
-import { AllowanceCache } from './allowance-cache.ts';
+import { RateLimitQuota, consumeQuotas, type RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
+import { RateLimitQuotaCache } from './quota-cache.ts';
 
 export interface RateLimits {
   /** Policies for a device class. Must return the same array instance for the same class. */
-  readonly device: (deviceClass: string) => readonly LimitPolicy[];
-  readonly address: readonly LimitPolicy[];
+  readonly device: (deviceClass: string) => readonly RateLimitPolicy[];
+  readonly address: readonly RateLimitPolicy[];
   /** Policies for all requests to this process combined. */
-  readonly overall: readonly LimitPolicy[];
+  readonly overall: readonly RateLimitPolicy[];
 }
 
 export interface RateLimitSubject {
@@ -39,14 +39,14 @@ const ADDRESS_SLOTS = 16;
 export class RateLimiter {
   readonly #redis: Redis;
   readonly #limits: RateLimits;
-  readonly #script: LimitScript;
+  readonly #script: RateLimitScript;
   readonly #log: Logger;
-  readonly #devices: AllowanceCache;
-  readonly #addresses: AllowanceCache;
-  readonly #unreported = new Set<Allowance>();
+  readonly #devices: RateLimitQuotaCache;
+  readonly #addresses: RateLimitQuotaCache;
+  readonly #unreported = new Set<RateLimitQuota>();
   /** The unreported allowances that are heavily used and so are synchronised sooner. */
-  readonly #urgent = new Set<Allowance>();
-  readonly #overall: Allowance;
+  readonly #urgent = new Set<RateLimitQuota>();
+  readonly #overall: RateLimitQuota;
   readonly #timers: NodeJS.Timeout[] = [];
   #reporting = false;
   #reportedAllMs = 0;
@@ -55,13 +55,13 @@ export class RateLimiter {
     this.#redis = options.redis;
     this.#limits = options.limits;
     this.#log = options.log;
-    this.#script = new LimitScript(options.redis);
-    this.#overall = new Allowance('overall', 0, options.limits.overall);
-    this.#devices = new AllowanceCache((deviceId) => {
+    this.#script = new RateLimitScript(options.redis);
+    this.#overall = new RateLimitQuota('overall', 0, options.limits.overall);
+    this.#devices = new RateLimitQuotaCache((deviceId) => {
       const slot = shardOf(deviceId, options.shardCount);
       return { key: redisKeys.deviceLimit(slot, deviceId), slot };
     });
-    this.#addresses = new AllowanceCache((address) => {
+    this.#addresses = new RateLimitQuotaCache((address) => {
       const slot = shardOf(address, ADDRESS_SLOTS);
       return { key: redisKeys.addressLimit(slot, address), slot: options.shardCount + slot };
     });
@@ -87,14 +87,14 @@ export class RateLimiter {
    * A request rejected by any policy is charged to none. An allowed verdict describes the device's allowance.
    * @param nowUs Unix microseconds
    */
-  decide({ deviceId, deviceClass, address }: RateLimitSubject, nowUs: number): LimitVerdict {
+  decide({ deviceId, deviceClass, address }: RateLimitSubject, nowUs: number): RateLimitVerdict {
     const device = this.#devices.find(deviceId, this.#limits.device(deviceClass));
     if (address === undefined) return this.#consume([this.#overall, device], nowUs);
     return this.#consume([this.#overall, this.#addresses.find(address, this.#limits.address), device], nowUs);
   }
 
   /** Applies the overall and per-address limits to a client that is not an enrolled device. */
-  decideAnonymous(address: string | undefined, nowUs: number): LimitVerdict {
+  decideAnonymous(address: string | undefined, nowUs: number): RateLimitVerdict {
     if (address === undefined) return this.#consume([this.#overall], nowUs);
     return this.#consume([this.#overall, this.#addresses.find(address, this.#limits.address)], nowUs);
   }
@@ -114,7 +114,7 @@ export class RateLimiter {
     }
   }
 
-  #takeDue(nowMs: number): Allowance[] {
+  #takeDue(nowMs: number): RateLimitQuota[] {
     const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_INTERVAL_MS;
     const due = [...(isTimeForAll ? this.#unreported : this.#urgent)];
     if (isTimeForAll) {
@@ -127,8 +127,8 @@ export class RateLimiter {
     return due;
   }
 
-  #consume(allowances: readonly Allowance[], nowUs: number): LimitVerdict {
-    const verdict = consumeAllowances(allowances, nowUs);
+  #consume(allowances: readonly RateLimitQuota[], nowUs: number): RateLimitVerdict {
+    const verdict = consumeQuotas(allowances, nowUs);
     if (verdict.allowed) {
       for (const allowance of allowances) {
         if (allowance === this.#overall) continue;
@@ -139,7 +139,7 @@ export class RateLimiter {
     return verdict;
   }
 
-  async #send(allowances: readonly Allowance[]): Promise<void> {
+  async #send(allowances: readonly RateLimitQuota[]): Promise<void> {
     const sentUs = Date.now() * 1000;
     const usage = allowances.map((allowance) => allowance.takeReport());
     const arrivals = await this.#script.run(usage);
@@ -147,8 +147,8 @@ export class RateLimiter {
   }
 
   /** Splits allowances into batches. In a cluster, one call cannot span hash slots. */
-  #splitIntoBatches(allowances: readonly Allowance[]): Allowance[][] {
-    const bySlot = new Map<number, Allowance[]>();
+  #splitIntoBatches(allowances: readonly RateLimitQuota[]): RateLimitQuota[][] {
+    const bySlot = new Map<number, RateLimitQuota[]>();
     for (const allowance of allowances) {
       const slot = this.#redis.isCluster ? allowance.slot : 0;
       const batch = bySlot.get(slot);

@@ -1,17 +1,17 @@
 import { parseCoseEnvelope } from '../../../contracts/protocol/cose-envelope.ts';
-import type { EnvelopeClaim, EnvelopeRejection } from '../../../contracts/protocol/envelope-claim.ts';
-import { MAX_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
+import type { UnverifiedEnvelope, EnvelopeRejection } from '../../../contracts/protocol/unverified-envelope.ts';
+import { MAX_PACK_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
-import { reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
-import { reducedCapacity, type IngestOutcome } from '../outcome.ts';
+import { failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { serviceUnavailable, type IngestOutcome } from '../outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { IngestConfig } from '../config.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import type { IngestMetrics } from '../metrics.ts';
-import { OutcomeObserver } from '../outcome-observer.ts';
+import { IngestOutcomeRecorder } from '../outcome-recorder.ts';
 import type { RejectionLog } from '../rejections/rejection-log.ts';
-import { MqttIntake, type MqttDecision } from './mqtt-intake.ts';
+import { MqttConsumer, type MqttMessageResult } from './mqtt-consumer.ts';
 
 interface IntakeDependencies {
   readonly packHandler: PackHandler;
@@ -20,12 +20,12 @@ interface IntakeDependencies {
   readonly rejections: RejectionLog;
 }
 
-export function createMqttIntake(
+export function createMqttConsumer(
   broker: NonNullable<IngestConfig['broker']>,
   { packHandler, metrics, log, rejections }: IntakeDependencies,
-): MqttIntake {
-  const observer = new OutcomeObserver('mqtt', metrics, log, rejections);
-  return new MqttIntake({
+): MqttConsumer {
+  const observer = new IngestOutcomeRecorder('mqtt', metrics, log, rejections);
+  return new MqttConsumer({
     ...broker,
     log,
     onRetry: () => metrics.mqttRetries.inc(),
@@ -39,10 +39,10 @@ const COSE_SIGN1_TAG = 0xd2;
 /** Passes a message from a device's topic to the same handler that HTTP uses. */
 async function handleMqttMessage(
   packHandler: PackHandler,
-  observer: OutcomeObserver,
+  observer: IngestOutcomeRecorder,
   deviceId: DeviceId,
   payload: Uint8Array,
-): Promise<MqttDecision> {
+): Promise<MqttMessageResult> {
   const receivedMs = Date.now();
   const claim = readEnvelope(payload);
   let outcome: IngestOutcome;
@@ -56,16 +56,16 @@ async function handleMqttMessage(
     });
   } catch (error) {
     observer.recordError(error);
-    outcome = reducedCapacity('fault');
+    outcome = serviceUnavailable('fault');
   }
   observer.record(outcome, receivedMs, { deviceId });
   return { outcome, nonce: claim.ok ? claim.value.nonce : undefined };
 }
 
 /** Checks the size again, because the broker may allow larger messages. */
-function readEnvelope(payload: Uint8Array): Result<EnvelopeClaim, EnvelopeRejection> {
-  if (payload.length > MAX_CONTENT_BYTES) {
-    return reject({ code: 'payload-too-large', detail: `at most ${MAX_CONTENT_BYTES} bytes` });
+function readEnvelope(payload: Uint8Array): Result<UnverifiedEnvelope, EnvelopeRejection> {
+  if (payload.length > MAX_PACK_CONTENT_BYTES) {
+    return failureResult({ code: 'payload-too-large', detail: `at most ${MAX_PACK_CONTENT_BYTES} bytes` });
   }
   return payload[0] === COSE_SIGN1_TAG ? parseCoseEnvelope(payload) : parseJwsEnvelope(payload);
 }

@@ -4,7 +4,7 @@ import { mgetAcrossShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Reads the detection lag that workers report per shard. Unowned and newly acquired shards have no report. */
-export class DetectionLags {
+export class DetectionLagReader {
   readonly #redis: Redis;
   readonly #shards: readonly number[];
 

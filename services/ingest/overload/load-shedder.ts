@@ -1,8 +1,8 @@
 import type { DetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import { LoadShares } from '../../../core/limits/load-shares.ts';
+import { FairShareAllocator } from '../../../core/limits/fair-share-allocator.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { DetectionLags } from './detection-lags.ts';
+import type { DetectionLagReader } from './detection-lags.ts';
 
 /** Above this detection lag, alerts would arrive too late. */
 const MAX_LAG_MS = 500;
@@ -23,9 +23,9 @@ const UNTHROTTLED_BYTES_PER_S = 10_000;
  * verification, so that rejected messages use no scarce CPU time.
  */
 export class LoadShedder {
-  readonly #lags: Pick<DetectionLags, 'read'>;
+  readonly #lags: Pick<DetectionLagReader, 'read'>;
   readonly #log: Logger;
-  readonly #shares: readonly LoadShares[];
+  readonly #shares: readonly FairShareAllocator[];
   /** Latest lag report by shard, with the time since which its oldest entry has not changed. */
   readonly #reports = new Map<number, DetectionLag & { readonly sinceMs: number }>();
   #behind = 0;
@@ -33,10 +33,10 @@ export class LoadShedder {
   #timer: NodeJS.Timeout | undefined;
   #isPolling = false;
 
-  constructor(lags: Pick<DetectionLags, 'read'>, shardCount: number, log: Logger) {
+  constructor(lags: Pick<DetectionLagReader, 'read'>, shardCount: number, log: Logger) {
     this.#lags = lags;
     this.#log = log;
-    this.#shares = Array.from({ length: shardCount }, () => new LoadShares(UNTHROTTLED_BYTES_PER_S));
+    this.#shares = Array.from({ length: shardCount }, () => new FairShareAllocator(UNTHROTTLED_BYTES_PER_S));
   }
 
   /** Number of shards whose detection lag exceeds the limit. */

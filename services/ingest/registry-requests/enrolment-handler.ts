@@ -1,6 +1,6 @@
 import { hash as sha256, randomBytes } from 'node:crypto';
 import { enrolmentRequestSchema, type EnrolmentRequest } from '../../../contracts/protocol/enrolment.ts';
-import { enrolmentChallenge } from '../../../contracts/protocol/possession.ts';
+import { formatEnrolmentChallenge } from '../../../contracts/protocol/possession.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   parseDeviceRecord,
@@ -19,17 +19,17 @@ import { checkFreshness, type FreshnessWindow } from '../identify/check-claim.ts
 import { quotaExceeded } from '../limit/limit-outcome.ts';
 import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
-import { reducedCapacity, rejected, type HttpOutcome } from '../outcome.ts';
-import { parseNewKey } from './new-key.ts';
+import { serviceUnavailable, rejectedOutcome, type HttpOutcome } from '../outcome.ts';
+import { parseNewPublicKey } from './new-key.ts';
 import { parseRequestBody } from './parse-request-body.ts';
-import type { RegistryRequests } from './registry-requests.ts';
+import type { RegistryRequestQueue } from './registry-request-queue.ts';
 
-export interface EnrolmentHandlerParts {
+export interface EnrolmentHandlerDependencies {
   readonly redis: Redis;
   readonly limiter: RateLimiter;
   readonly blocker: Pick<SourceBlocker, 'checkAddress'>;
   readonly verifier: SignatureVerifier;
-  readonly requests: RegistryRequests;
+  readonly requests: RegistryRequestQueue;
 }
 
 interface TokenScope {
@@ -43,11 +43,14 @@ interface TokenScope {
  * projection; the worker makes the final decision. Their order is the precedence of the problem codes.
  */
 export class EnrolmentHandler {
-  readonly #parts: EnrolmentHandlerParts;
+  readonly #parts: EnrolmentHandlerDependencies;
   readonly #freshness: FreshnessWindow;
   readonly #log: Logger;
 
-  constructor(parts: EnrolmentHandlerParts, options: { readonly freshness: FreshnessWindow; readonly log: Logger }) {
+  constructor(
+    parts: EnrolmentHandlerDependencies,
+    options: { readonly freshness: FreshnessWindow; readonly log: Logger },
+  ) {
     this.#parts = parts;
     this.#freshness = options.freshness;
     this.#log = options.log;
@@ -62,14 +65,14 @@ export class EnrolmentHandler {
       return await this.#decide(body.value, arrival);
     } catch (error) {
       this.#log.debug({ err: error }, 'failed to process an enrolment');
-      return reducedCapacity('registry-unreadable');
+      return serviceUnavailable('registry-unreadable');
     }
   }
 
   async #decide(request: EnrolmentRequest, { source, receivedMs }: RequestArrival): Promise<HttpOutcome> {
     const tokenHash = sha256('sha256', request.token, 'base64url');
     const token = await this.#findValidToken(request, tokenHash, receivedMs);
-    if (token === undefined) return rejected('enrolment-token-invalid');
+    if (token === undefined) return rejectedOutcome('enrolment-token-invalid');
     const arrival = { receivedMs, mayBeHeld: false };
     const skewed = checkFreshness({ createdS: request.created }, arrival, this.#freshness);
     if (skewed !== undefined) return skewed;
@@ -105,17 +108,17 @@ export class EnrolmentHandler {
 
   async #enrol(request: EnrolmentRequest, token: TokenScope, receivedMs: number): Promise<HttpOutcome> {
     const { device_id: deviceId, key_id: keyId, created: createdS, signature } = request;
-    const key = parseNewKey(request.public_key);
+    const key = parseNewPublicKey(request.public_key);
     if (!key.ok) return key.error;
     const { publicKey, thumbprint } = key.value;
-    const challenge = enrolmentChallenge({ tokenHash: token.hash, deviceId, keyId, publicKey, createdS });
+    const challenge = formatEnrolmentChallenge({ tokenHash: token.hash, deviceId, keyId, publicKey, createdS });
     const { verifier, requests } = this.#parts;
     if (!verifier.verify(publicKey, Buffer.from(challenge), Buffer.from(signature, 'base64url'))) {
-      return rejected('signature-invalid', {
+      return rejectedOutcome('signature-invalid', {
         detail: 'the signature does not prove that the device has the private key',
       });
     }
-    if (await this.#isTaken(deviceId, token)) return rejected('device-exists');
+    if (await this.#isTaken(deviceId, token)) return rejectedOutcome('device-exists');
     const apiKey = createApiKey(randomBytes);
     return await requests.submit(
       {

@@ -1,18 +1,18 @@
 import type { z } from 'zod';
-import { accept, reject, type Result } from '../../../core/mqtt-closed-loop-load.ts';
-import { rejected, type Rejected } from '../outcome.ts';
+import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { rejectedOutcome, type Rejected } from '../outcome.ts';
 import { explainInvalidJson, parseJson } from '../parse-json.ts';
 
 /** Parses and validates the JSON body of a registry request. */
 export function parseRequestBody<T>(content: Uint8Array, schema: z.ZodType<T>): Result<T, Rejected> {
   const input = parseJson(content);
   if (input === undefined) {
-    return reject(rejected('malformed-body', { detail: explainInvalidJson(content) }));
+    return failureResult(rejectedOutcome('malformed-body', { detail: explainInvalidJson(content) }));
   }
   const parsed = schema.safeParse(input.json);
-  if (parsed.success) return accept(parsed.data);
+  if (parsed.success) return successResult(parsed.data);
   const errors = parsed.error.issues.map((issue) => ({ pointer: pointerOf(issue.path), detail: explain(issue) }));
-  return reject(rejected('schema-invalid', { errors }));
+  return failureResult(rejectedOutcome('schema-invalid', { errors }));
 }
 
 const TYPES: Readonly<Record<string, string>> = { string: 'a text', number: 'a number', int: 'a whole number' };

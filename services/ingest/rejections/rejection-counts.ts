@@ -4,7 +4,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Counts rejections by problem code, for statistics. Counts from a failed write are retried with the next one. */
-export class RejectionCounts {
+export class RejectionCounter {
   readonly #redis: Redis;
   /** Keyed by code and device. */
   #counts = new Map<string, { readonly code: ProblemCode; readonly device: string; count: number }>();

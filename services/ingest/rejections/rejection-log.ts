@@ -4,9 +4,9 @@ import { MAX_REJECTION_DETAIL_LENGTH, MAX_REJECTED_DEVICES } from '../../../cont
 import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { Rejected } from '../outcome.ts';
-import { RejectionCounts } from './rejection-counts.ts';
+import { RejectionCounter } from './rejection-counts.ts';
 import { resolveSenders, rejectedSenderOf, type RejectedSender, type SenderHints } from './rejected-sender.ts';
 
 const WRITE_INTERVAL_MS = 1000;
@@ -35,7 +35,7 @@ export class RejectionLog {
   readonly #redis: Redis;
   readonly #log: Logger;
   readonly #script: RedisScript;
-  readonly #counts: RejectionCounts;
+  readonly #counts: RejectionCounter;
   readonly #series = new Map<string, Series>();
   #unauthenticatedSeries = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -44,8 +44,8 @@ export class RejectionLog {
   constructor(redis: Redis, log: Logger) {
     this.#redis = redis;
     this.#log = log;
-    this.#counts = new RejectionCounts(redis);
-    this.#script = defineScript(redis, 'ttRecordRejections', 'record-rejections.lua', import.meta.url);
+    this.#counts = new RejectionCounter(redis);
+    this.#script = defineLuaScript(redis, 'ttRecordRejections', 'record-rejections.lua', import.meta.url);
   }
 
   start(): void {

@@ -1,7 +1,7 @@
 import type { DeviceId } from '../../../core/identity/ids.ts';
 import type { ReadingWarning } from '../../../core/telemetry/reading.ts';
-import type { PackMediaType } from '../../../contracts/protocol/envelope-claim.ts';
-import type { ProblemCode, ProblemExtras } from '../../../contracts/protocol/problem.ts';
+import type { PackMediaType } from '../../../contracts/protocol/unverified-envelope.ts';
+import type { ProblemCode, ProblemExtensions } from '../../../contracts/protocol/problem.ts';
 
 /** An envelope's metadata for verification. Plain data, because it is sent to a worker thread. */
 export interface EnvelopeMetadata {
@@ -37,7 +37,7 @@ export interface MetricWarning extends ReadingWarning {
   readonly metric: string;
 }
 
-export type Verification =
+export type VerificationResult =
   | {
       readonly kind: 'verified';
       /** An encoded AdmittedPack. */
@@ -50,13 +50,13 @@ export type Verification =
       /** `<metric>|<unit>` for secondary units that this thread has not reported recently. */
       readonly sentUnits?: readonly string[] | undefined;
     }
-  | { readonly kind: 'refused'; readonly code: ProblemCode; readonly extras: ProblemExtras };
+  | { readonly kind: 'refused'; readonly code: ProblemCode; readonly extras: ProblemExtensions };
 
 /**
  * A batch of envelopes in columnar form, which avoids cloning property names for every envelope. `bytes` holds each
  * envelope's signature, signed bytes and content in turn, and is transferred without a copy.
  */
-export type VerifyBatch = { readonly [Column in keyof EnvelopeMetadata]: EnvelopeMetadata[Column][] } & {
+export type EnvelopeBatch = { readonly [Column in keyof EnvelopeMetadata]: EnvelopeMetadata[Column][] } & {
   readonly bytes: Uint8Array;
   /** Lengths of each envelope's three parts in `bytes`. */
   readonly lengths: readonly number[];

@@ -8,7 +8,7 @@ const MAX_REMEMBERED = 10_000;
 const reportedAtMs = new Map<string, number>();
 
 /** Returns `<metric>|<unit>` for the secondary units that this thread has not reported recently. */
-export function sentUnitsOf(secondaryUnits: ReadonlyMap<string, string>): readonly string[] {
+export function unreportedSecondaryUnits(secondaryUnits: ReadonlyMap<string, string>): readonly string[] {
   const fresh = new Set<string>();
   for (const [metric, sentIn] of secondaryUnits) {
     const sent = `${metric}|${sentIn}`;

@@ -1,9 +1,9 @@
-import type { MetricWarning, PackMetric, Verification } from './envelope.ts';
+import type { MetricWarning, PackMetric, VerificationResult } from './envelope.ts';
 
-type Rejected = Extract<Verification, { kind: 'refused' }>;
+type Rejected = Extract<VerificationResult, { kind: 'refused' }>;
 
 /** Verification results of a batch, in columnar form because they are sent back from a worker thread. */
-export interface VerifiedBatch {
+export interface VerificationResultBatch {
   /** Keyed by position in the batch; usually empty. */
   readonly rejected: ReadonlyMap<number, Rejected>;
   /** Keyed by position in the batch; usually empty. */
@@ -20,7 +20,7 @@ export interface VerifiedBatch {
   readonly metricUnit: readonly (string | null)[];
 }
 
-export function toVerifiedBatch(verifications: readonly Verification[]): VerifiedBatch {
+export function encodeVerificationResults(verifications: readonly VerificationResult[]): VerificationResultBatch {
   const rejected = new Map<number, Rejected>();
   const warnings = new Map<number, readonly MetricWarning[]>();
   const sentUnits = new Map<number, readonly string[]>();
@@ -49,8 +49,8 @@ export function toVerifiedBatch(verifications: readonly Verification[]): Verifie
   return { rejected, warnings, sentUnits, pack, relative, readings, metrics, metricName, metricUnit };
 }
 
-export function fromVerifiedBatch(batch: VerifiedBatch): Verification[] {
-  const verifications: Verification[] = [];
+export function decodeVerificationResults(batch: VerificationResultBatch): VerificationResult[] {
+  const verifications: VerificationResult[] = [];
   let row = 0;
   let metric = 0;
   for (let position = 0; position < batch.pack.length + batch.rejected.size; position += 1) {

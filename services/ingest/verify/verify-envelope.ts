@@ -1,12 +1,12 @@
 import { hash } from 'node:crypto';
 import { formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { encodeRelative } from '../../../contracts/redis/own-times.ts';
+import { encodeRelativeTimeIndexes } from '../../../contracts/redis/time-offset.ts';
 import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
-import type { ResolvedPack } from '../../../core/telemetry/senml/resolver.ts';
+import type { ResolvedSenmlPack } from '../../../core/telemetry/senml/resolver.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
-import type { Envelope, Verification } from './envelope.ts';
-import { readPack } from './read-pack.ts';
-import { sentUnitsOf } from './sent-units.ts';
+import type { Envelope, VerificationResult } from './envelope.ts';
+import { parsePackContent } from './parse-pack-content.ts';
+import { unreportedSecondaryUnits } from './sent-units.ts';
 
 export interface VerifyOptions {
   readonly maxReadingAgeUs: number;
@@ -16,7 +16,11 @@ export interface VerifyOptions {
 }
 
 /** Checks an envelope's digest and signature over the received bytes, then the syntax and content of its pack. */
-export function verifyEnvelope(envelope: Envelope, verifier: SignatureVerifier, options: VerifyOptions): Verification {
+export function verifyEnvelope(
+  envelope: Envelope,
+  verifier: SignatureVerifier,
+  options: VerifyOptions,
+): VerificationResult {
   const { digestBase64, content, deviceId, createdUs } = envelope;
   if (digestBase64 !== undefined && hash('sha256', content, 'base64') !== digestBase64) {
     return rejection('signature-invalid', 'Content-Digest does not match the content');
@@ -25,19 +29,19 @@ export function verifyEnvelope(envelope: Envelope, verifier: SignatureVerifier, 
     return rejection('signature-invalid', 'the signature does not match');
   }
   const context = { deviceId, createdUs, maxAgeUs: options.maxReadingAgeUs, maxAheadUs: options.maxReadingAheadUs };
-  const pack = readPack(content, envelope.mediaType, context);
+  const pack = parsePackContent(content, envelope.mediaType, context);
   if ('syntaxError' in pack) return rejection('malformed-body', pack.syntaxError);
   if (!pack.ok) return { kind: 'refused', code: 'schema-invalid', extras: { errors: pack.error } };
   return verified(envelope, pack.value, options.chunksEnabled);
 }
 
-function verified(envelope: Envelope, pack: ResolvedPack, chunksEnabled: boolean): Verification {
+function verified(envelope: Envelope, pack: ResolvedSenmlPack, chunksEnabled: boolean): VerificationResult {
   const { deviceId: device, key, nonce, createdUs, receivedUs } = envelope;
   const { metrics, units, metric } = pack.columns;
-  const relative = encodeRelative(pack.relative, metric.length);
+  const relative = encodeRelativeTimeIndexes(pack.relative, metric.length);
   // A chunk's times can only be shifted together, so a partly relative pack keeps single readings.
   const columns = chunksEnabled && (relative === '' || relative === 'all') ? extractChunks(pack.columns) : pack.columns;
-  const sentUnits = sentUnitsOf(pack.secondaryUnits);
+  const sentUnits = unreportedSecondaryUnits(pack.secondaryUnits);
   return {
     kind: 'verified',
     ...(relative !== '' && { relative }),
@@ -49,6 +53,6 @@ function verified(envelope: Envelope, pack: ResolvedPack, chunksEnabled: boolean
   };
 }
 
-function rejection(code: 'signature-invalid' | 'malformed-body', detail: string): Verification {
+function rejection(code: 'signature-invalid' | 'malformed-body', detail: string): VerificationResult {
   return { kind: 'refused', code, extras: { detail } };
 }

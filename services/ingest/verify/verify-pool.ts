@@ -1,12 +1,12 @@
 import { extname } from 'node:path';
 import { Piscina, queueOptionsSymbol, type PiscinaTask } from 'piscina';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import type { VerifierName } from '../../../platform/crypto/signature-verifier.ts';
-import type { Envelope, EnvelopeMetadata, Verification, VerifyBatch } from './envelope.ts';
-import { fromVerifiedBatch, type VerifiedBatch } from './verified-batch.ts';
+import type { SignatureBackend } from '../../../platform/crypto/signature-verifier.ts';
+import type { Envelope, EnvelopeMetadata, VerificationResult, EnvelopeBatch } from './envelope.ts';
+import { decodeVerificationResults, type VerificationResultBatch } from './verified-batch.ts';
 
-export interface VerifyPoolOptions {
-  readonly verifier: VerifierName;
+export interface VerifierThreadPoolOptions {
+  readonly verifier: SignatureBackend;
   readonly threads: number;
   readonly maxReadingAgeUs: number;
   readonly maxReadingAheadUs: number;
@@ -26,7 +26,7 @@ const MAX_WAITING_PER_LANE = 8192;
 
 interface QueuedEnvelope {
   readonly envelope: Envelope;
-  readonly settle: (verification: Verification) => void;
+  readonly settle: (verification: VerificationResult) => void;
   readonly fail: (error: unknown) => void;
 }
 
@@ -39,8 +39,8 @@ interface Lane {
  * Worker threads that verify and parse envelopes. A device always uses the same thread, which caches its imported key.
  * Envelopes that arrive while a thread is busy form its next batch.
  */
-export class VerifyPool {
-  readonly #piscina: Piscina<VerifyBatch, VerifiedBatch>;
+export class VerifierThreadPool {
+  readonly #piscina: Piscina<EnvelopeBatch, VerificationResultBatch>;
   readonly #lanes: readonly Lane[];
   readonly #observeSeconds: (seconds: number) => void;
   /** Resolves when every thread has started. Rejects if one fails to start. */
@@ -49,7 +49,7 @@ export class VerifyPool {
   chunksEnabled = false;
 
   /** @param observeSeconds receives each batch's round-trip time */
-  constructor(options: VerifyPoolOptions, observeSeconds: (seconds: number) => void = () => undefined) {
+  constructor(options: VerifierThreadPoolOptions, observeSeconds: (seconds: number) => void = () => undefined) {
     this.#observeSeconds = observeSeconds;
     this.#lanes = Array.from({ length: options.threads }, () => ({ waiting: [], batchesInFlight: 0 }));
     this.#piscina = new Piscina({
@@ -82,7 +82,7 @@ export class VerifyPool {
   }
 
   /** Returns undefined when the queue is full. */
-  verify(envelope: Envelope): Promise<Verification> | undefined {
+  verify(envelope: Envelope): Promise<VerificationResult> | undefined {
     const index = shardOf(envelope.deviceId, this.#lanes.length);
     const lane = this.#lanes[index];
     if (lane === undefined || lane.waiting.length >= MAX_WAITING_PER_LANE) return undefined;
@@ -117,7 +117,7 @@ export class VerifyPool {
     try {
       const verified = await this.#piscina.run(task, { transferList: [task.bytes.buffer] });
       this.#observeSeconds((performance.now() - startedMs) / 1000);
-      const verifications = fromVerifiedBatch(verified);
+      const verifications = decodeVerificationResults(verified);
       for (const [position, waiting] of batch.entries()) {
         const verification = verifications[position];
         if (verification === undefined) waiting.fail(new Error('a verify thread returned too few results'));
@@ -140,7 +140,7 @@ function laneOf(task: PiscinaTask): number {
 
 function toVerifyBatch(
   batch: readonly QueuedEnvelope[],
-): Omit<VerifyBatch, 'chunksEnabled'> & { readonly bytes: Uint8Array<ArrayBuffer> } {
+): Omit<EnvelopeBatch, 'chunksEnabled'> & { readonly bytes: Uint8Array<ArrayBuffer> } {
   const lengths: number[] = [];
   let length = 0;
   for (const { envelope } of batch) {

@@ -1,9 +1,9 @@
 import { workerData } from 'piscina';
 import { z } from 'zod';
-import { SENML_JSON } from '../../../contracts/protocol/envelope-claim.ts';
-import { createVerifier } from '../../../platform/crypto/create-verifier.ts';
-import type { VerifyBatch } from './envelope.ts';
-import { toVerifiedBatch, type VerifiedBatch } from './verified-batch.ts';
+import { SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
+import { createSignatureVerifier } from '../../../platform/crypto/create-verifier.ts';
+import type { EnvelopeBatch } from './envelope.ts';
+import { encodeVerificationResults, type VerificationResultBatch } from './verified-batch.ts';
 import { verifyEnvelope } from './verify-envelope.ts';
 
 export const verifyThreadOptionsSchema = z.object({
@@ -14,10 +14,10 @@ export const verifyThreadOptionsSchema = z.object({
 });
 
 const options = verifyThreadOptionsSchema.parse(workerData);
-const verifier = createVerifier(options.verifier, options.maxCachedKeys);
+const verifier = createSignatureVerifier(options.verifier, options.maxCachedKeys);
 
 /** Task of the verify pool. An invalid envelope yields a result, never an exception. */
-export default function verifyBatch(batch: VerifyBatch): VerifiedBatch {
+export default function verifyBatch(batch: EnvelopeBatch): VerificationResultBatch {
   const { bytes, lengths, chunksEnabled } = batch;
   const batchOptions = { ...options, chunksEnabled };
   let at = 0;
@@ -45,5 +45,5 @@ export default function verifyBatch(batch: VerifyBatch): VerifiedBatch {
       batchOptions,
     ),
   );
-  return toVerifiedBatch(verifications);
+  return encodeVerificationResults(verifications);
 }

@@ -3,25 +3,25 @@ import type { ChannelConfiguration } from '../../../control/notifications/channe
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { email } from './email.ts';
-import { pagerduty } from './pagerduty.ts';
-import { push } from './push.ts';
-import { pushover } from './pushover.ts';
-import { telegram } from './telegram.ts';
-import { twilio } from './twilio.ts';
-import { perMinute, type ChannelTraits, type ChannelTypeDefinition } from './type-definition.ts';
-import { webhook } from './webhook.ts';
+import { emailChannelType } from './email.ts';
+import { pagerdutyChannelType } from './pagerduty.ts';
+import { pushChannelType } from './push.ts';
+import { pushoverChannelType } from './pushover.ts';
+import { telegramChannelType } from './telegram.ts';
+import { twilioChannelType } from './twilio.ts';
+import { ratePerMinute, type ChannelTraits, type ChannelTypeDefinition } from './type-definition.ts';
+import { webhookChannelType } from './webhook.ts';
 
 export type { ChannelLimits, ChannelTraits } from './type-definition.ts';
 
 const TYPES: { readonly [Kind in ChannelType]: ChannelTypeDefinition<Kind> } = {
-  email,
-  webhook,
-  push,
-  telegram,
-  pushover,
-  pagerduty,
-  twilio,
+  email: emailChannelType,
+  webhook: webhookChannelType,
+  push: pushChannelType,
+  telegram: telegramChannelType,
+  pushover: pushoverChannelType,
+  pagerduty: pagerdutyChannelType,
+  twilio: twilioChannelType,
 };
 
 export const channelTypeDefinitionOf = <Kind extends ChannelType>(kind: Kind): ChannelTypeDefinition<Kind> =>
@@ -37,5 +37,5 @@ export interface ChannelSender {
 export function channelTraitsOf(configuration: ChannelConfiguration): ChannelTraits {
   const traits = channelTypeDefinitionOf(configuration.kind).traits(configuration);
   const { concurrency, rate_per_minute: rate } = configuration;
-  return { ...traits, ...(concurrency && { concurrency }), ...(rate && { rate: perMinute(rate) }) };
+  return { ...traits, ...(concurrency && { concurrency }), ...(rate && { rate: ratePerMinute(rate) }) };
 }

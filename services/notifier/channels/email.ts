@@ -2,8 +2,8 @@ import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
 import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
-import { MailSender } from '../../../platform/sending/mail/mail-sender.ts';
-import { OAuthTokens } from '../../../platform/sending/mail/oauth-tokens.ts';
+import { SmtpSender } from '../../../platform/sending/mail/mail-sender.ts';
+import { OAuthTokenCache } from '../../../platform/sending/mail/oauth-tokens.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { EmailContext, RenderedEmail } from '../messages/alert-email.ts';
 import { renderAlertEmail } from '../messages/alert-email.ts';
@@ -13,7 +13,7 @@ import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import {
   HUMAN_CHANNEL_TRAITS,
-  perMinute,
+  ratePerMinute,
   type ChannelOf,
   type SenderContext,
   type ChannelTypeDefinition,
@@ -27,14 +27,14 @@ const PERSONAL_PURPOSES: readonly OutgoingMessage['purpose'][] = ['account', 'dr
 /** Microsoft 365 allows three connections and 30 messages a minute. */
 const limitsOf = (host: string) =>
   /^smtp(?:-mail|-legacy)?\.(?:office365|outlook)\.com$/i.test(host)
-    ? { concurrency: 3, rate: perMinute(30) }
+    ? { concurrency: 3, rate: ratePerMinute(30) }
     : { concurrency: 4 };
 
 /** Keeps one connection pool for each channel, until its settings change. */
 class EmailSender implements ChannelTypeSender<'email'> {
   readonly #context: SenderContext;
   readonly #domain: string;
-  readonly #senders = new Map<string, { readonly version: number; readonly sender: MailSender }>();
+  readonly #senders = new Map<string, { readonly version: number; readonly sender: SmtpSender }>();
 
   constructor(context: SenderContext) {
     this.#context = context;
@@ -92,14 +92,14 @@ class EmailSender implements ChannelTypeSender<'email'> {
       : renderSummaryEmail(contents, frame);
   }
 
-  #open({ id, version, configuration }: ChannelOf<'email'>): MailSender {
+  #open({ id, version, configuration }: ChannelOf<'email'>): SmtpSender {
     const known = this.#senders.get(id);
     if (known?.version === version) return known.sender;
     known?.sender[Symbol.dispose]();
     const { oauth, from, host, concurrency } = configuration;
-    const sender = new MailSender({
+    const sender = new SmtpSender({
       ...configuration,
-      tokens: oauth ? new OAuthTokens(oauth, this.#context.poster) : undefined,
+      tokens: oauth ? new OAuthTokenCache(oauth, this.#context.poster) : undefined,
       clientName: clientNameOf(this.#domain, from),
       connections: concurrency ?? limitsOf(host).concurrency,
       proxy: this.#context.smtpProxy,
@@ -123,7 +123,7 @@ function clientNameOf(publicHost: string, from: string): string {
   return domainToASCII(parseMailbox(from).address.split('@').at(-1) ?? '') || publicHost;
 }
 
-export const email: ChannelTypeDefinition<'email'> = {
+export const emailChannelType: ChannelTypeDefinition<'email'> = {
   traits: ({ to, host }) => ({
     ...HUMAN_CHANNEL_TRAITS,
     hasRecipients: to.length > 0,

@@ -1,4 +1,4 @@
-import type { AlertContent } from '../messages/alert-content.ts';
+import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
@@ -16,7 +16,7 @@ export interface MessageText {
 
 const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 
-const stampOf = ({ alert }: AlertContent): string => `${alert.state}, v${alert.version}`;
+const stampOf = ({ alert }: AlertMessageContent): string => `${alert.state}, v${alert.version}`;
 
 export function toPlainText({ contents, notice, language }: OutgoingMessage): MessageText {
   if (notice !== undefined) {

@@ -1,8 +1,8 @@
 import { CHANNEL_TYPES, type ChannelType } from '../../../contracts/operations/channels.ts';
 import type { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
-import { AddressGuard, type ResolveHost } from '../../../platform/sending/web/address-guard.ts';
-import { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
+import { SsrfGuard, type HostResolver } from '../../../platform/sending/web/ssrf-guard.ts';
+import { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import type { NotifierConfig } from '../config.ts';
 import { channelTypeDefinitionOf, type ChannelSender } from './channel-type.ts';
 import type { ChannelTypeSender } from './type-definition.ts';
@@ -14,10 +14,10 @@ export interface SenderOptions {
   /** Called when a push service reports that a subscription has expired. */
   readonly onPushTargetGone: (id: string) => void;
   /** Replaces DNS for HTTP requests. */
-  readonly resolve?: ResolveHost;
+  readonly resolve?: HostResolver;
 }
 
-export function openSenders({
+export function createChannelSenders({
   config,
   resources,
   publicUrl,
@@ -26,8 +26,8 @@ export function openSenders({
 }: SenderOptions): Required<ChannelSender> {
   const proxyAt = (url: string | undefined) =>
     url === undefined ? undefined : new OutboundProxy(url, config.TELLTALE_NOTIFIER_NO_PROXY);
-  const guard = new AddressGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS, resolve);
-  const poster = new GuardedPoster(guard, proxyAt(config.TELLTALE_NOTIFIER_HTTP_PROXY));
+  const guard = new SsrfGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS, resolve);
+  const poster = new SsrfSafeHttpClient(guard, proxyAt(config.TELLTALE_NOTIFIER_HTTP_PROXY));
   resources.defer('receivers', () => poster.close());
   const context = { poster, smtpProxy: proxyAt(config.TELLTALE_NOTIFIER_SMTP_PROXY), publicUrl, onPushTargetGone };
   const senders = Object.fromEntries(

@@ -1,12 +1,12 @@
-import { pagerdutyPolicy } from '../../../contracts/operations/channel-types/pagerduty.ts';
+import { pagerdutySecretFields } from '../../../contracts/operations/channel-types/pagerduty.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import type { AlertContent } from '../messages/alert-content.ts';
+import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import { escapeAndTruncate, toPlainText } from './message-text.ts';
 import { joinUrl, JSON_HEADERS, sendInSteps } from './requests.ts';
-import { MACHINE_CHANNEL_TRAITS, perMinute, type ChannelTypeDefinition } from './type-definition.ts';
+import { MACHINE_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
 const SEVERITIES = {
   Extreme: 'critical',
@@ -21,8 +21,8 @@ const CHANGES = '/v2/change/enqueue';
 type Event = readonly [step: string, path: string, body: object];
 
 /** Events API v2, with one incident for each alert. */
-export const pagerduty: ChannelTypeDefinition<'pagerduty'> = {
-  traits: () => ({ ...MACHINE_CHANNEL_TRAITS, concurrency: 4, rate: perMinute(120) }),
+export const pagerdutyChannelType: ChannelTypeDefinition<'pagerduty'> = {
+  traits: () => ({ ...MACHINE_CHANNEL_TRAITS, concurrency: 4, rate: ratePerMinute(120) }),
   open: ({ poster, publicUrl }) => ({
     async send({ configuration: { routing_key, api_url: apiUrl } }, message) {
       const source = new URL(publicUrl).host;
@@ -33,7 +33,7 @@ export const pagerduty: ChannelTypeDefinition<'pagerduty'> = {
       const post = (path: string, event: object) =>
         poster.post(
           {
-            url: joinUrl(apiUrl ?? pagerdutyPolicy.apiUrl, path),
+            url: joinUrl(apiUrl ?? pagerdutySecretFields.apiUrl, path),
             headers: JSON_HEADERS,
             body: JSON.stringify({ routing_key, ...event }),
             secrets: [routing_key],
@@ -45,7 +45,7 @@ export const pagerduty: ChannelTypeDefinition<'pagerduty'> = {
   }),
 };
 
-function eventsOf({ alert, title, text, url, reason }: AlertContent, source: string): readonly Event[] {
+function eventsOf({ alert, title, text, url, reason }: AlertMessageContent, source: string): readonly Event[] {
   const { id, state, version, status, severity } = alert;
   const details = { text: escapeAndTruncate(text, 10_000), state, version, status, severity };
   const payload = {
@@ -84,4 +84,4 @@ function testEvent(message: OutgoingMessage, source: string): Event {
 }
 
 const classifyResponse = (reply: HttpReply): Sent =>
-  reply.status === 400 ? sendFailure(describeReply(reply), 'channel', { isFinal: true }) : classifyReply(reply);
+  reply.status === 400 ? sendFailure(describeHttpError(reply), 'channel', { isFinal: true }) : classifyHttpReply(reply);

@@ -1,7 +1,7 @@
 import type { OutgoingMessage } from '../messages/message.ts';
 import { escapeAndTruncate, toPlainText } from './message-text.ts';
 
-export interface PushBody {
+export interface WebPushPayload {
   readonly id: string;
   /** The alert id, so that a later push replaces the notification; otherwise the message id. */
   readonly tag: string;
@@ -22,7 +22,7 @@ export interface PushBody {
 const MAX_TITLE_BYTES = 300;
 const MAX_TEXT_BYTES = 1400;
 
-export function writePushBody(message: OutgoingMessage): PushBody {
+export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
   const { id, contents, notice } = message;
   const { title, text, url = '/', urgency } = toPlainText(message);
   const content = {

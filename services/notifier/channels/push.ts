@@ -1,10 +1,10 @@
 import { generateRequestDetails, getVapidHeaders } from 'web-push';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
-import { AddressTracker } from '../../../platform/sending/address-results.ts';
+import { RecipientDeliveryTracker } from '../../../platform/sending/address-results.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { writePushBody, type PushBody } from './push-body.ts';
+import { buildWebPushPayload, type WebPushPayload } from './push-body.ts';
 import {
   HUMAN_CHANNEL_TRAITS,
   type ChannelOf,
@@ -54,9 +54,9 @@ class PushSender implements ChannelTypeSender<'push'> {
   }
 
   async send(channel: ChannelOf<'push'>, message: OutgoingMessage): Promise<Sent> {
-    const tracker = new AddressTracker(message.id, message.addresses);
+    const tracker = new RecipientDeliveryTracker(message.id, message.addresses);
     const pending = tracker.pending(message.pushTargets.map(({ id }) => id));
-    const body = writePushBody(message);
+    const body = buildWebPushPayload(message);
     let isReached = (message.addresses?.accepted.length ?? 0) > 0;
     await Promise.all(
       message.pushTargets
@@ -80,7 +80,11 @@ class PushSender implements ChannelTypeSender<'push'> {
     return this.#stateOf(channel).outages.isTotal ? { ...withoutWait, concerns: 'channel' } : sent;
   }
 
-  async #push(channel: ChannelOf<'push'>, content: PushBody, { endpoint, keys }: StoredPushTarget): Promise<Sent> {
+  async #push(
+    channel: ChannelOf<'push'>,
+    content: WebPushPayload,
+    { endpoint, keys }: StoredPushTarget,
+  ): Promise<Sent> {
     let request;
     try {
       request = generateRequestDetails({ endpoint, keys }, JSON.stringify(content), {
@@ -125,14 +129,14 @@ class PushSender implements ChannelTypeSender<'push'> {
 
 function classifyResponse(reply: HttpReply): Sent {
   if (reply.status === 404 || reply.status === 410)
-    return sendFailure(describeReply(reply), 'recipient', { isGone: true });
+    return sendFailure(describeHttpError(reply), 'recipient', { isGone: true });
   // Usually a subscription that was made with another VAPID key.
   if ([400, 401, 403, 413].includes(reply.status))
-    return sendFailure(describeReply(reply), 'recipient', { isFinal: true });
-  return classifyReply(reply);
+    return sendFailure(describeHttpError(reply), 'recipient', { isFinal: true });
+  return classifyHttpReply(reply);
 }
 
-export const push: ChannelTypeDefinition<'push'> = {
+export const pushChannelType: ChannelTypeDefinition<'push'> = {
   traits: () => ({ ...HUMAN_CHANNEL_TRAITS, hasRecipients: false }),
   open: (context) => new PushSender(context),
 };

@@ -1,7 +1,7 @@
-import { pushoverPolicy } from '../../../contracts/operations/channel-types/pushover.ts';
+import { pushoverSecretFields } from '../../../contracts/operations/channel-types/pushover.ts';
 import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, isSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeHttpError, isSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
 import { joinUrl, FORM_HEADERS, sendInSteps } from './requests.ts';
@@ -12,7 +12,7 @@ const MAX_URL_LENGTH = 512;
 /** Pushover requires this delay before retrying after a 5xx. */
 const SERVER_ERROR_WAIT_S = 5;
 
-export const pushover: ChannelTypeDefinition<'pushover'> = {
+export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
   // Needs the end of an alert to cancel emergency retries. Pushover allows two connections.
   traits: () => ({ ...HUMAN_CHANNEL_TRAITS, needsEnd: true, concurrency: 2 }),
   open: ({ poster }) => ({
@@ -21,7 +21,7 @@ export const pushover: ChannelTypeDefinition<'pushover'> = {
       const post = (path: string, fields: Readonly<Record<string, string>>) => () =>
         poster.post(
           {
-            url: joinUrl(apiUrl ?? pushoverPolicy.apiUrl, path),
+            url: joinUrl(apiUrl ?? pushoverSecretFields.apiUrl, path),
             headers: FORM_HEADERS,
             body: new URLSearchParams({ token, ...fields }).toString(),
             secrets: [token, user],
@@ -61,7 +61,7 @@ function classifyResponse(reply: HttpReply): Sent {
   // Pushover blocks clients that repeat a request after a 4xx.
   const isRejected = reply.status >= 400 && reply.status < 500;
   return sendFailure(
-    describeReply(reply),
+    describeHttpError(reply),
     'channel',
     isRejected ? { isFinal: true } : { retryAfterS: SERVER_ERROR_WAIT_S },
   );

@@ -1,4 +1,4 @@
-import { AddressTracker, recipientLabel } from '../../../platform/sending/address-results.ts';
+import { RecipientDeliveryTracker, recipientLabel } from '../../../platform/sending/address-results.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 
@@ -8,12 +8,12 @@ export const FORM_HEADERS = { 'content-type': 'application/x-www-form-urlencoded
 export const joinUrl = (base: string, path: string): string => `${base.replace(/\/+$/, '')}${path}`;
 
 /** Sends one request per address concurrently, skipping addresses that earlier attempts completed. */
-export async function sendToEach(
+export async function sendToEachRecipient(
   message: OutgoingMessage,
   addresses: readonly string[],
   send: (address: string) => Promise<Sent>,
 ): Promise<Sent> {
-  const tracker = new AddressTracker(message.id, message.addresses);
+  const tracker = new RecipientDeliveryTracker(message.id, message.addresses);
   const results = await Promise.all(tracker.pending(addresses).map(async (to) => [to, await send(to)] as const));
   for (const [to, sent] of results) tracker.record(to, sent, recipientLabel(to, addresses));
   return tracker.result();
@@ -24,7 +24,7 @@ export async function sendInSteps(
   message: OutgoingMessage,
   steps: ReadonlyMap<string, () => Promise<Sent>>,
 ): Promise<Sent> {
-  const tracker = new AddressTracker(message.id, message.addresses);
+  const tracker = new RecipientDeliveryTracker(message.id, message.addresses);
   for (const name of tracker.pending([...steps.keys()])) {
     const sent = (await steps.get(name)?.()) ?? { ok: true };
     tracker.record(name, sent);

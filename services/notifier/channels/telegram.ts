@@ -1,14 +1,19 @@
-import { telegramPolicy } from '../../../contracts/operations/channel-types/telegram.ts';
+import { telegramSecretFields } from '../../../contracts/operations/channel-types/telegram.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, isSuccess, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import {
+  describeHttpError,
+  isSuccess,
+  classifyHttpReply,
+  type HttpReply,
+} from '../../../platform/sending/web/http-reply.ts';
 import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
-import { joinUrl, JSON_HEADERS, sendToEach } from './requests.ts';
-import { HUMAN_CHANNEL_TRAITS, perMinute, type ChannelTypeDefinition } from './type-definition.ts';
+import { joinUrl, JSON_HEADERS, sendToEachRecipient } from './requests.ts';
+import { HUMAN_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
 /** Bot API `sendMessage`. Without `parse_mode` the text is never markup. */
-export const telegram: ChannelTypeDefinition<'telegram'> = {
+export const telegramChannelType: ChannelTypeDefinition<'telegram'> = {
   // Telegram allows 20 messages a minute to a group.
-  traits: () => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: perMinute(20) }),
+  traits: () => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: ratePerMinute(20) }),
   open: ({ poster }) => ({
     async send({ configuration: { token, to, api_url: apiUrl } }, message) {
       const { title, text, stamp, url, urgency } = toPlainText(message);
@@ -20,11 +25,11 @@ export const telegram: ChannelTypeDefinition<'telegram'> = {
         link_preview_options: { is_disabled: true },
       };
       const request = {
-        url: joinUrl(apiUrl ?? telegramPolicy.apiUrl, `/bot${token}/sendMessage`),
+        url: joinUrl(apiUrl ?? telegramSecretFields.apiUrl, `/bot${token}/sendMessage`),
         headers: JSON_HEADERS,
         secrets: [token, ...to],
       };
-      return await sendToEach(message, to, (chat) =>
+      return await sendToEachRecipient(message, to, (chat) =>
         poster.post({ ...request, body: JSON.stringify({ chat_id: chat, ...content }) }, (reply) =>
           classifyResponse(reply, to.length),
         ),
@@ -34,10 +39,11 @@ export const telegram: ChannelTypeDefinition<'telegram'> = {
 };
 
 function classifyResponse(reply: HttpReply, chats: number): Sent {
-  if (isSuccess(reply)) return reply.json['ok'] === true ? { ok: true } : sendFailure(describeReply(reply), 'channel');
+  if (isSuccess(reply))
+    return reply.json['ok'] === true ? { ok: true } : sendFailure(describeHttpError(reply), 'channel');
   // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
   const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);
-  if (!isChatError) return classifyReply(reply);
+  if (!isChatError) return classifyHttpReply(reply);
   // If the channel's only chat fails, the whole channel is failing.
-  return sendFailure(describeReply(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
+  return sendFailure(describeHttpError(reply), chats === 1 ? 'channel' : 'recipient', { isFinal: true });
 }

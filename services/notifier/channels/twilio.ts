@@ -1,11 +1,11 @@
-import { twilioPolicy } from '../../../contracts/operations/channel-types/twilio.ts';
-import { basicAuth } from '../../../platform/sending/basic-auth.ts';
+import { twilioSecretFields } from '../../../contracts/operations/channel-types/twilio.ts';
+import { basicAuthHeader } from '../../../platform/sending/basic-auth.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { joinUrl, FORM_HEADERS, sendToEach } from './requests.ts';
-import { HUMAN_CHANNEL_TRAITS, perMinute, type ChannelTypeDefinition } from './type-definition.ts';
+import { joinUrl, FORM_HEADERS, sendToEachRecipient } from './requests.ts';
+import { HUMAN_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
 /** By default Twilio would still send a queued warning ten hours later. */
 const VALIDITY_S = 600;
@@ -36,7 +36,7 @@ const escape = (character: string): string => GSM_SUBSTITUTES[character] ?? char
 
 const MAX_TEXT_LENGTH = 320;
 
-export function writeSms(message: OutgoingMessage): string {
+export function renderSms(message: OutgoingMessage): string {
   const { title, text, stamp, url } = toPlainText(message);
   return joinLines(escapeAndTruncate(title, 140, { escape }), fitText(text, message), stamp, url);
 }
@@ -57,22 +57,22 @@ function fitText(text: string, { contents }: OutgoingMessage): string {
   return joinLines(...included, escapeAndTruncate(disclaimer, MAX_TEXT_LENGTH, { escape }));
 }
 
-export const twilio: ChannelTypeDefinition<'twilio'> = {
+export const twilioChannelType: ChannelTypeDefinition<'twilio'> = {
   // A long number sends one segment a second, and each recipient costs one SMS.
-  traits: ({ to }) => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: perMinute(Math.max(10, 60 / to.length)) }),
+  traits: ({ to }) => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: ratePerMinute(Math.max(10, 60 / to.length)) }),
   open: ({ poster }) => ({
     async send({ configuration: { account_sid: sid, token, from, to, api_url: apiUrl } }, message) {
       const fields = {
         [/^MG[0-9a-f]{32}$/i.test(from) ? 'MessagingServiceSid' : 'From']: from,
-        Body: writeSms(message),
+        Body: renderSms(message),
         ValidityPeriod: String(VALIDITY_S),
       };
       const request = {
-        url: joinUrl(apiUrl ?? twilioPolicy.apiUrl, `/2010-04-01/Accounts/${sid}/Messages.json`),
-        headers: { ...FORM_HEADERS, authorization: basicAuth(sid, token) },
+        url: joinUrl(apiUrl ?? twilioSecretFields.apiUrl, `/2010-04-01/Accounts/${sid}/Messages.json`),
+        headers: { ...FORM_HEADERS, authorization: basicAuthHeader(sid, token) },
         secrets: [token, ...to.map((number) => number.slice(1))],
       };
-      return await sendToEach(message, to, (To) =>
+      return await sendToEachRecipient(message, to, (To) =>
         poster.post({ ...request, body: new URLSearchParams({ To, ...fields }).toString() }, (reply) =>
           classifyResponse(reply, to.length),
         ),
@@ -84,5 +84,5 @@ export const twilio: ChannelTypeDefinition<'twilio'> = {
 /** If the channel's only recipient fails, the whole channel is failing. */
 const classifyResponse = (reply: HttpReply, recipients: number): Sent =>
   RECIPIENT_ERRORS.has(reply.json['code'])
-    ? sendFailure(describeReply(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
-    : classifyReply(reply);
+    ? sendFailure(describeHttpError(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
+    : classifyHttpReply(reply);

@@ -4,7 +4,7 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 import type { RoutingChannel } from '../../../core/notifications/routing.ts';
 import type { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
-import type { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
+import type { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 
 export interface ChannelLimits {
@@ -21,7 +21,7 @@ export type ChannelOf<Kind extends ChannelType> = Pick<StoredChannel, 'id' | 've
 };
 
 export interface SenderContext {
-  readonly poster: GuardedPoster;
+  readonly poster: SsrfSafeHttpClient;
   readonly smtpProxy: OutboundProxy | undefined;
   readonly publicUrl: string;
   readonly onPushTargetGone: (id: string) => void;
@@ -45,4 +45,4 @@ export const HUMAN_CHANNEL_TRAITS = { isMachine: false, hasRecipients: true, nee
 /** Traits of a channel whose receiver is a program that tracks alert state. */
 export const MACHINE_CHANNEL_TRAITS = { isMachine: true, hasRecipients: true, needsEnd: true, isMail: false } as const;
 
-export const perMinute = (count: number) => ({ count: Math.max(1, Math.floor(count)), seconds: 60 });
+export const ratePerMinute = (count: number) => ({ count: Math.max(1, Math.floor(count)), seconds: 60 });

@@ -2,33 +2,33 @@ import { createHmac } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import type { Preset } from '../../../contracts/operations/channel-types/webhook.ts';
 import type { WebhookSecret } from '../../../control/notifications/channels/configuration.ts';
-import { basicAuthOf } from '../../../platform/sending/basic-auth.ts';
+import { basicAuthHeaderFromUrl } from '../../../platform/sending/basic-auth.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeReply, classifyReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import { apprise } from './presets/apprise.ts';
-import { discord } from './presets/discord.ts';
-import { homeAssistant } from './presets/home-assistant.ts';
+import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { apprisePreset } from './presets/apprise.ts';
+import { discordPreset } from './presets/discord.ts';
+import { homeAssistantPreset } from './presets/home-assistant.ts';
 import { NtfyQuota } from './presets/ntfy-quota.ts';
-import { ntfy } from './presets/ntfy.ts';
+import { ntfyPreset } from './presets/ntfy.ts';
 import type { WebhookPreset } from './presets/preset.ts';
-import { slack } from './presets/slack.ts';
+import { slackPreset } from './presets/slack.ts';
 import { standardPreset } from './presets/standard.ts';
-import { teams } from './presets/teams.ts';
+import { teamsPreset } from './presets/teams.ts';
 import { JSON_HEADERS } from './requests.ts';
 import type { ChannelTypeDefinition } from './type-definition.ts';
 
 const PRESETS: Readonly<Record<Preset, WebhookPreset>> = {
   standard: standardPreset,
-  'home-assistant': homeAssistant,
-  ntfy,
-  slack,
-  discord,
-  teams,
-  apprise,
+  'home-assistant': homeAssistantPreset,
+  ntfy: ntfyPreset,
+  slack: slackPreset,
+  discord: discordPreset,
+  teams: teamsPreset,
+  apprise: apprisePreset,
 };
 
 /** Requests of every preset are signed according to Standard Webhooks 1.0. */
-export const webhook: ChannelTypeDefinition<'webhook'> = {
+export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
   traits: ({ preset }) => PRESETS[preset].traits,
   open({ poster }) {
     const quota = new NtfyQuota();
@@ -37,7 +37,7 @@ export const webhook: ChannelTypeDefinition<'webhook'> = {
         const { token, ca, secrets } = configuration;
         const preset = PRESETS[configuration.preset];
         const url = new URL(configuration.url);
-        const authorization = token === null ? basicAuthOf(url) : `Bearer ${token}`;
+        const authorization = token === null ? basicAuthHeaderFromUrl(url) : `Bearer ${token}`;
         const hidden = [token, authorization?.split(' ')[1], ...secretsIn(url)];
         [url.username, url.password] = ['', ''];
         const body = preset.write(message, url);
@@ -52,7 +52,9 @@ export const webhook: ChannelTypeDefinition<'webhook'> = {
             (reply) => preset.classifyReply?.(reply) ?? classifyResponse(reply),
           );
         // Paid ntfy plans have larger quotas, and need a login.
-        return await (preset === ntfy && authorization === undefined ? quota.send(id, url, message, post) : post());
+        return await (preset === ntfyPreset && authorization === undefined
+          ? quota.send(id, url, message, post)
+          : post());
       },
       check: async ({ configuration: { url, ca } }) => await poster.checkConnection(url, ca),
     };
@@ -61,8 +63,8 @@ export const webhook: ChannelTypeDefinition<'webhook'> = {
 
 const classifyResponse = (reply: HttpReply): Sent =>
   reply.status === 410
-    ? sendFailure(`${describeReply(reply)}, which disables the channel`, 'channel', { isGone: true })
-    : classifyReply(reply);
+    ? sendFailure(`${describeHttpError(reply)}, which disables the channel`, 'channel', { isGone: true })
+    : classifyHttpReply(reply);
 
 /** URL parts to redact from errors: the password, the query, and the last or any long path segment. */
 function secretsIn({ password, pathname, searchParams }: URL): readonly string[] {

@@ -7,15 +7,15 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import {
   partOfSubscriber,
-  REVISION_FIELD,
-  SUBSCRIBER_PART_PREFIX,
+  DIRECTORY_REVISION_FIELD,
+  SUBSCRIBER_PARTITION_PREFIX,
   type AccountEntry,
   type DirectoryRows,
   type SubscriberEntry,
 } from './parts.ts';
 
 /** In-memory copy of the routes, channels, accounts and subscribers in Redis. Survives their loss there. */
-export class NotifierDirectory {
+export class RoutingDirectory {
   /** Revision of the loaded directory; undefined before the first load. */
   revision: string | undefined;
   routes: ReadonlyMap<string, StoredRoute> = new Map();
@@ -53,7 +53,7 @@ export class NotifierDirectory {
   }
 
   async #read(): Promise<void> {
-    const revision = await this.#redis.hget(redisKeys.notifyDirectoryVersions, REVISION_FIELD);
+    const revision = await this.#redis.hget(redisKeys.notifyDirectoryVersions, DIRECTORY_REVISION_FIELD);
     if (revision === null || revision === this.revision) return;
     const fingerprints = await this.#redis.hgetall(redisKeys.notifyDirectoryVersions);
     const parts = Object.keys(fingerprints).filter((part) => fingerprints[part] !== this.#fingerprints[part]);
@@ -61,11 +61,11 @@ export class NotifierDirectory {
     for (const [index, part] of parts.entries()) this.#apply(part, JSON.parse(values[index] ?? '[]'));
     for (const part of this.subscribers.keys()) if (!(part in fingerprints)) this.subscribers.delete(part);
     this.#fingerprints = fingerprints;
-    this.revision = fingerprints[REVISION_FIELD];
+    this.revision = fingerprints[DIRECTORY_REVISION_FIELD];
   }
 
   #apply(part: string, rows: unknown): void {
-    if (part.startsWith(SUBSCRIBER_PART_PREFIX)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
+    if (part.startsWith(SUBSCRIBER_PARTITION_PREFIX)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
     const { routes, channels, accounts, stoppedMails, causes } = { [part]: rows } as Partial<DirectoryRows>;
     if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {

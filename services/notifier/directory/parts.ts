@@ -2,7 +2,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/notifications/channels/stored-channel.ts';
 import { MAX_PUSH_TARGETS } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/routes/stored-route.ts';
-import type { RoutingAccount, Subscriber } from '../../../core/notifications/routing.ts';
+import type { RoutingAccount, PublicSubscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
 /** The directory: the notifier's PostgreSQL data, projected into Redis as JSON. Secrets stay encrypted. */
@@ -13,7 +13,7 @@ export interface AccountEntry extends RoutingAccount {
   readonly push: readonly { readonly id: string; readonly sealed: string }[];
 }
 
-export interface SubscriberEntry extends Subscriber {
+export interface SubscriberEntry extends PublicSubscriber {
   readonly email_sealed: string;
   readonly language: Language;
   readonly time_zone: string;
@@ -27,7 +27,7 @@ export interface DirectoryRows {
   readonly causes: readonly { readonly alert: string; readonly cause: Alert['cause'] }[];
 }
 
-export const PART_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = {
+export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = {
   routes: `SELECT ${ROUTE_COLUMNS} FROM routes ORDER BY id`,
   channels: `SELECT ${CHANNEL_COLUMNS} FROM channels ORDER BY id`,
   accounts: `
@@ -42,12 +42,12 @@ export const PART_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = {
 };
 
 /** Subscribers are split into 256 parts by their id, so that one new subscriber rewrites little. */
-export const SUBSCRIBER_PART_PREFIX = 'subscribers:';
-export const partOfSubscriber = (id: string): string => `${SUBSCRIBER_PART_PREFIX}${id.slice(0, 2)}`;
+export const SUBSCRIBER_PARTITION_PREFIX = 'subscribers:';
+export const partOfSubscriber = (id: string): string => `${SUBSCRIBER_PARTITION_PREFIX}${id.slice(0, 2)}`;
 
 /** Fingerprint of each subscriber part. A confirmed subscriber's row changes only when its address is re-encrypted. */
-export const SUBSCRIBER_FINGERPRINTS = `
-  SELECT '${SUBSCRIBER_PART_PREFIX}' || left(id::text, 2) AS part, count(*) || ':' || sum(hashtextextended(email_sealed, 0)) AS fingerprint
+export const SUBSCRIBER_FINGERPRINTS_QUERY = `
+  SELECT '${SUBSCRIBER_PARTITION_PREFIX}' || left(id::text, 2) AS part, count(*) || ':' || sum(hashtextextended(email_sealed, 0)) AS fingerprint
   FROM subscribers WHERE confirmed_at IS NOT NULL GROUP BY 1`;
 
 /** Selects the subscribers of one part. $1: the first two hex digits of their ids. */
@@ -59,6 +59,6 @@ export const SUBSCRIBER_QUERY = `
     AND id BETWEEN ($1 || repeat('0', 30))::uuid AND ($1 || repeat('f', 30))::uuid ORDER BY id`;
 
 /** Field of the versions hash that changes with every write. */
-export const REVISION_FIELD = 'revision';
+export const DIRECTORY_REVISION_FIELD = 'revision';
 /** Field of the versions hash: the directory includes every change up to this entry of the audit log. */
 export const AUDIT_HEAD_FIELD = 'audit';

@@ -1,5 +1,5 @@
 import type { Delivery } from '../../../core/notifications/delivery.ts';
-import type { HistoryEntry } from '../history/history-entry.ts';
+import type { DeliveryHistoryEntry } from '../history/history-entry.ts';
 
 /** What the coordinator has changed in memory since its last commit. */
 export class UncommittedChanges {
@@ -7,11 +7,14 @@ export class UncommittedChanges {
   fields = new Map<string, unknown>();
   /** Pending writes to the delivery history in PostgreSQL. */
   deliveries = new Map<string, Delivery>();
-  attempts: HistoryEntry['attempts'][number][] = [];
-  channels: HistoryEntry['channels'][number][] = [];
-  realAlerts: HistoryEntry['realAlerts'][number][] = [];
+  attempts: DeliveryHistoryEntry['attempts'][number][] = [];
+  channels: DeliveryHistoryEntry['channels'][number][] = [];
+  realAlerts: DeliveryHistoryEntry['realAlerts'][number][] = [];
 
-  take(nowMs: number): { readonly fields: ReadonlyMap<string, unknown>; readonly history: HistoryEntry | undefined } {
+  take(nowMs: number): {
+    readonly fields: ReadonlyMap<string, unknown>;
+    readonly history: DeliveryHistoryEntry | undefined;
+  } {
     const { fields, deliveries, attempts, channels, realAlerts } = this;
     Object.assign(this, new UncommittedChanges());
     const isEmpty = deliveries.size + attempts.length + channels.length + realAlerts.length === 0;

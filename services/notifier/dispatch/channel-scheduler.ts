@@ -1,4 +1,4 @@
-import { SEND_PRIORITY, type SendPriority } from '../../../core/notifications/choose-sends.ts';
+import { SEND_PRIORITY, type SendPriority } from '../../../core/notifications/select-due-deliveries.ts';
 import type { ChannelLimits } from '../channels/channel-type.ts';
 
 interface DeadlineEntry {
@@ -75,7 +75,7 @@ export interface QueuedMessage extends DeadlineEntry {
   readonly group?: string | undefined;
 }
 
-export interface ChannelState extends ChannelLimits {
+export interface ChannelSchedulingState extends ChannelLimits {
   readonly concurrency: number;
   readonly isFailing: boolean;
   /** While the channel is failing: earliest time of the next retry, in Unix milliseconds. */
@@ -125,7 +125,7 @@ export class ChannelScheduler<T extends QueuedMessage> {
    */
   take(
     nowMs: number,
-    stateOf: (channel: string) => ChannelState,
+    stateOf: (channel: string) => ChannelSchedulingState,
     isCurrent: (ready: T) => boolean,
   ): { readonly messages: readonly (readonly [T, ...T[]])[]; readonly wakeMs: number } {
     const messages: [T, ...T[]][] = [];
@@ -166,7 +166,7 @@ export class ChannelScheduler<T extends QueuedMessage> {
 /** When the channel has capacity for this priority; Infinity until a send ends. Reserves one urgent slot. */
 function openAtMs(
   { inFlight, starts }: Lane<QueuedMessage>,
-  { concurrency, isFailing, rate }: ChannelState,
+  { concurrency, isFailing, rate }: ChannelSchedulingState,
   priority: SendPriority,
 ): number {
   const slots = priority === SEND_PRIORITY.urgent ? concurrency : isFailing ? 1 : Math.max(1, concurrency - 1);
@@ -179,7 +179,10 @@ function openAtMs(
   return blocking === undefined ? 0 : blocking + rate.seconds * 1000;
 }
 
-const heldUntilMs = ({ retryNotBeforeMs, pausedUntilMs }: ChannelState, { priority, isRetry }: QueuedMessage): number =>
+const heldUntilMs = (
+  { retryNotBeforeMs, pausedUntilMs }: ChannelSchedulingState,
+  { priority, isRetry }: QueuedMessage,
+): number =>
   isRetry ? Math.max(retryNotBeforeMs, pausedUntilMs) : priority === SEND_PRIORITY.urgent ? 0 : pausedUntilMs;
 
 const othersOfGroup = <T extends QueuedMessage>({ queues }: Lane<T>, { id, group }: T, nowMs: number): readonly T[] =>

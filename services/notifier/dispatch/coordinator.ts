@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { ChannelSender } from '../channels/channel-type.ts';
-import { DirectoryProjector } from '../directory/directory-projector.ts';
+import { RoutingDirectoryReplicator } from '../directory/directory-replicator.ts';
 import { sanitiseSendResult } from '../send/job-runner.ts';
 import { COORDINATOR_LEASE_MS, type HeartbeatResult } from '../store/notifier-store.ts';
-import { CoordinatorTerm, type TermContext } from './term.ts';
+import { CoordinatorTerm, type CoordinatorTermContext } from './term.ts';
 
-export interface CoordinatorContext extends TermContext {
+export interface CoordinatorContext extends CoordinatorTermContext {
   /** Called when any process has begun a term. */
   readonly onNewTerm: () => void;
 }
@@ -17,7 +17,7 @@ const MAX_SHORT_TERMS = 3;
 /** Leader election for the notifier: one process at a time decides what to send, while all processes send. */
 export class Coordinator {
   readonly #context: CoordinatorContext;
-  readonly #projector: DirectoryProjector;
+  readonly #projector: RoutingDirectoryReplicator;
   readonly #stop = new AbortController();
   #term: CoordinatorTerm | undefined;
   #running: Promise<void> | undefined;
@@ -27,7 +27,7 @@ export class Coordinator {
 
   constructor(context: CoordinatorContext) {
     this.#context = context;
-    this.#projector = new DirectoryProjector(context.database, context.redis);
+    this.#projector = new RoutingDirectoryReplicator(context.database, context.redis);
   }
 
   get isCoordinating(): boolean {

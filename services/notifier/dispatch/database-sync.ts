@@ -1,23 +1,23 @@
 import type { Pool } from 'pg';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { NotifierDirectory } from '../directory/directory.ts';
+import type { RoutingDirectory } from '../directory/directory.ts';
 import {
-  findAlertsToImport,
+  findAlertsWithExternalDeliveries,
   findUnfinishedAlerts,
-  readHistories,
+  readDeliveryHistories,
   skipOrphanedDeliveries,
 } from '../history/read-history.ts';
-import { flushHistory } from '../history/write-history.ts';
+import { flushDeliveryHistory } from '../history/write-history.ts';
 import { claimOutboxMessages } from '../outbox/outbox-rows.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
-import type { AlertFeed } from './alert-feed.ts';
+import type { AlertStreamConsumer } from './alert-stream-consumer.ts';
 import type { Dispatcher } from './dispatcher.ts';
 
-export interface SyncContext {
+export interface DatabaseSyncContext {
   readonly database: Pool;
   readonly redis: Redis;
   readonly store: NotifierStore;
-  readonly directory: NotifierDirectory;
+  readonly directory: RoutingDirectory;
 }
 
 const IMPORT_BATCH_SIZE = 200;
@@ -25,15 +25,15 @@ const POLL_INTERVAL_MS = 500;
 
 /** Synchronises the coordinator with PostgreSQL in the background. Sending never waits for it. */
 export class DatabaseSync {
-  readonly #context: SyncContext;
+  readonly #context: DatabaseSyncContext;
   readonly #dispatcher: Dispatcher;
-  readonly #feed: AlertFeed;
+  readonly #feed: AlertStreamConsumer;
   #passing: Promise<unknown> = Promise.resolve();
   #isRebuilt = false;
   #recordedCursor: string | undefined;
   #polledMs = -Infinity;
 
-  constructor(context: SyncContext, dispatcher: Dispatcher, feed: AlertFeed) {
+  constructor(context: DatabaseSyncContext, dispatcher: Dispatcher, feed: AlertStreamConsumer) {
     this.#context = context;
     this.#dispatcher = dispatcher;
     this.#feed = feed;
@@ -43,7 +43,7 @@ export class DatabaseSync {
   async rebuild(): Promise<void> {
     if (this.#isRebuilt) return;
     const { database, redis } = this.#context;
-    await flushHistory(redis, database);
+    await flushDeliveryHistory(redis, database);
     const tracked = [...this.#dispatcher.logs.series].flatMap(({ alerts }) => alerts.map(({ id }) => id));
     await this.#import([...new Set([...tracked, ...(await findUnfinishedAlerts(database))])]);
     this.#isRebuilt = true;
@@ -60,7 +60,7 @@ export class DatabaseSync {
   async #pass(plannedCursor: string | undefined): Promise<void> {
     const { database, redis, store } = this.#context;
     await this.rebuild();
-    await flushHistory(redis, database);
+    await flushDeliveryHistory(redis, database);
     if (
       plannedCursor !== undefined &&
       plannedCursor !== this.#recordedCursor &&
@@ -70,7 +70,7 @@ export class DatabaseSync {
     }
     if (performance.now() - this.#polledMs < POLL_INTERVAL_MS) return;
     this.#polledMs = performance.now();
-    await this.#import(await findAlertsToImport(database));
+    await this.#import(await findAlertsWithExternalDeliveries(database));
     for (const entry of await claimOutboxMessages(database, [...this.#dispatcher.outbox.keys()]))
       this.#dispatcher.offerOutbox(entry);
   }
@@ -78,7 +78,11 @@ export class DatabaseSync {
   async #import(ids: readonly string[]): Promise<void> {
     const { database, directory } = this.#context;
     for (let start = 0; start < ids.length; start += IMPORT_BATCH_SIZE) {
-      const histories = await readHistories(database, ids.slice(start, start + IMPORT_BATCH_SIZE), directory.routes);
+      const histories = await readDeliveryHistories(
+        database,
+        ids.slice(start, start + IMPORT_BATCH_SIZE),
+        directory.routes,
+      );
       // An ended earthquake warns no new subscriber.
       const classified = histories.map(({ changes, isActive }) =>
         changes.map((change) => (isActive ? this.#feed.classify(change) : { change })),

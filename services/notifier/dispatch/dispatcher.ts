@@ -1,32 +1,32 @@
-import { SEND_PRIORITY } from '../../../core/notifications/choose-sends.ts';
+import { SEND_PRIORITY } from '../../../core/notifications/select-due-deliveries.ts';
 import { requeueDelivery, type Delivery } from '../../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import {
-  endAsLost,
+  endLostAlert,
   applyAlertChange,
   backfillEarlierChanges,
   type AlertChange,
   type TrackedAlert,
 } from '../../../core/notifications/tracked-alert.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { StoredHistory } from '../history/read-history.ts';
+import type { StoredDeliveryHistory } from '../history/read-history.ts';
 import type { NotifierMetrics } from '../metrics.ts';
 import type { OutboxEntry } from '../outbox/outbox-rows.ts';
 import type { SendJob } from '../send-job.ts';
-import { AlertLogs, type StoredProgress } from './alert-logs.ts';
+import { NotificationLogCache, type StoredNotificationState } from './notification-log-cache.ts';
 import { UncommittedChanges } from './changes.ts';
 import type { ChannelHealth } from './channel-health.ts';
 import { ChannelScheduler } from './channel-scheduler.ts';
-import { JobsInFlight, type JobRecord, type QueuedOutboxMessage } from './jobs-in-flight.ts';
-import { LiveRouting, type RoutingSources } from './live-routing.ts';
-import { Reconciler, type QueuedAlertMessage } from './reconciler.ts';
+import { SendJobTracker, type StoredSendJob, type QueuedOutboxMessage } from './send-job-tracker.ts';
+import { RoutingConfigProvider, type RoutingSources } from './routing-config-provider.ts';
+import { NotificationReconciler, type QueuedAlertMessage } from './reconciler.ts';
 
 export interface DispatcherContext extends RoutingSources {
   readonly metrics: NotifierMetrics;
   readonly log: Logger;
 }
 
-export interface ClassifiedChange {
+export interface ClassifiedAlertChange {
   readonly change: AlertChange;
   /** True if the change reports an actual, active earthquake. */
   readonly isPublic?: boolean | undefined;
@@ -40,13 +40,13 @@ const YIELD_TO_URGENT_MS = 100;
 /** The coordinator's state in memory. It does no I/O: events go in, and `step` returns what to commit and send. */
 export class Dispatcher {
   readonly changes = new UncommittedChanges();
-  readonly logs = new AlertLogs(this.changes);
-  readonly routing: LiveRouting;
-  readonly jobs: JobsInFlight;
+  readonly logs = new NotificationLogCache(this.changes);
+  readonly routing: RoutingConfigProvider;
+  readonly jobs: SendJobTracker;
   /** Queued or in-flight outbox messages by id. The value is undefined for one from an earlier term. */
   readonly outbox = new Map<string, QueuedOutboxMessage | undefined>();
   readonly #scheduler = new ChannelScheduler<QueuedAlertMessage | QueuedOutboxMessage>();
-  readonly #reconciler: Reconciler;
+  readonly #reconciler: NotificationReconciler;
   #sweptMs = 0;
   #yieldUntilMs = 0;
 
@@ -54,12 +54,12 @@ export class Dispatcher {
     const { directory, metrics, log } = context;
     const { changes, logs } = this;
     const scheduler = this.#scheduler;
-    const routing = new LiveRouting(context, changes);
-    const reconciler = new Reconciler({ logs, routing, directory, scheduler, metrics, log });
+    const routing = new RoutingConfigProvider(context, changes);
+    const reconciler = new NotificationReconciler({ logs, routing, directory, scheduler, metrics, log });
     const onOutboxDone = (id: string): void => void this.outbox.delete(id);
     this.routing = routing;
     this.#reconciler = reconciler;
-    this.jobs = new JobsInFlight({ logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone });
+    this.jobs = new SendJobTracker({ logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone });
   }
 
   /** Restores the state from the Redis log hash. */
@@ -67,13 +67,13 @@ export class Dispatcher {
     const valuesOf = (type: string): readonly unknown[] =>
       [...fields].flatMap(([field, json]) => (field.startsWith(`${type}|`) ? [JSON.parse(json) as unknown] : []));
     for (const alert of valuesOf('alert') as TrackedAlert[]) this.logs.putAlert(alert, nowMs);
-    for (const progress of valuesOf('progress') as StoredProgress[]) this.logs.putProgress(progress);
+    for (const progress of valuesOf('progress') as StoredNotificationState[]) this.logs.putProgress(progress);
     // In the order of planning, as before the restart.
     for (const delivery of (valuesOf('delivery') as Delivery[]).sort((a, b) => a.version - b.version)) {
       this.logs.partitionOf(delivery)?.deliveries.set(delivery.id, delivery);
     }
     for (const health of valuesOf('health') as ChannelHealth[]) this.routing.restore(health);
-    for (const job of valuesOf('job') as JobRecord[]) {
+    for (const job of valuesOf('job') as StoredSendJob[]) {
       this.jobs.restore(job);
       for (const [id, { deliveries }] of Object.entries(job.messages))
         if (deliveries.length === 0) this.outbox.set(id, undefined);
@@ -83,7 +83,7 @@ export class Dispatcher {
   }
 
   /** Applies an alert's stored transitions, oldest first. They may extend the known history at either end. */
-  import(history: readonly ClassifiedChange[], nowMs: number): void {
+  import(history: readonly ClassifiedAlertChange[], nowMs: number): void {
     const known = this.logs.findAlert(history[0]?.change.alert_id ?? '');
     const backfilled =
       known &&
@@ -96,7 +96,7 @@ export class Dispatcher {
   }
 
   /** Applies a transition from the stream. A real alert also ends drills. */
-  receive(classified: ClassifiedChange, nowMs: number): void {
+  receive(classified: ClassifiedAlertChange, nowMs: number): void {
     const { alert_id: id, rule, subject, kind, status, severity, decided_us: decidedUs } = classified.change;
     if (kind === 'raised' && status === 'Actual' && isSeverityAtLeast(severity, 'Moderate')) {
       this.changes.realAlerts.push({ id, atMs: decidedUs / 1000 });
@@ -111,11 +111,11 @@ export class Dispatcher {
 
   endAsLost(id: string, nowMs: number): void {
     const alert = this.logs.findAlert(id);
-    if (alert?.end === null) this.#put(endAsLost(alert, nowMs), nowMs);
+    if (alert?.end === null) this.#put(endLostAlert(alert, nowMs), nowMs);
   }
 
   /** Merges deliveries from PostgreSQL. Redis takes precedence, except for completed ones and resends. */
-  merge({ alert, deliveries, progress }: StoredHistory, nowMs: number): void {
+  merge({ alert, deliveries, progress }: StoredDeliveryHistory, nowMs: number): void {
     const routes = this.logs.partitionOf({ alert, recipient: '' });
     if (routes === undefined) return;
     const known = routes.progress[alert];
@@ -200,7 +200,7 @@ export class Dispatcher {
   }
 }
 
-function fold(before: TrackedAlert | undefined, { change, isPublic }: ClassifiedChange): TrackedAlert {
+function fold(before: TrackedAlert | undefined, { change, isPublic }: ClassifiedAlertChange): TrackedAlert {
   const after = applyAlertChange(before, change);
   return after === before || isPublic !== true ? after : { ...after, isPublic };
 }

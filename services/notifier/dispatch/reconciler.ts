@@ -1,23 +1,28 @@
-import type { ReadySend } from '../../../core/notifications/choose-sends.ts';
+import type { DueDelivery } from '../../../core/notifications/select-due-deliveries.ts';
 import { reconcileNotifications } from '../../../core/notifications/reconcile.ts';
-import type { StormWindow } from '../../../core/notifications/storm.ts';
-import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import type { AlertStormWindow } from '../../../core/notifications/storm.ts';
+import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { NotifierDirectory } from '../directory/directory.ts';
+import type { RoutingDirectory } from '../directory/directory.ts';
 import type { NotifierMetrics } from '../metrics.ts';
-import { hasWaitingDeliveries, type AlertLogs, type LogPartition, type AlertSeries } from './alert-logs.ts';
+import {
+  hasWaitingDeliveries,
+  type NotificationLogCache,
+  type NotificationLogPartition,
+  type AlertSeries,
+} from './notification-log-cache.ts';
 import type { ChannelScheduler, QueuedMessage } from './channel-scheduler.ts';
-import { ROUTES_PARTITION, type LiveRouting } from './live-routing.ts';
+import { ROUTES_PARTITION, type RoutingConfigProvider } from './routing-config-provider.ts';
 
 export interface QueuedAlertMessage extends QueuedMessage {
-  readonly partition: LogPartition;
-  readonly send: ReadySend;
+  readonly partition: NotificationLogPartition;
+  readonly send: DueDelivery;
 }
 
 export interface ReconcilerContext {
-  readonly logs: AlertLogs;
-  readonly routing: LiveRouting;
-  readonly directory: NotifierDirectory;
+  readonly logs: NotificationLogCache;
+  readonly routing: RoutingConfigProvider;
+  readonly directory: RoutingDirectory;
   readonly scheduler: Pick<ChannelScheduler<QueuedAlertMessage>, 'put' | 'remove'>;
   readonly metrics: NotifierMetrics;
   readonly log: Logger;
@@ -27,16 +32,16 @@ export interface ReconcilerContext {
 const BACKGROUND_SLICE_MS = 10;
 const RETRY_AFTER_ERROR_MS = 10_000;
 
-const idOf = (name: readonly unknown[]): string => nameBasedId(JSON.stringify(name));
+const idOf = (name: readonly unknown[]): string => nameBasedUuid(JSON.stringify(name));
 
-export class Reconciler {
+export class NotificationReconciler {
   readonly #context: ReconcilerContext;
-  readonly #dirty = new Set<LogPartition>();
+  readonly #dirty = new Set<NotificationLogPartition>();
   /** Partitions to reconcile at low priority: those of subscribers, and all of them after a configuration change. */
-  readonly #background = new Set<LogPartition>();
-  readonly #timers = new Map<LogPartition, number>();
-  readonly #offered = new Map<LogPartition, readonly QueuedAlertMessage[]>();
-  readonly #storms = new Map<string, StormWindow>();
+  readonly #background = new Set<NotificationLogPartition>();
+  readonly #timers = new Map<NotificationLogPartition, number>();
+  readonly #offered = new Map<NotificationLogPartition, readonly QueuedAlertMessage[]>();
+  readonly #storms = new Map<string, AlertStormWindow>();
   #nextTimerMs = Infinity;
 
   constructor(context: ReconcilerContext) {
@@ -51,11 +56,11 @@ export class Reconciler {
     return this.#dirty.size + this.#background.size > 0;
   }
 
-  isCurrent(partition: LogPartition): boolean {
+  isCurrent(partition: NotificationLogPartition): boolean {
     return !this.#dirty.has(partition) && !this.#background.has(partition);
   }
 
-  mark(partition: LogPartition): void {
+  mark(partition: NotificationLogPartition): void {
     (partition.name === ROUTES_PARTITION ? this.#dirty : this.#background).add(partition);
   }
 
@@ -63,13 +68,13 @@ export class Reconciler {
     for (const partition of this.#partitionsOf(series)) this.mark(partition);
   }
 
-  wakeAt(partition: LogPartition, atMs: number): void {
+  wakeAt(partition: NotificationLogPartition, atMs: number): void {
     if (atMs >= (this.#timers.get(partition) ?? Infinity)) return;
     this.#timers.set(partition, atMs);
     this.#nextTimerMs = Math.min(this.#nextTimerMs, atMs);
   }
 
-  forget(partition: LogPartition): void {
+  forget(partition: NotificationLogPartition): void {
     for (const collection of [this.#dirty, this.#background, this.#timers, this.#offered]) collection.delete(partition);
   }
 
@@ -112,7 +117,7 @@ export class Reconciler {
     }
   }
 
-  #partitionsOf(series: AlertSeries): readonly LogPartition[] {
+  #partitionsOf(series: AlertSeries): readonly NotificationLogPartition[] {
     const { logs, directory } = this.#context;
     const isPublic = series.alerts.some((alert) => alert.isPublic === true);
     const names = new Set([
@@ -123,10 +128,10 @@ export class Reconciler {
     return [...names].map((name) => logs.partition(series, name));
   }
 
-  #reconcile(partition: LogPartition, nowMs: number): void {
+  #reconcile(partition: NotificationLogPartition, nowMs: number): void {
     const before = this.#offered.get(partition) ?? [];
     this.forget(partition);
-    let sends: readonly ReadySend[] = [];
+    let sends: readonly DueDelivery[] = [];
     try {
       sends = this.#apply(partition, nowMs);
     } catch (error) {
@@ -141,7 +146,7 @@ export class Reconciler {
     if (offered.length > 0) this.#offered.set(partition, offered);
   }
 
-  #apply(partition: LogPartition, nowMs: number): readonly ReadySend[] {
+  #apply(partition: NotificationLogPartition, nowMs: number): readonly DueDelivery[] {
     const { logs, routing, metrics } = this.#context;
     const { series, name, deliveries, progress } = partition;
     const { log, sends, wakeMs, storms } = reconcileNotifications({
@@ -167,7 +172,7 @@ export class Reconciler {
   }
 }
 
-function toReady(partition: LogPartition, send: ReadySend): QueuedAlertMessage {
+function toReady(partition: NotificationLogPartition, send: DueDelivery): QueuedAlertMessage {
   const { id, channel, attempts, purpose, route, recipient, addresses } = send.delivery;
   const group = purpose === 'summary' ? JSON.stringify([route, recipient, addresses]) : undefined;
   const { priority, deadlineMs, reason } = send;

@@ -3,13 +3,18 @@ import { MAX_NOTIFICATION_AGE_MS } from '../../../contracts/alerts/alert-transit
 import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
 import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { SendJob } from '../send-job.ts';
-import { COORDINATOR_LEASE_MS, logFields, type HeartbeatResult, type NotifierStore } from '../store/notifier-store.ts';
-import { AlertFeed, isCursorAfter, type FeedContext } from './alert-feed.ts';
-import { DatabaseSync, type SyncContext } from './database-sync.ts';
+import {
+  COORDINATOR_LEASE_MS,
+  notificationLogFields,
+  type HeartbeatResult,
+  type NotifierStore,
+} from '../store/notifier-store.ts';
+import { AlertStreamConsumer, isCursorAfter, type AlertConsumerContext } from './alert-stream-consumer.ts';
+import { DatabaseSync, type DatabaseSyncContext } from './database-sync.ts';
 import { Dispatcher, type DispatcherContext } from './dispatcher.ts';
-import type { JobsInFlight } from './jobs-in-flight.ts';
+import type { SendJobTracker } from './send-job-tracker.ts';
 
 /** Field of the notifier's log with the id of the last applied entry. Committed together with the alerts. */
 const CURSOR_FIELD = 'past-cursor';
@@ -18,12 +23,12 @@ const READ_COUNT = 100;
 const READ_INTERVAL_MS = 400;
 
 class PastAlertFeed {
-  readonly #context: FeedContext;
+  readonly #context: AlertConsumerContext;
   readonly #dispatcher: Dispatcher;
   #cursor = FIRST_CURSOR;
   #readMs = -Infinity;
 
-  constructor(context: FeedContext, dispatcher: Dispatcher) {
+  constructor(context: AlertConsumerContext, dispatcher: Dispatcher) {
     this.#context = context;
     this.#dispatcher = dispatcher;
   }
@@ -66,12 +71,12 @@ const MAX_JOB_MS = 120_000;
 /** Detects unclaimed, orphaned and timed-out jobs, so that their messages are sent again. */
 class JobWatchdog {
   readonly #store: NotifierStore;
-  readonly #jobs: JobsInFlight;
+  readonly #jobs: SendJobTracker;
   readonly #startedMs = performance.now();
   /** Since when each process that runs a job has had no heartbeat. */
   readonly #missingSince = new Map<string, number>();
 
-  constructor(store: NotifierStore, jobs: JobsInFlight) {
+  constructor(store: NotifierStore, jobs: SendJobTracker) {
     this.#store = store;
     this.#jobs = jobs;
   }
@@ -105,7 +110,7 @@ class JobWatchdog {
   }
 }
 
-export interface TermContext extends DispatcherContext, FeedContext, SyncContext {
+export interface CoordinatorTermContext extends DispatcherContext, AlertConsumerContext, DatabaseSyncContext {
   /** Hands a job to the queue, or runs it in this process. */
   readonly submit: (job: SendJob, isQueueStuck: boolean) => void;
 }
@@ -123,7 +128,7 @@ const BYPASS_QUEUE_FOR_MS = 10_000;
 export class CoordinatorTerm {
   readonly dispatcher: Dispatcher;
   readonly #id: string;
-  readonly #context: TermContext;
+  readonly #context: CoordinatorTermContext;
   readonly #watchdog: JobWatchdog;
   readonly #past: PastAlertFeed;
   #revision: number;
@@ -134,7 +139,7 @@ export class CoordinatorTerm {
   #isWoken = false;
   #onWake = (): void => undefined;
 
-  constructor(id: string, revision: number, context: TermContext) {
+  constructor(id: string, revision: number, context: CoordinatorTermContext) {
     this.#id = id;
     this.#revision = revision;
     this.#context = context;
@@ -188,7 +193,7 @@ export class CoordinatorTerm {
     }
   }
 
-  async #takeOver(vacantMs: number): Promise<AlertFeed> {
+  async #takeOver(vacantMs: number): Promise<AlertStreamConsumer> {
     const { store, directory, registry } = this.#context;
     const [fields, recorded] = await Promise.all([
       store.loadLog(),
@@ -198,11 +203,11 @@ export class CoordinatorTerm {
     ]);
     this.dispatcher.restore(fields, Date.now());
     this.#past.restore(fields);
-    const stored = fields.get(logFields.cursor);
+    const stored = fields.get(notificationLogFields.cursor);
     const own = stored === undefined ? undefined : String(JSON.parse(stored));
     const isStale = own === undefined || vacantMs > STALE_AFTER_MS;
     // An earlier release has sent everything up to the recorded cursor.
-    const feed = new AlertFeed(
+    const feed = new AlertStreamConsumer(
       this.#context,
       this.dispatcher,
       own === undefined || (isStale && isCursorAfter(recorded, own)) ? recorded : own,
@@ -212,7 +217,7 @@ export class CoordinatorTerm {
     await feed.catchUp();
     const rebuilt = sync.rebuild().catch(() => undefined);
     void rebuilt.then(() => (this.#sync = sync));
-    await waitAtMost(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
+    await awaitWithTimeout(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
     if (isStale) await feed.applyRecords();
     await feed.endOrphans();
     return feed;
@@ -224,13 +229,13 @@ export class CoordinatorTerm {
     const done = work.finally(() => (state.isDone = true));
     const settled = done.catch(() => undefined);
     while (!state.isDone) {
-      await waitAtMost(RENEW_INTERVAL_MS, settled);
+      await awaitWithTimeout(RENEW_INTERVAL_MS, settled);
       await this.#write({ fields: new Map() });
     }
     return await done;
   }
 
-  async #read(feed: AlertFeed, signal: AbortSignal): Promise<void> {
+  async #read(feed: AlertStreamConsumer, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (await feed.read()) this.wake();
       if (await this.#past.read()) this.wake();
@@ -238,7 +243,7 @@ export class CoordinatorTerm {
   }
 
   /** Returns when the next step is due, Unix milliseconds. */
-  async #step(feed: AlertFeed): Promise<number> {
+  async #step(feed: AlertStreamConsumer): Promise<number> {
     const { directory, submit } = this.#context;
     this.#isWoken = false;
     if (performance.now() - this.#committed.atMs > COORDINATOR_LEASE_MS) await feed.catchUp();
@@ -255,9 +260,9 @@ export class CoordinatorTerm {
     return wakeMs;
   }
 
-  async #commit({ cursor, resultsCursor: results }: AlertFeed, isLast: boolean): Promise<void> {
+  async #commit({ cursor, resultsCursor: results }: AlertStreamConsumer, isLast: boolean): Promise<void> {
     const before = this.#committed;
-    if (cursor !== before.cursor) this.dispatcher.changes.fields.set(logFields.cursor, cursor);
+    if (cursor !== before.cursor) this.dispatcher.changes.fields.set(notificationLogFields.cursor, cursor);
     const { fields, history } = this.dispatcher.changes.take(Date.now());
     const isIdle = fields.size === 0 && history === undefined && results === before.results;
     if (isIdle && !isLast && performance.now() - before.atMs < RENEW_INTERVAL_MS) return;
@@ -265,7 +270,9 @@ export class CoordinatorTerm {
     this.#committed = { ...this.#committed, cursor, results };
   }
 
-  async #write(commit: Omit<Parameters<TermContext['store']['commit']>[0], 'term' | 'revision'>): Promise<void> {
+  async #write(
+    commit: Omit<Parameters<CoordinatorTermContext['store']['commit']>[0], 'term' | 'revision'>,
+  ): Promise<void> {
     if (!(await this.#context.store.commit({ ...commit, term: this.#id, revision: this.#revision }))) {
       throw new Error('another process coordinates now, or Redis was restored');
     }
@@ -276,6 +283,6 @@ export class CoordinatorTerm {
   async #sleepUntil(atMs: number): Promise<void> {
     const sleepMs = Math.min(MAX_SLEEP_MS, atMs - Date.now());
     if (this.#isWoken || sleepMs <= 0) return await nextTurn();
-    await waitAtMost(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
+    await awaitWithTimeout(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
   }
 }

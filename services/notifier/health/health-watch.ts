@@ -1,18 +1,22 @@
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import { FINDING_LEVELS } from '../../../core/health/finding.ts';
-import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { HealthGauges } from '../metrics.ts';
-import type { AdminNotices } from './admin-notices.ts';
+import type { AdminHealthNotifier } from './admin-health-notifier.ts';
 import type { HeartbeatPinger } from './heartbeat.ts';
 
 export class HealthReporter implements HealthGauges {
   readonly #monitor: HealthMonitor;
-  readonly #notices: AdminNotices | undefined;
+  readonly #notices: AdminHealthNotifier | undefined;
   readonly #heartbeat: HeartbeatPinger | undefined;
   #report: HealthReport | undefined;
 
-  constructor(monitor: HealthMonitor, notices: AdminNotices | undefined, heartbeat: HeartbeatPinger | undefined) {
+  constructor(
+    monitor: HealthMonitor,
+    notices: AdminHealthNotifier | undefined,
+    heartbeat: HeartbeatPinger | undefined,
+  ) {
     this.#monitor = monitor;
     this.#notices = notices;
     this.#heartbeat = heartbeat;

@@ -1,6 +1,6 @@
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import type { Finding } from '../../../core/health/finding.ts';
-import type { Notice } from '../messages/notice.ts';
+import type { SystemNotice } from '../messages/notice.ts';
 import type { Language } from '../messages/texts.ts';
 
 const MAX_LISTED = 5;
@@ -27,7 +27,7 @@ const TEXTS = {
 const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param problems empty for a recovery */
-export function writeHealthNotice(problems: readonly Finding[], language: Language, publicUrl: string): Notice {
+export function buildHealthNotice(problems: readonly Finding[], language: Language, publicUrl: string): SystemNotice {
   const texts = TEXTS[language];
   const action = { text: texts.open, url: publicUrl };
   const listed = problems.slice(0, MAX_LISTED).map((problem) => describeFinding(problem, language));

@@ -2,18 +2,18 @@ import type { Pool } from 'pg';
 import { unixMsSql } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { isStateUpdate, isResend, type Delivery } from '../../../core/notifications/delivery.ts';
-import type { AlertProgress, RouteProgress } from '../../../core/notifications/notification-log.ts';
+import type { AlertNotificationState, RouteNotificationState } from '../../../core/notifications/notification-log.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { DeliveryDetails } from './history-entry.ts';
 
 /** What PostgreSQL knows of one alert, whichever release wrote it. */
-export interface StoredHistory {
+export interface StoredDeliveryHistory {
   readonly alert: string;
   /** The alert's transitions, oldest first; empty if it is not stored. */
   readonly changes: readonly AlertChange[];
   readonly isActive: boolean;
   readonly deliveries: readonly Delivery[];
-  readonly progress: AlertProgress;
+  readonly progress: AlertNotificationState;
 }
 
 type DeliveryRow = Omit<Delivery, keyof DeliveryDetails | 'note' | 'route' | 'insteadOf'> &
@@ -61,7 +61,7 @@ export async function findUnfinishedAlerts(database: Pool): Promise<readonly str
 }
 
 /** Alerts with a waiting delivery from elsewhere: a resend, or one planned by an earlier release. */
-export async function findAlertsToImport(database: Pool): Promise<readonly string[]> {
+export async function findAlertsWithExternalDeliveries(database: Pool): Promise<readonly string[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT DISTINCT alert_id AS id FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL AND alert_id IS NOT NULL`,
   );
@@ -78,11 +78,11 @@ export async function skipOrphanedDeliveries(database: Pool, alertIds: readonly 
   );
 }
 
-export async function readHistories(
+export async function readDeliveryHistories(
   database: Pool,
   ids: readonly string[],
   routes: ReadonlyMap<string, StoredRoute>,
-): Promise<readonly StoredHistory[]> {
+): Promise<readonly StoredDeliveryHistory[]> {
   const changes = new Map(ids.map((id): [string, AlertChange[]] => [id, []]));
   const deliveries = new Map(ids.map((id): [string, DeliveryRow[]] => [id, []]));
   const stored = await database.query<{ change: AlertChange; position: AlertChange['position'] }>(SELECT_CHANGES, [
@@ -99,11 +99,11 @@ function toHistory(
   changes: readonly AlertChange[],
   rows: readonly DeliveryRow[],
   routes: ReadonlyMap<string, StoredRoute>,
-): StoredHistory {
+): StoredDeliveryHistory {
   const last = changes.at(-1);
   const isActive = last?.kind === 'raised' || last?.kind === 'updated';
   const steps = new Map<string, number>();
-  const progress = new Map<string, RouteProgress>();
+  const progress = new Map<string, RouteNotificationState>();
   const deliveries = rows.map((row) => {
     const key = JSON.stringify([row.route, row.channel, row.recipient, row.purpose, row.version]);
     steps.set(key, isStateUpdate(row) ? 0 : (steps.get(key) ?? -1) + 1);

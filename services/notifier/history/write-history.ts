@@ -4,7 +4,7 @@ import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { DeliveryDetails, HistoryEntry } from './history-entry.ts';
+import type { DeliveryDetails, DeliveryHistoryEntry } from './history-entry.ts';
 
 const ENTRY_BATCH_SIZE = 200;
 const ROW_BATCH_SIZE = 1000;
@@ -39,20 +39,20 @@ const INSERT_ATTEMPTS = `
   WHERE EXISTS (SELECT FROM deliveries d WHERE d.id = a.delivery FOR KEY SHARE) ON CONFLICT DO NOTHING`;
 
 /** Moves the history from Redis to PostgreSQL. Idempotent. */
-export async function flushHistory(redis: Redis, database: Pool): Promise<void> {
+export async function flushDeliveryHistory(redis: Redis, database: Pool): Promise<void> {
   for (;;) {
     const entries = await redis.xrange(redisKeys.notifyHistory, '-', '+', 'COUNT', ENTRY_BATCH_SIZE);
     if (entries.length === 0) return;
     await write(
       database,
-      entries.map(([, fields]) => JSON.parse(streamFieldValue(fields, 'history') ?? '') as HistoryEntry),
+      entries.map(([, fields]) => JSON.parse(streamFieldValue(fields, 'history') ?? '') as DeliveryHistoryEntry),
     );
     await redis.xdel(redisKeys.notifyHistory, ...entries.map(([id]) => id));
     if (entries.length < ENTRY_BATCH_SIZE) return;
   }
 }
 
-async function write(database: Pool, entries: readonly HistoryEntry[]): Promise<void> {
+async function write(database: Pool, entries: readonly DeliveryHistoryEntry[]): Promise<void> {
   const latest = new Map<string, { readonly delivery: Delivery; readonly createdMs: number }>();
   for (const { atMs, deliveries } of entries) {
     for (const delivery of deliveries) {
@@ -82,7 +82,10 @@ async function inBatches(database: Pool | PoolClient, statement: string, rows: r
 }
 
 /** Stores a channel's health, unless the channel has been edited since. */
-async function writeChannel(database: Pool, { id, version, failure }: HistoryEntry['channels'][number]): Promise<void> {
+async function writeChannel(
+  database: Pool,
+  { id, version, failure }: DeliveryHistoryEntry['channels'][number],
+): Promise<void> {
   await database.query(
     'UPDATE channels SET failing_since = $3, failure = $4, disabled = disabled OR $5 WHERE id = $1 AND version = $2',
     [id, version, failure && new Date(failure.sinceMs), failure?.reason ?? null, failure?.isGone ?? false],

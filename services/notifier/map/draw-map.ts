@@ -1,11 +1,11 @@
-import { html, type Html } from '../../../platform/sending/mail/html.ts';
+import { html, type SafeHtml } from '../../../platform/sending/mail/html.ts';
 import { findTownsAround } from '../../../control/alerting/places/gazetteer.ts';
-import { placeLabels, type PixelBox, type MapLabel } from '../../../core/geo/place-labels.ts';
-import { destination, distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
+import { layOutMapLabels, type PixelBox, type MapLabel } from '../../../core/geo/place-labels.ts';
+import { pointAtBearing, distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { landWithin } from './land.ts';
-import { ringClasses, ringRadiusM, type MapRequest, type TriggeredStation } from './map-request.ts';
+import { romanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { landPolygonsWithin } from './land.ts';
+import { intensityClassesWithRings, ringRadiusM, type MapRenderRequest, type TriggeredStation } from './map-request.ts';
 
 /** Image size in pixels: twice the display size, for high-density screens. */
 const MAP_SIZE = { width: 1040, height: 520 };
@@ -36,8 +36,8 @@ interface Point {
 }
 
 /** The rings of expected intensity, the epicentre and the triggered stations, as SVG. */
-export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRequest): string {
-  const areas = ringClasses(footprints).map((intensity) => ({
+export function drawMapSvg({ centre, isEpicentre, footprints, votes, named }: MapRenderRequest): string {
+  const areas = intensityClassesWithRings(footprints).map((intensity) => ({
     intensity,
     rings: footprints.flatMap((footprint) => {
       const radiusM = ringRadiusM(footprint, intensity);
@@ -57,7 +57,7 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
     const path = rings.map((ring) => toPath(circleAround(ring.centre, ring.radiusM))).join('');
     return html`<path d="${path}" fill="${fillOf(intensity)}" stroke="${INK}" stroke-opacity="0.5" stroke-width="2" />`;
   });
-  const land = landWithin(view.bounds).map((ring) => toPath(ring.map(([lon, lat]) => ({ lat, lon }))));
+  const land = landPolygonsWithin(view.bounds).map((ring) => toPath(ring.map(([lon, lat]) => ({ lat, lon }))));
   const at = isEpicentre ? view.project(centre) : undefined;
   const { width, height } = MAP_SIZE;
   return html`<svg
@@ -74,11 +74,11 @@ export function drawMap({ centre, isEpicentre, footprints, votes, named }: MapRe
   </svg>`.text;
 }
 
-const fillOf = (intensity: number): string => FILLS[intensity - WARNING_INTENSITY] ?? INK;
+const fillOf = (intensity: number): string => FILLS[intensity - MIN_WARNING_INTENSITY] ?? INK;
 
 /** Points of a geodesic circle, which the projection distorts. */
 const circleAround = (centre: Position, radiusM: number): Position[] =>
-  Array.from({ length: RING_POINTS }, (_, index) => destination(centre, (360 * index) / RING_POINTS, radiusM));
+  Array.from({ length: RING_POINTS }, (_, index) => pointAtBearing(centre, (360 * index) / RING_POINTS, radiusM));
 
 /** The first places that are in view and far enough apart to be labelled. */
 function spreadOut(view: Viewport, places: readonly Place[]): readonly Place[] {
@@ -96,7 +96,7 @@ function spreadOut(view: Viewport, places: readonly Place[]): readonly Place[] {
 }
 
 /** Numerals only, so that all languages share a map. The email's caption names them. */
-function drawLegend(classes: readonly number[]): readonly Html[] {
+function drawLegend(classes: readonly number[]): readonly SafeHtml[] {
   if (classes.length === 0) return [];
   const { left, width, row } = LEGEND;
   const height = classes.length * row + 14;
@@ -125,10 +125,10 @@ interface Points {
   readonly votes: readonly TriggeredStation[];
 }
 
-function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly Html[] {
+function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly SafeHtml[] {
   const taken: PixelBox[] = at ? [boxAround(at, 20)] : [];
   const labels: MapLabel[] = [];
-  const marks: Html[] = [];
+  const marks: SafeHtml[] = [];
   // Draw in reverse, so that earlier stations are on top where markers overlap.
   for (const { name, position, order } of [...votes].reverse()) {
     const { x, y } = view.project(position);
@@ -150,7 +150,7 @@ function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly Html
   }
   // Labels are laid out in display pixels, which are half the image size.
   const size = { width: MAP_SIZE.width / 2, height: MAP_SIZE.height / 2 };
-  const placed = placeLabels(labels, taken, size, (text) => (text.length * LETTER_PX) / 2);
+  const placed = layOutMapLabels(labels, taken, size, (text) => (text.length * LETTER_PX) / 2);
   return [
     ...marks,
     ...(at

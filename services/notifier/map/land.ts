@@ -38,7 +38,7 @@ function boundsOf(ring: Ring): Bounds {
 }
 
 /** Land polygons clipped to `bounds`, which may extend past the antimeridian. */
-export function landWithin(bounds: Bounds): readonly Ring[] {
+export function landPolygonsWithin(bounds: Bounds): readonly Ring[] {
   const [west, south, east, north] = bounds;
   const offsets = [-360, 0, 360].filter((offset) => west < 180 + offset && east > -180 + offset);
   return offsets.flatMap((offset) =>

@@ -1,14 +1,14 @@
 import { extname } from 'node:path';
 import { Piscina } from 'piscina';
-import type { MapRequest } from './map-request.ts';
+import type { MapRenderRequest } from './map-request.ts';
 
 /** Renders maps in one worker thread, which starts with the first request. */
 export class MapRenderer {
-  #pool: Piscina<MapRequest, Uint8Array> | undefined;
+  #pool: Piscina<MapRenderRequest, Uint8Array> | undefined;
   #first: Promise<unknown> | undefined;
   #isClosed = false;
 
-  async render(request: MapRequest): Promise<Buffer> {
+  async render(request: MapRenderRequest): Promise<Buffer> {
     if (this.#isClosed) throw new Error('the map renderer is closed');
     const rendering = (this.#pool ??= startThread()).run(request);
     this.#first ??= rendering.catch(() => undefined);
@@ -23,8 +23,8 @@ export class MapRenderer {
   }
 }
 
-function startThread(): Piscina<MapRequest, Uint8Array> {
-  const pool = new Piscina<MapRequest, Uint8Array>({
+function startThread(): Piscina<MapRenderRequest, Uint8Array> {
+  const pool = new Piscina<MapRenderRequest, Uint8Array>({
     filename: new URL(`./map-thread${extname(import.meta.url)}`, import.meta.url).href,
     minThreads: 1,
     maxThreads: 1,

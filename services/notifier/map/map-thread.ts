@@ -1,7 +1,7 @@
-import type { MapRequest } from './map-request.ts';
-import { drawMap } from './draw-map.ts';
-import { rasterise } from './paint.ts';
+import type { MapRenderRequest } from './map-request.ts';
+import { drawMapSvg } from './draw-map.ts';
+import { svgToPng } from './paint.ts';
 
-export default async function render(request: MapRequest): Promise<Uint8Array> {
-  return await rasterise(drawMap(request));
+export default async function render(request: MapRenderRequest): Promise<Uint8Array> {
+  return await svgToPng(drawMapSvg(request));
 }

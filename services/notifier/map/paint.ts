@@ -13,7 +13,7 @@ async function initialize(): Promise<Uint8Array[]> {
 }
 
 /** Rasterizes an SVG to PNG. Blocks its thread. */
-export async function rasterise(svg: string): Promise<Buffer> {
+export async function svgToPng(svg: string): Promise<Buffer> {
   const fontBuffers = await (fonts ??= initialize());
   const painting = new Resvg(svg, { font: { fontBuffers, defaultFontFamily: 'Inter' } });
   const image = painting.render();

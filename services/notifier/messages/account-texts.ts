@@ -54,4 +54,4 @@ const es: typeof en = {
   }),
 };
 
-export const ACCOUNT_TEXTS: Readonly<Record<Language, typeof en>> = { en, es };
+export const ACCOUNT_EMAIL_TEXTS: Readonly<Record<Language, typeof en>> = { en, es };

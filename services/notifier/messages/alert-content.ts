@@ -1,10 +1,16 @@
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
-import type { SendReason } from '../../../core/notifications/delivery.ts';
-import { WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import type { NotificationFacts, EarthquakeFacts, Measurement } from './alert-facts.ts';
+import type { NotificationReason } from '../../../core/notifications/delivery.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import type { NotificationDetails, EarthquakeDetails, DeviceAlertEvidence } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeShaking, ASSUMED_SHAKING_DURATION_MS, type SendTiming } from './describe-shaking.ts';
-import { describeTimeline, describeEnd, describeReason, outcomeOf, alertTitle } from './describe-state.ts';
+import {
+  describeTimeline,
+  describeAlertEnd,
+  describeNotificationReason,
+  outcomeOf,
+  alertTitle,
+} from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import {
   formatDuration,
@@ -27,7 +33,7 @@ const COMPUTED_DIGITS = 3;
 const ALL_DIGITS = 17;
 
 /** `Mains meter measured 205.2 V, below 207 V.` */
-function describeMeasurement(measurement: Measurement, locale: Locale, nowMs: number): string | undefined {
+function describeMeasurement(measurement: DeviceAlertEvidence, locale: Locale, nowMs: number): string | undefined {
   const { ruleKind, device, evidence, reading, when, atMs, zoneName } = measurement;
   const { language } = locale;
   const texts = ALERT_TEXTS[language];
@@ -91,11 +97,11 @@ function describeQuorum(alert: RecipientAlert, isEarthquake: boolean, language: 
 }
 
 /** The localized content of a notification about one alert. Each channel type formats it. */
-export interface AlertContent {
+export interface AlertMessageContent {
   readonly alert: RecipientAlert;
   /** The event type for machine receivers: `raised` for the first one that they get, whatever the version. */
   readonly kind: TransitionKind;
-  readonly reason: SendReason;
+  readonly reason: NotificationReason;
   readonly title: string;
   /** The complete plain-text body, without the title and without links. It has line breaks. */
   readonly text: string;
@@ -115,7 +121,7 @@ export interface AlertContent {
   /** True while an active earthquake's waves may be travelling. Enables arrival times and the map. */
   readonly isWarning: boolean;
   /** Undefined for other kinds of alert, and for a false alarm. */
-  readonly earthquake: EarthquakeFacts | undefined;
+  readonly earthquake: EarthquakeDetails | undefined;
   /** For an earthquake: the last line of `text`, which channels must not truncate. */
   readonly disclaimer: string | undefined;
   /** The alert's page in the console, or the public page. */
@@ -124,10 +130,10 @@ export interface AlertContent {
   readonly canAcknowledge: boolean;
 }
 
-export interface ContentContext extends Locale {
+export interface AlertContentContext extends Locale {
   readonly publicUrl: string;
   readonly kind: TransitionKind;
-  readonly reason: SendReason;
+  readonly reason: NotificationReason;
   readonly nowMs: number;
   /** Zero for a message that is on time. */
   readonly lateByMs: number;
@@ -141,9 +147,9 @@ const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'dev
 
 export function buildAlertContent(
   alert: RecipientAlert,
-  facts: NotificationFacts,
-  context: ContentContext,
-): AlertContent {
+  facts: NotificationDetails,
+  context: AlertContentContext,
+): AlertMessageContent {
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
   const { end, earthquake } = facts;
   const texts = ALERT_TEXTS[language];
@@ -156,7 +162,7 @@ export function buildAlertContent(
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
     isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
-    end ? describeEnd(end, reason, language) : describeReason(alert, reason, language),
+    end ? describeAlertEnd(end, reason, language) : describeNotificationReason(alert, reason, language),
     otherActive,
     earthquake && end?.cause === 'resolved' ? earthquakeTexts.aftershocks : undefined,
   ];
@@ -186,17 +192,17 @@ export function buildAlertContent(
   return { ...content, text: renderAlertBody(content, { ...context, sentMs: nowMs }) };
 }
 
-const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeFacts): number =>
+const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeDetails): number =>
   Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + ASSUMED_SHAKING_DURATION_MS);
 
 /** Whether the expected intensity is below III at the recipient's location or, without one, everywhere. */
-const isBelowWarningLevel = ({ places: [first], peakIntensity }: EarthquakeFacts): boolean =>
-  ((first?.isOwn === true ? first.intensity : peakIntensity) ?? Infinity) < WARNING_INTENSITY;
+const isBelowWarningLevel = ({ places: [first], peakIntensity }: EarthquakeDetails): boolean =>
+  ((first?.isOwn === true ? first.intensity : peakIntensity) ?? Infinity) < MIN_WARNING_INTENSITY;
 
 function describeEvidence(
   alert: RecipientAlert,
-  { end, measurement, earthquake }: NotificationFacts,
-  context: ContentContext,
+  { end, measurement, earthquake }: NotificationDetails,
+  context: AlertContentContext,
 ): string | undefined {
   if (end?.cause === 'false-alarm') return undefined;
   const { language, nowMs } = context;
@@ -212,7 +218,7 @@ function describeEvidence(
 }
 
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
-export function renderAlertBody(content: Omit<AlertContent, 'text'>, timing: SendTiming): string {
+export function renderAlertBody(content: Omit<AlertMessageContent, 'text'>, timing: SendTiming): string {
   const { alert, severity, began, remark, timeline, evidenceText, instruction, earthquake, isWarning, disclaimer } =
     content;
   const texts = ALERT_TEXTS[timing.language];

@@ -1,5 +1,5 @@
-import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import { renderAlertBody, type AlertContent } from './alert-content.ts';
+import { html, type SafeHtml } from '../../../platform/sending/mail/html.ts';
+import { renderAlertBody, type AlertMessageContent } from './alert-content.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeIntensityClasses, describeShaking, summariseShaking } from './describe-shaking.ts';
 import { alertTitle } from './describe-state.ts';
@@ -10,12 +10,12 @@ import {
   emailButtonRow,
   EMAIL_FONT,
   emailCallout,
-  ENDED_STYLE,
+  ENDED_ALERT_STYLE,
   emailFooter,
   emailHeading,
   alertStyleOf,
   emailLink,
-  renderEmailPage,
+  renderEmailLayout,
   exerciseBanner,
   emailParagraph,
 } from './email-layout.ts';
@@ -49,7 +49,7 @@ export interface EmailContext {
 }
 
 /** Renders an alert email. Countdowns start at `sentMs` and include the clock time, as an email may be read late. */
-export function renderAlertEmail(content: AlertContent, frame: EmailContext): RenderedEmail {
+export function renderAlertEmail(content: AlertMessageContent, frame: EmailContext): RenderedEmail {
   const timed = content.isWarning
     ? { ...content, text: renderAlertBody(content, { ...frame, withClock: true }) }
     : content;
@@ -60,7 +60,7 @@ export function renderAlertEmail(content: AlertContent, frame: EmailContext): Re
   };
 }
 
-function writeSubject(content: AlertContent, language: Language): string {
+function writeSubject(content: AlertMessageContent, language: Language): string {
   const { alert, title, severity, reason, earthquake, isWarning, otherActive } = content;
   if (alert.state !== 'active') return joinNonEmpty([title, otherActive], '. ');
   const subject =
@@ -74,7 +74,7 @@ function writeSubject(content: AlertContent, language: Language): string {
 }
 
 function writeText(
-  content: AlertContent,
+  content: AlertMessageContent,
   { language, timeZone, sentMs, reason, unsubscribeUrl }: EmailContext,
 ): string {
   const texts = NOTIFICATION_TEXTS[language];
@@ -94,7 +94,7 @@ function writeText(
   return `${joinNonEmpty(blocks, '\n\n')}\n`;
 }
 
-function writeHtml(content: AlertContent, frame: EmailContext): string {
+function writeHtml(content: AlertMessageContent, frame: EmailContext): string {
   const { language, timeZone, sentMs, reason, unsubscribeUrl, map } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const { title, evidenceText, remark, timeline, instruction, url, canAcknowledge, earthquake, isWarning, disclaimer } =
@@ -106,7 +106,7 @@ function writeHtml(content: AlertContent, frame: EmailContext): string {
   const body = isWarning
     ? [...action, emailCallout(headline ?? ''), ...paragraphs(remark, ...places, evidenceText)]
     : [...paragraphs(remark, headline, ...places, timeline, evidenceText), ...action];
-  return renderEmailPage({
+  return renderEmailLayout({
     language,
     title,
     preview: content.text.slice(0, PREVIEW_LENGTH),
@@ -144,9 +144,9 @@ function writeHtml(content: AlertContent, frame: EmailContext): string {
   });
 }
 
-function banner(content: AlertContent, language: Language): Html {
+function banner(content: AlertMessageContent, language: Language): SafeHtml {
   const { alert, severity, began, outcome } = content;
-  const { fill, shape } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_STYLE;
+  const { fill, shape } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_ALERT_STYLE;
   const warning = exerciseDisclaimer(alert.status, language);
   if (warning !== undefined) return exerciseBanner(warning);
   const label =
@@ -164,7 +164,7 @@ function banner(content: AlertContent, language: Language): Html {
   </tr>`;
 }
 
-function captionOf({ classes }: AttachedMap, { earthquake }: AlertContent, language: Language): string {
+function captionOf({ classes }: AttachedMap, { earthquake }: AlertMessageContent, language: Language): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const rings = classes.length > 0 ? texts.mapRings(describeIntensityClasses(classes, language)) : undefined;
   return joinNonEmpty([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');

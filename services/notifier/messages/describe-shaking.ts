@@ -1,5 +1,5 @@
-import { intensityClass, romanNumeral, WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import type { EarthquakeFacts, AffectedPlace } from './alert-facts.ts';
+import { intensityClass, romanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import type { EarthquakeDetails, AffectedPlace } from './notification-details.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinNonEmpty, stripControlCharacters, type Locale } from './format.ts';
 import type { Language } from './texts.ts';
@@ -23,7 +23,7 @@ export interface SendTiming extends Locale {
  * @param isWarning false once the alert has ended or is stale, which leaves out all times
  */
 export function describeShaking(
-  earthquake: EarthquakeFacts,
+  earthquake: EarthquakeDetails,
   isWarning: boolean,
   timing: SendTiming,
 ): readonly string[] {
@@ -32,7 +32,7 @@ export function describeShaking(
 }
 
 /** `M6.8, light shaking expected in Puebla`, for a subject line. Empty while neither is known. */
-export function summariseShaking({ magnitude, places: [first] }: EarthquakeFacts, language: Language): string {
+export function summariseShaking({ magnitude, places: [first] }: EarthquakeDetails, language: Language): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const claim =
     first?.intensity === undefined
@@ -46,7 +46,7 @@ export function summariseShaking({ magnitude, places: [first] }: EarthquakeFacts
 }
 
 function describeSize(
-  { magnitude, isEstimated, isLocated }: EarthquakeFacts,
+  { magnitude, isEstimated, isLocated }: EarthquakeDetails,
   isWarning: boolean,
   language: Language,
 ): string {
@@ -68,7 +68,7 @@ function describePlace(
   if (intensity === undefined) return isWarning ? toSentence(texts.possible(where), when) : undefined;
   const shaking = texts.shaking(intensityLabel(intensity, timing.language));
   if (!isWarning) return toSentence(texts.estimated(shaking, where));
-  return toSentence(texts.expected(shaking, where), intensity < WARNING_INTENSITY ? undefined : when);
+  return toSentence(texts.expected(shaking, where), intensity < MIN_WARNING_INTENSITY ? undefined : when);
 }
 
 function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withClock = false }: SendTiming): string {
@@ -86,7 +86,7 @@ export const describeIntensityClasses = (classes: readonly number[], language: L
   classes.map((each) => `${romanNumeral(each)} ${intensityLabel(each, language)}`).join(', ');
 
 export const intensityLabel = (intensity: number, language: Language): string =>
-  EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - WARNING_INTENSITY + 1)] ?? '';
+  EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - MIN_WARNING_INTENSITY + 1)] ?? '';
 
 function toSentence(claim: string, when?: string): string {
   return `${claim.charAt(0).toUpperCase()}${joinNonEmpty([claim.slice(1), when], ' ')}.`;

@@ -1,6 +1,6 @@
-import type { SendReason } from '../../../core/notifications/delivery.ts';
-import type { EndCause } from '../../../core/notifications/tracked-alert.ts';
-import type { AlertEnd } from './alert-facts.ts';
+import type { NotificationReason } from '../../../core/notifications/delivery.ts';
+import type { AlertEndCause } from '../../../core/notifications/tracked-alert.ts';
+import type { AlertEndDetails } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
@@ -8,9 +8,9 @@ import { statusLabel } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type AlertOutcome = EndCause | 'missed' | 'past';
+export type AlertOutcome = AlertEndCause | 'missed' | 'past';
 
-export const outcomeOf = ({ cause, isPast }: AlertEnd, reason: SendReason): AlertOutcome =>
+export const outcomeOf = ({ cause, isPast }: AlertEndDetails, reason: NotificationReason): AlertOutcome =>
   isPast === true ? 'past' : cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
 
 /** Builds a title such as `Exercise: Resolved: Too warm: Freezer 2`. An exercise or test label always comes first. */
@@ -31,14 +31,18 @@ export function alertTitle(alert: RecipientAlert, prefix: string | undefined, la
 }
 
 /** Why an active alert is sent again; undefined for its first message. */
-export function describeReason({ severity, shaking }: RecipientAlert, reason: SendReason, language: Language) {
+export function describeNotificationReason(
+  { severity, shaking }: RecipientAlert,
+  reason: NotificationReason,
+  language: Language,
+) {
   const texts = ALERT_TEXTS[language];
   if (reason === 'worsened' && shaking !== undefined) return EARTHQUAKE_TEXTS[language].worsened;
   if (reason === 'worsened') return texts.worsened(NOTIFICATION_TEXTS[language].severities[severity]);
   return reason === 'escalation' || reason === 'reminder' ? texts[reason] : undefined;
 }
 
-export function describeEnd(end: AlertEnd, reason: SendReason, language: Language): string {
+export function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const outcome = outcomeOf(end, reason);
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
@@ -51,7 +55,12 @@ export function describeEnd(end: AlertEnd, reason: SendReason, language: Languag
 }
 
 /** Describes an ended alert's timeline. Only a resolved alert has a known duration, and a false alarm has no peak. */
-export function describeTimeline(alert: RecipientAlert, end: AlertEnd, began: string, language: Language): string {
+export function describeTimeline(
+  alert: RecipientAlert,
+  end: AlertEndDetails,
+  began: string,
+  language: Language,
+): string {
   const texts = ALERT_TEXTS[language];
   if (end.cause === 'false-alarm') return texts.began(began);
   // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.

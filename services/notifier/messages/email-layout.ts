@@ -1,8 +1,10 @@
-import { Html, html } from '../../../platform/sending/mail/html.ts';
+import { SafeHtml, html } from '../../../platform/sending/mail/html.ts';
 import type { CapStatus, Severity } from '../../../core/alerts/alert.ts';
 
 /** Email styles are inline, because many email clients strip style sheets. */
-export const EMAIL_FONT = new Html("font-family:system-ui,-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;");
+export const EMAIL_FONT = new SafeHtml(
+  "font-family:system-ui,-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;",
+);
 
 const SEVERITY_STYLES: Readonly<
   Record<Severity, { readonly fill: string; readonly ink: string; readonly shape: string }>
@@ -14,7 +16,7 @@ const SEVERITY_STYLES: Readonly<
   Unknown: { fill: '#5a6570', ink: '#434d57', shape: '●' },
 };
 /** Neutral, because an ended alert is not necessarily good news. */
-export const ENDED_STYLE = { fill: '#5a6570', ink: '#434d57', shape: '' };
+export const ENDED_ALERT_STYLE = { fill: '#5a6570', ink: '#434d57', shape: '' };
 const EXERCISE_STYLE = { fill: '#f1edfb', ink: '#5b3fa8', shape: '' };
 
 export const alertStyleOf = (status: CapStatus, severity: Severity) =>
@@ -25,15 +27,15 @@ background: #14181c !important; } .t1 { color: #e8ecef !important; } .t2 { color
 #ff8d66 !important; } .rule { border-color: #272d33 !important; } .link { color: #7ab5ff !important; } .plain {
 background: #14181c !important; color: #e8ecef !important; border-color: #6b7681 !important; } }`;
 
-export interface EmailPage {
+export interface EmailLayout {
   readonly language: string;
   readonly title: string;
   /** Preheader text, which inboxes show next to the subject. */
   readonly preview: string;
-  readonly rows: readonly Html[];
+  readonly rows: readonly SafeHtml[];
 }
 
-export function renderEmailPage({ language, title, preview, rows }: EmailPage): string {
+export function renderEmailLayout({ language, title, preview, rows }: EmailLayout): string {
   return html`<!doctype html>
     <html lang="${language}">
       <head>
@@ -79,7 +81,7 @@ export function renderEmailPage({ language, title, preview, rows }: EmailPage): 
 }
 
 /** Banner for exercises and tests, styled so that it cannot be mistaken for an actual alert. */
-export const exerciseBanner = (text: string): Html =>
+export const exerciseBanner = (text: string): SafeHtml =>
   html`<tr>
     <td
       bgcolor="${EXERCISE_STYLE.fill}"
@@ -89,20 +91,20 @@ export const exerciseBanner = (text: string): Html =>
     </td>
   </tr>`;
 
-export const emailHeading = (title: string): Html =>
+export const emailHeading = (title: string): SafeHtml =>
   html`<h1 class="t1" style="margin:0;color:#12161a;${EMAIL_FONT}font-size:22px;line-height:28px;font-weight:600">
     ${title}
   </h1>`;
 
-export const emailParagraph = (text: string): Html =>
+export const emailParagraph = (text: string): SafeHtml =>
   html`<p class="t2" style="margin:8px 0 0;color:#434d57;${EMAIL_FONT}font-size:15px;line-height:22px">${text}</p>`;
 
-export const emailCallout = (text: string): Html =>
+export const emailCallout = (text: string): SafeHtml =>
   html`<p class="t1" style="margin:12px 0 0;color:#12161a;${EMAIL_FONT}font-size:18px;line-height:24px;font-weight:700">
     ${text}
   </p>`;
 
-export const emailButton = (text: string, url: string, isMain: boolean): Html =>
+export const emailButton = (text: string, url: string, isMain: boolean): SafeHtml =>
   isMain
     ? html`<td bgcolor="#0a5cad" style="background:#0a5cad;border-radius:6px">
           <a
@@ -121,7 +123,7 @@ export const emailButton = (text: string, url: string, isMain: boolean): Html =>
         >
       </td>`;
 
-export const emailButtonRow = (cells: readonly Html[]): Html =>
+export const emailButtonRow = (cells: readonly SafeHtml[]): SafeHtml =>
   html`<tr>
     <td style="padding:16px 20px 0">
       <table role="presentation" cellpadding="0" cellspacing="0" border="0">
@@ -132,12 +134,12 @@ export const emailButtonRow = (cells: readonly Html[]): Html =>
     </td>
   </tr>`;
 
-export const emailFooter = (lines: readonly Html[]): Html =>
+export const emailFooter = (lines: readonly SafeHtml[]): SafeHtml =>
   html`<tr>
     <td class="t2" style="padding:20px;color:#5a6570;${EMAIL_FONT}font-size:12px;line-height:18px">
       ${lines.map((line, index) => (index === 0 ? line : html`<br />${line}`))}
     </td>
   </tr>`;
 
-export const emailLink = (text: string, url: string): Html =>
+export const emailLink = (text: string, url: string): SafeHtml =>
   html`<a href="${url}" class="link" style="color:#0a5cad">${text}</a>`;

@@ -1,11 +1,11 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { AddressResults } from '../../../core/notifications/delivery.ts';
-import type { AlertContent } from './alert-content.ts';
-import type { Notice } from './notice.ts';
+import type { AlertMessageContent } from './alert-content.ts';
+import type { SystemNotice } from './notice.ts';
 import type { Language } from './texts.ts';
 
-export interface DrawnMap {
+export interface RenderedMap {
   readonly png: Buffer;
   /** The intensity classes that the map has rings for. */
   readonly classes: readonly number[];
@@ -25,12 +25,12 @@ export interface OutgoingMessage {
   readonly email: string | null;
   readonly pushTargets: readonly StoredPushTarget[];
   /** One alert, or several in a summary. Empty if there is a `notice`. */
-  readonly contents: readonly AlertContent[];
+  readonly contents: readonly AlertMessageContent[];
   /** Content that is not about an alert: a test, a drill or an account email. */
-  readonly notice?: Notice | undefined;
+  readonly notice?: SystemNotice | undefined;
   readonly unsubscribeUrl?: string | undefined;
   /** Addresses that earlier attempts completed or that were permanently rejected. */
   readonly addresses?: AddressResults | undefined;
   /** Resolves to undefined if the map is not ready in time. Never rejects. */
-  readonly drawMap?: (() => Promise<DrawnMap | undefined>) | undefined;
+  readonly drawMap?: (() => Promise<RenderedMap | undefined>) | undefined;
 }

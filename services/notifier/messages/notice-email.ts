@@ -7,16 +7,16 @@ import {
   emailFooter,
   emailHeading,
   emailLink,
-  renderEmailPage,
+  renderEmailLayout,
   exerciseBanner,
   emailParagraph,
 } from './email-layout.ts';
-import { noticeSubject, exerciseDisclaimer, type Notice } from './notice.ts';
+import { noticeSubject, exerciseDisclaimer, type SystemNotice } from './notice.ts';
 import { placeNameAttribution } from './place-credit.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 
 export function renderNoticeEmail(
-  notice: Notice,
+  notice: SystemNotice,
   { language, timeZone, sentMs, unsubscribeUrl }: EmailContext,
 ): RenderedEmail {
   const { status, text, action } = notice;
@@ -37,7 +37,7 @@ export function renderNoticeEmail(
       ...credit.text,
     ].join('\n'),
   ];
-  const page = renderEmailPage({
+  const page = renderEmailLayout({
     ...{ language, title: subject, preview: warning ?? text },
     rows: [
       ...(warning === undefined ? [] : [exerciseBanner(warning)]),

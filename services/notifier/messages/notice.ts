@@ -2,7 +2,7 @@ import type { CapStatus } from '../../../core/alerts/alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 /** A message that is not about an alert: a test, a drill, a health notice or an account link. */
-export interface Notice {
+export interface SystemNotice {
   /** Label that prefixes the subject; undefined for a real message. */
   readonly status?: 'Exercise' | 'Test';
   readonly title: string;
@@ -20,5 +20,5 @@ export const exerciseDisclaimer = (status: CapStatus | undefined, language: Lang
     ? undefined
     : `${statusLabel(status, language)}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
 
-export const noticeSubject = ({ status, title }: Notice, language: Language): string =>
+export const noticeSubject = ({ status, title }: SystemNotice, language: Language): string =>
   status === undefined ? title : `${statusLabel(status, language)}: ${title}`;

@@ -1,22 +1,22 @@
-import { PLACE_CREDIT } from '../../../contracts/api/place-credit.ts';
-import { html, type Html } from '../../../platform/sending/mail/html.ts';
-import type { AlertContent } from './alert-content.ts';
+import { GEONAMES_ATTRIBUTION } from '../../../contracts/api/geonames-attribution.ts';
+import { html, type SafeHtml } from '../../../platform/sending/mail/html.ts';
+import type { AlertMessageContent } from './alert-content.ts';
 import { emailLink } from './email-layout.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 interface FooterLines {
   readonly text: readonly string[];
-  readonly html: readonly Html[];
+  readonly html: readonly SafeHtml[];
 }
 
 /** Whether the title or the expected shaking names a place from the gazetteer. */
-export const mentionsPlaceNames = ({ alert, title, earthquake }: AlertContent): boolean =>
+export const mentionsPlaceNames = ({ alert, title, earthquake }: AlertMessageContent): boolean =>
   (earthquake?.places.length ?? 0) > 0 || (alert.near !== null && title.includes(alert.near.name));
 
 /** The attribution for an email's footer; empty if the email has no place names. */
 export function placeNameAttribution(hasPlaceNames: boolean, language: Language): FooterLines {
   if (!hasPlaceNames) return { text: [], html: [] };
-  const { source, licence } = PLACE_CREDIT;
+  const { source, licence } = GEONAMES_ATTRIBUTION;
   const { placeNames } = NOTIFICATION_TEXTS[language];
   return {
     text: [`${placeNames}: ${source.name} (${source.url}), ${licence.name} (${licence.url})`],

@@ -1,15 +1,15 @@
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { EmailContext, RenderedEmail } from './alert-email.ts';
-import type { AlertContent } from './alert-content.ts';
+import type { AlertMessageContent } from './alert-content.ts';
 import { formatTime, joinNonEmpty } from './format.ts';
 import {
-  ENDED_STYLE,
+  ENDED_ALERT_STYLE,
   EMAIL_FONT,
   emailFooter,
   emailHeading,
   alertStyleOf,
   emailLink,
-  renderEmailPage,
+  renderEmailLayout,
 } from './email-layout.ts';
 import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
 import { summaryTitle, sortByImportance } from './summary-title.ts';
@@ -18,7 +18,7 @@ import { NOTIFICATION_TEXTS } from './texts.ts';
 const MAX_LISTED = 100;
 
 /** Renders several alerts as one email, most severe first. */
-export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailContext): RenderedEmail {
+export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: EmailContext): RenderedEmail {
   const { language, timeZone, sentMs, reason, unsubscribeUrl } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const subject = summaryTitle(all, language);
@@ -38,7 +38,7 @@ export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailCon
     ].join('\n'),
   ];
   const rows = shown.map(({ alert, outcome, title, text, url }) => {
-    const { fill } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_STYLE;
+    const { fill } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_ALERT_STYLE;
     const cell = html`padding:10px 16px;border-top:1px solid #dde1e5;border-left:4px solid ${fill}`;
     return html`<tr>
       <td style="${cell};${EMAIL_FONT}font-size:15px;line-height:20px">
@@ -47,7 +47,7 @@ export function renderSummaryEmail(all: readonly AlertContent[], frame: EmailCon
       </td>
     </tr>`;
   });
-  const page = renderEmailPage({
+  const page = renderEmailLayout({
     language,
     title: subject,
     preview: shown.map(({ title }) => title).join(', '),

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import { nextAttemptMs } from '../../../core/notifications/retries.ts';
-import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import { nextRetryAtMs } from '../../../core/notifications/retries.ts';
+import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { OutboxMessage } from './load-outbox-message.ts';
 
@@ -44,11 +44,16 @@ export async function finishWithoutSending(
   );
 }
 
-export async function recordAttempt(database: Pool, message: OutboxMessage, sent: Sent, tookMs: number): Promise<void> {
+export async function recordOutboxAttempt(
+  database: Pool,
+  message: OutboxMessage,
+  sent: Sent,
+  tookMs: number,
+): Promise<void> {
   const retryMs =
     sent.ok || sent.isFinal === true || sent.isGone === true
       ? undefined
-      : nextAttemptMs({
+      : nextRetryAtMs({
           attempts: message.attempts + 1,
           firstDueMs: message.wanted_ms,
           nowMs: Date.now(),
@@ -75,13 +80,16 @@ export async function recordAttempt(database: Pool, message: OutboxMessage, sent
 }
 
 /** Queues the message on its next channel. Idempotent. */
-export async function addFallback(database: Pool, { id, next_channels: next }: OutboxMessage): Promise<void> {
+export async function queueOnFallbackChannel(
+  database: Pool,
+  { id, next_channels: next }: OutboxMessage,
+): Promise<void> {
   const [channel, ...later] = next;
   if (channel === undefined) return;
   await database.query(
     `INSERT INTO deliveries (id, purpose, about, channel_id, recipient, next_channels, instead_of)
      SELECT $2, d.purpose, d.about - 'addresses', c.id, d.recipient, $4, coalesce(d.instead_of, d.id)
      FROM deliveries d, channels c WHERE d.id = $1 AND c.id = $3 ON CONFLICT (id) DO NOTHING`,
-    [id, nameBasedId(JSON.stringify(['instead', id, channel])), channel, later],
+    [id, nameBasedUuid(JSON.stringify(['instead', id, channel])), channel, later],
   );
 }

@@ -13,15 +13,15 @@ import { createDrillReceipt } from '../../../control/notifications/drills/receip
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { romanNumeral } from '../../../core/seismology/intensity.ts';
 import { sendFailure } from '../../../platform/sending/sent.ts';
-import { ACCOUNT_TEXTS } from '../messages/account-texts.ts';
+import { ACCOUNT_EMAIL_TEXTS } from '../messages/account-texts.ts';
 import { intensityLabel } from '../messages/describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import type { Notice } from '../messages/notice.ts';
+import type { SystemNotice } from '../messages/notice.ts';
 import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
 import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
-import { addFallback, finishWithoutSending, recordAttempt } from './outbox-rows.ts';
+import { queueOnFallbackChannel, finishWithoutSending, recordOutboxAttempt } from './outbox-rows.ts';
 
 const HOUR_S = 3600;
 
@@ -34,11 +34,11 @@ async function writeAccountNotice(
   stores: AccountStores,
   { person, about, language }: OutboxMessage,
   publicUrl: string,
-): Promise<Notice> {
+): Promise<SystemNotice> {
   if (person === undefined) throw new Error('an account email needs an account');
   const { id, handle } = person;
-  const texts = ACCOUNT_TEXTS[language];
-  const withLink = ({ action, ...notice }: ReturnType<typeof texts.recovery>, path: string): Notice => ({
+  const texts = ACCOUNT_EMAIL_TEXTS[language];
+  const withLink = ({ action, ...notice }: ReturnType<typeof texts.recovery>, path: string): SystemNotice => ({
     ...notice,
     action: { text: action, url: `${publicUrl}${path}` },
   });
@@ -87,7 +87,7 @@ export async function sendOutboxMessage(context: OutboxContext, id: string): Pro
     return undefined;
   }
   // Start the fallback immediately; a failing channel is still tried in parallel.
-  if (channel.disabled || channel.failing_since !== null) await addFallback(database, message);
+  if (channel.disabled || channel.failing_since !== null) await queueOnFallbackChannel(database, message);
   if (channel.disabled) {
     await finishWithoutSending(database, id, 'failed', 'the channel is disabled');
     return undefined;
@@ -101,8 +101,8 @@ export async function sendOutboxMessage(context: OutboxContext, id: string): Pro
         }
       : await context.attempt(channel, zonesOf(message), async () => await compose(context, message, channel));
   if (attempt === undefined) return undefined;
-  await recordAttempt(database, message, attempt.sent, attempt.tookMs);
-  if (!attempt.sent.ok) await addFallback(database, message);
+  await recordOutboxAttempt(database, message, attempt.sent, attempt.tookMs);
+  if (!attempt.sent.ok) await queueOnFallbackChannel(database, message);
   return attempt;
 }
 
@@ -147,7 +147,7 @@ async function compose(
 }
 
 /** Builds the content of an outbox message. Its links are created for each attempt and never stored. */
-async function writeNotice(stores: ChannelStores, message: OutboxMessage, publicUrl: string): Promise<Notice> {
+async function writeNotice(stores: ChannelStores, message: OutboxMessage, publicUrl: string): Promise<SystemNotice> {
   const { id, purpose, subscriber, about, language } = message;
   const texts = NOTIFICATION_TEXTS[language];
   switch (purpose) {

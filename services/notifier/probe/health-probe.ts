@@ -10,8 +10,8 @@ import { openProbeIdentity, type ProbeIdentity } from '../../../control/system/h
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
 import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { SERVICE_SIGNATURE_HEADER, signServiceRequest } from '../../../platform/http/service-signature.ts';
-import type { ServiceTrust } from '../../../platform/lifecycle/open-service-trust.ts';
-import { waitAtMost } from '../../../platform/lifecycle/wait-at-most.ts';
+import type { ServiceCredentials } from '../../../platform/lifecycle/service-credentials.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { sendProbeReading } from './send-probe.ts';
 
@@ -38,7 +38,7 @@ class ProbeLog {
 
   async write(results: LinkResults): Promise<void> {
     this.#storing ??= this.#store(results).finally(() => (this.#storing = undefined));
-    const writeFailure = await waitAtMost(DATABASE_TIMEOUT_MS, this.#storing);
+    const writeFailure = await awaitWithTimeout(DATABASE_TIMEOUT_MS, this.#storing);
     const [nowMs, json] = await Promise.all([readRedisClockMs(this.#redis), this.#redis.get(redisKeys.probe)]);
     const before = parseProbeRecord(json)?.links ?? [];
     const record: ProbeRecord = {
@@ -89,7 +89,7 @@ export interface HealthProbeOptions {
   /** Where probe readings are sent. If undefined, the services are only checked individually. */
   readonly ingestUrl: string | undefined;
   readonly broadcasterUrl: string | undefined;
-  readonly trust?: ServiceTrust;
+  readonly trust?: ServiceCredentials;
   /** Rejects if the job queue is unavailable. */
   readonly pingQueue: () => Promise<unknown>;
   /** Startup grace period, in which failures are retried rather than reported: services start at different speeds. */
@@ -154,7 +154,7 @@ export class HealthProbe {
     const isLost = this.#keyMisses >= this.#renewAfter;
     if (isLost) this.#renewAfter *= 2;
     const opening = openProbeIdentity(stores, isLost).catch(() => undefined);
-    this.#identity = (await waitAtMost(IDENTITY_TIMEOUT_MS, opening)) ?? this.#identity;
+    this.#identity = (await awaitWithTimeout(IDENTITY_TIMEOUT_MS, opening)) ?? this.#identity;
     if (this.#identity === undefined) return await this.#checkServices();
     const sent = await sendProbeReading({ identity: this.#identity, redis, ingestUrl });
     if ('isUnknown' in sent) this.#keyMisses += 1;

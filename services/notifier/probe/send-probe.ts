@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { TELEMETRY_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { PROBE_METRIC, PROBE_UNIT } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
-import { parseJsonWith } from '../../../core/text/parse-json-with.ts';
+import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -40,11 +40,11 @@ export async function sendProbeReading({ identity, redis, ingestUrl }: ProbeTarg
   try {
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
     const all = { ...headers, 'X-API-Key': apiKey };
-    const reply = await fetch(url, { method: TELEMETRY_METHOD, headers: all, body, signal });
+    const reply = await fetch(url, { method: TELEMETRY_HTTP_METHOD, headers: all, body, signal });
     const text = await reply.text();
     if (reply.status === ACCEPTED) return { nonce: String(nonce) };
     return {
-      failure: `${url.host} returned ${parseJsonWith(problemSchema, text)?.code ?? reply.status}`,
+      failure: `${url.host} returned ${parseJsonWithSchema(problemSchema, text)?.code ?? reply.status}`,
       isRejected: true,
     };
   } catch {

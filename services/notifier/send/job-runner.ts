@@ -1,16 +1,16 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { coversZones } from '../../../control/zone-scope.ts';
-import { accountIdOf, FIXED_RECIPIENT } from '../../../core/notifications/routing.ts';
+import { accountIdOf, FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
 import type { AlertJobMessage, SendAttempt, SendAttemptFunction, SendJob, JobMessageResult } from '../send-job.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
-import { JobComposer, type ComposerContext } from './job-composer.ts';
+import { MessageComposer, type MessageComposerContext } from './message-composer.ts';
 
-export interface RunnerContext extends ComposerContext {
+export interface SendJobRunnerContext extends MessageComposerContext {
   readonly stores: ChannelStores;
   readonly store: NotifierStore;
   readonly sender: ChannelSender;
@@ -21,8 +21,8 @@ const REPORT_RETRY_MS = 250;
 const REMEMBERED_RESULTS = 1000;
 
 /** Runs send jobs: one attempt for each message, reported to the coordinator as soon as it ends. */
-export class JobRunner {
-  readonly #context: RunnerContext;
+export class SendJobRunner {
+  readonly #context: SendJobRunnerContext;
   /** Messages without a result, as job and message id. */
   readonly #running = new Set<readonly [string, string]>();
   readonly #jobs = new Set<Promise<void>>();
@@ -33,7 +33,7 @@ export class JobRunner {
   #isStopping = false;
   #isStopped = false;
 
-  constructor(context: RunnerContext) {
+  constructor(context: SendJobRunnerContext) {
     this.#context = context;
   }
 
@@ -66,7 +66,7 @@ export class JobRunner {
     const { store, directory, log } = this.#context;
     const [claimed, composer] = await Promise.allSettled([
       store.claim(job.id, job.term),
-      JobComposer.open(this.#context, job),
+      MessageComposer.open(this.#context, job),
       directory.revision === job.directory ? undefined : directory.refresh(),
     ]);
     if (claimed.status === 'fulfilled' && !claimed.value) return;
@@ -87,14 +87,14 @@ export class JobRunner {
     );
   }
 
-  async #send(message: SendJob['messages'][number], composer: JobComposer): Promise<SendAttempt | undefined> {
+  async #send(message: SendJob['messages'][number], composer: MessageComposer): Promise<SendAttempt | undefined> {
     const { stores, publicUrl } = this.#context;
     return 'isOutbox' in message
       ? await sendOutboxMessage({ stores, publicUrl, attempt: this.#attempt }, message.id)
       : await this.#sendAlert(message, composer);
   }
 
-  async #sendAlert(message: AlertJobMessage, composer: JobComposer): Promise<SendAttempt | undefined> {
+  async #sendAlert(message: AlertJobMessage, composer: MessageComposer): Promise<SendAttempt | undefined> {
     const { directory } = this.#context;
     const { channels, accounts } = directory;
     const channel = channels.get(message.channel);
@@ -104,7 +104,7 @@ export class JobRunner {
     }
     const account = accounts.get(accountIdOf(message.recipient) ?? '');
     const subscriber = directory.findSubscriber(message.recipient.replace('subscriber:', ''));
-    if (message.recipient !== FIXED_RECIPIENT && account === undefined && subscriber === undefined) {
+    if (message.recipient !== FIXED_RECIPIENT_KEY && account === undefined && subscriber === undefined) {
       const sent = sendFailure('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });
       return { sent, tookMs: 0, channelVersion: 0 };
     }

@@ -5,13 +5,17 @@ import { toAlertResponse } from '../../../control/alerting/alerts/to-alert-respo
 import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
 import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
-import { toPublicView, type PublicView } from '../../../core/alerts/public-view.ts';
+import { toPublicView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import { toAlertChange, type AlertSnapshot, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import {
+  toAlertChange,
+  type TrackedAlertVersion,
+  type TrackedAlert,
+} from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { TriggeredStation } from '../map/map-request.ts';
 
-export interface AlertContext {
+export interface AlertViewContext {
   /** The rule's definition; undefined once it is deleted. */
   readonly rule: unknown;
   readonly devices: ReadonlyMap<string, DeviceRecord>;
@@ -27,10 +31,10 @@ export const deviceIdsOfAlert = ({ subject, latest, recent, peak }: TrackedAlert
 ];
 
 /** The alert as the API would show it to an account of these zones. */
-export function toZoneView(
+export function toZoneRestrictedAlert(
   alert: TrackedAlert,
-  snapshot: AlertSnapshot,
-  around: AlertContext,
+  snapshot: TrackedAlertVersion,
+  around: AlertViewContext,
   zones: ZoneScope,
 ): Alert {
   const { kind, evidence, acknowledged } = snapshot;
@@ -95,9 +99,9 @@ export function toZoneView(
 }
 
 /** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
-export function toWarnedAreaView(alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext): Alert {
+export function toWarnedAreaView(alert: TrackedAlert, snapshot: TrackedAlertVersion, around: AlertViewContext): Alert {
   const { position, evidence, subject } = publicViewOf(alert, snapshot);
-  const view = toZoneView(
+  const view = toZoneRestrictedAlert(
     { ...alert, position, subject },
     { ...snapshot, evidence, acknowledged: null },
     { ...around, devices: new Map(), cause: null },
@@ -106,16 +110,20 @@ export function toWarnedAreaView(alert: TrackedAlert, snapshot: AlertSnapshot, a
   return { ...view, warned_only: true };
 }
 
-export const publicViewOf = (alert: TrackedAlert, snapshot: AlertSnapshot): PublicView =>
+export const publicViewOf = (alert: TrackedAlert, snapshot: TrackedAlertVersion): PublicEarthquakeView =>
   toPublicView({ ...toAlertChange(alert, snapshot), zones: [] });
 
-export const toSubscriberView = (alert: TrackedAlert, snapshot: AlertSnapshot, around: AlertContext): PublicAlert =>
+export const toSubscriberView = (
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  around: AlertViewContext,
+): PublicAlert =>
   toPublicAlert({ ...toAlertChange(alert, snapshot), zones: [...snapshot.zones] }, around.rule, around.named);
 
 /** The triggered stations in these zones, numbered in the order of their triggers. */
 export function findTriggeredStations(
-  { evidence }: AlertSnapshot,
-  { devices }: AlertContext,
+  { evidence }: TrackedAlertVersion,
+  { devices }: AlertViewContext,
   zones: ZoneScope,
 ): readonly TriggeredStation[] {
   return [...evidence.readings]

@@ -2,12 +2,12 @@ import {
   openJobQueue,
   openJobWorker,
   type JobConnectionOptions,
-  type OpenQueue,
-  type OpenWorker,
+  type JobQueueHandle,
+  type JobWorkerHandle,
 } from '../../../platform/jobs/job-queues.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SendJob } from '../send-job.ts';
-import type { JobRunner } from './job-runner.ts';
+import type { SendJobRunner } from './job-runner.ts';
 
 /** The coordinator retries messages, so a job has one attempt. Finished jobs are kept for the queue page. */
 const JOB_OPTIONS = { removeOnComplete: { count: 200 }, removeOnFail: { count: 5000, age: 30 * 86_400 } };
@@ -19,11 +19,11 @@ const MAX_JOBS = 1000;
 
 /** Spreads send jobs over the notifier processes with BullMQ. While the queue does not work, they run in this process. */
 export class SendQueue {
-  readonly #queue: OpenQueue<SendJob>;
-  readonly #worker: OpenWorker<SendJob>;
-  readonly #runner: JobRunner;
+  readonly #queue: JobQueueHandle<SendJob>;
+  readonly #worker: JobWorkerHandle<SendJob>;
+  readonly #runner: SendJobRunner;
 
-  constructor(server: JobConnectionOptions, runner: JobRunner, log: Logger) {
+  constructor(server: JobConnectionOptions, runner: SendJobRunner, log: Logger) {
     this.#runner = runner;
     this.#queue = openJobQueue('notifications', server, JOB_OPTIONS, log);
     // A redelivered stalled job is already claimed, so it does nothing.

@@ -4,7 +4,7 @@ import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/redi
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { JobMessageResult } from '../send-job.ts';
 
 /** TTL of the coordinator's lease, which bounds the failover time after a crash. */
@@ -14,7 +14,7 @@ const SCAN_COUNT = 2000;
 const REVOKED = 'revoked';
 
 /** Fields of the log hash. Values are JSON. */
-export const logFields = {
+export const notificationLogFields = {
   cursor: NOTIFY_CURSOR_FIELD,
   alert: (id: string) => `alert|${id}`,
   progress: (alert: string) => `progress|${alert}`,
@@ -58,11 +58,11 @@ export class NotifierStore {
   constructor(redis: Redis, process: string) {
     this.#redis = redis;
     this.process = process;
-    this.#heartbeat = defineScript(redis, 'ttNotifyHeartbeat', 'heartbeat.lua', import.meta.url);
-    this.#commit = defineScript(redis, 'ttNotifyCommit', 'commit.lua', import.meta.url);
-    this.#claim = defineScript(redis, 'ttNotifyClaim', 'claim.lua', import.meta.url);
-    this.#appendResults = defineScript(redis, 'ttNotifyResults', 'append-results.lua', import.meta.url);
-    this.#advanceGroup = defineScript(redis, 'ttNotifyAdvance', 'advance-group.lua', import.meta.url);
+    this.#heartbeat = defineLuaScript(redis, 'ttNotifyHeartbeat', 'heartbeat.lua', import.meta.url);
+    this.#commit = defineLuaScript(redis, 'ttNotifyCommit', 'commit.lua', import.meta.url);
+    this.#claim = defineLuaScript(redis, 'ttNotifyClaim', 'claim.lua', import.meta.url);
+    this.#appendResults = defineLuaScript(redis, 'ttNotifyResults', 'append-results.lua', import.meta.url);
+    this.#advanceGroup = defineLuaScript(redis, 'ttNotifyAdvance', 'advance-group.lua', import.meta.url);
   }
 
   /** @param term id for a new term, if this process wants the lease */
@@ -138,7 +138,9 @@ export class NotifierStore {
 
   async #claimAs(job: string, claimant: string, term: string): Promise<readonly [number, string]> {
     const keys = [redisKeys.notifyLease, redisKeys.notifyLog];
-    return claimSchema.parse(await this.#claim(keys, [logFields.job(job), logFields.claim(job), claimant, term]));
+    return claimSchema.parse(
+      await this.#claim(keys, [notificationLogFields.job(job), notificationLogFields.claim(job), claimant, term]),
+    );
   }
 }
 

@@ -1,7 +1,7 @@
 import { PAST_ALERT_FIELD, type PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 
 /** Longer than the maximum age of a reading on arrival. */
 const DEDUPLICATION_WINDOW_MS = 8 * 86_400_000;
@@ -13,7 +13,7 @@ export class PastAlertLog {
   readonly #append: RedisScript;
 
   constructor(redis: Redis) {
-    this.#append = defineScript(redis, 'ttAppendPastAlerts', 'append-past-alerts.lua', import.meta.url);
+    this.#append = defineLuaScript(redis, 'ttAppendPastAlerts', 'append-past-alerts.lua', import.meta.url);
   }
 
   async append(alerts: readonly PastAlertEntry[]): Promise<void> {

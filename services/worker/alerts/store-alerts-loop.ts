@@ -6,13 +6,13 @@ import {
 } from '../../../contracts/alerts/alert-transition.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import type { WorkerObservers } from '../observers.ts';
-import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';
+import type { WorkerObservability } from '../observers.ts';
+import { StreamToDatabaseLoop, type StreamConnections } from '../stream-to-database-loop.ts';
 import type { AlertStore, StoredTransition } from './alert-store.ts';
 
 /** Copies transitions from the alert stream to the database. Alert delivery never waits for this loop. */
-export class StoreAlertsLoop extends StoreStreamLoop<StoredTransition> {
-  constructor(connections: StreamConnections, store: AlertStore, { metrics, log }: WorkerObservers) {
+export class StoreAlertsLoop extends StreamToDatabaseLoop<StoredTransition> {
+  constructor(connections: StreamConnections, store: AlertStore, { metrics, log }: WorkerObservability) {
     super(connections, {
       name: redisKeys.alerts,
       group: consumerGroups.storeAlerts,

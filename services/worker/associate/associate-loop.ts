@@ -1,25 +1,25 @@
 import {
-  ASSOCIATE_POSITION_FIELD,
+  QUORUM_CURSOR_FIELD,
   formatQuorumStates,
   parseQuorumCheckpoint,
 } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
+import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
-import { Quorums, type QuorumDecision } from '../../../core/detection/quorum/quorums.ts';
+import { QuorumEngine, type QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { AlertLog, TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
-import { causeAt } from '../alerts/cause-at.ts';
-import type { RegistryView } from '../detect/registry-view.ts';
+import { transitionCauseOf } from '../alerts/transition-cause.ts';
+import type { DetectionRegistryCache } from '../detect/registry-cache.ts';
 import { observeTransition, type WorkerMetrics } from '../metrics.ts';
 import { PresenceCache } from './presence-cache.ts';
-import { ZoneWarner } from './zone-warner.ts';
+import { WarnedZoneResolver } from './warned-zone-resolver.ts';
 
 const READ_COUNT = 256;
 const LEASE = 'triggers';
@@ -45,12 +45,12 @@ const RESTORE_MS = 5000;
  */
 const TIMER_CAUSE_OFFSET = 1_000_000;
 
-export interface AssociateOptions {
+export interface TriggerAssociationOptions {
   /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
   readonly redis: Redis;
   readonly shardCount: number;
-  readonly registry: RegistryView;
+  readonly registry: DetectionRegistryCache;
   readonly alerts: AlertLog;
   readonly metrics: WorkerMetrics;
   readonly log: Logger;
@@ -58,7 +58,7 @@ export interface AssociateOptions {
 
 interface AssociationState {
   readonly token: number;
-  readonly quorums: Quorums;
+  readonly quorums: QuorumEngine;
   position: string;
   /** Value of `AlertLog.losses` when this state was loaded. */
   readonly losses: number;
@@ -70,11 +70,11 @@ interface AssociationState {
  * Reads the trigger stream and raises the alerts on which several devices agree. Only the worker that holds the lease
  * runs it.
  */
-export class AssociateLoop {
-  readonly #options: AssociateOptions;
+export class TriggerAssociationLoop {
+  readonly #options: TriggerAssociationOptions;
   readonly #saveCheckpoint: RedisScript;
   readonly #presence: PresenceCache;
-  readonly #zoneWarner: ZoneWarner;
+  readonly #zoneWarner: WarnedZoneResolver;
   #association: AssociationState | undefined;
   #presenceDueMs = 0;
   #advanceDueMs = 0;
@@ -82,11 +82,16 @@ export class AssociateLoop {
   /** Monotonic time at which the trigger stream was last read to its end. */
   #caughtUpAtMs = 0;
 
-  constructor(options: AssociateOptions) {
+  constructor(options: TriggerAssociationOptions) {
     this.#options = options;
-    this.#saveCheckpoint = defineScript(options.redis, 'ttKeepCheckpoint', '../detect/checkpoint.lua', import.meta.url);
+    this.#saveCheckpoint = defineLuaScript(
+      options.redis,
+      'ttKeepCheckpoint',
+      '../detect/checkpoint.lua',
+      import.meta.url,
+    );
     this.#presence = new PresenceCache(options.redis, options.shardCount);
-    this.#zoneWarner = new ZoneWarner(options.redis, options.registry, options.log);
+    this.#zoneWarner = new WarnedZoneResolver(options.redis, options.registry, options.log);
   }
 
   /** Seconds since the stream was last read to its end; undefined if this worker does not hold the lease. */
@@ -141,14 +146,14 @@ export class AssociateLoop {
     const { token, position, quorums } = association;
     const saved = await this.#saveCheckpoint(
       [redisKeys.associate, redisKeys.lease(LEASE)],
-      [token, ASSOCIATE_POSITION_FIELD, position, ...Object.entries(formatQuorumStates(quorums.takeChanged())).flat()],
+      [token, QUORUM_CURSOR_FIELD, position, ...Object.entries(formatQuorumStates(quorums.takeChanged())).flat()],
     );
     this.#checkpointDueMs = performance.now() + TICK_INTERVAL_MS;
     if (saved === 0) {
       this.#association = undefined;
       return;
     }
-    const { entryMs } = causeAt(position, 0);
+    const { entryMs } = transitionCauseOf(position, 0);
     await redis.xtrim(redisKeys.triggers, 'MINID', '~', Math.max(0, entryMs - TRIGGER_RETENTION_MS));
   }
 
@@ -162,20 +167,20 @@ export class AssociateLoop {
     for (const rule of unreadable) log.error({ rule }, 'the state of this quorum rule cannot be parsed; resetting it');
     this.#presenceDueMs = 0;
     this.#caughtUpAtMs = performance.now();
-    const quorums = new Quorums(states);
+    const quorums = new QuorumEngine(states);
     await this.#restoreMotion(quorums, position);
     this.#association = { token, quorums, position, losses: alerts.losses, isSettled: false };
     return this.#association;
   }
 
   /** Without the reports just before the checkpoint, a replay would raise a strong-motion alert again under another subject. */
-  async #restoreMotion(quorums: Quorums, position: string): Promise<void> {
+  async #restoreMotion(quorums: QuorumEngine, position: string): Promise<void> {
     const { redis, registry } = this.#options;
-    const sinceMs = Math.max(0, causeAt(position, 0).entryMs - RESTORE_MS);
+    const sinceMs = Math.max(0, transitionCauseOf(position, 0).entryMs - RESTORE_MS);
     const entries = await redis.xrange(redisKeys.triggers, String(sinceMs), position);
     const rules = entries.length === 0 ? [] : (await registry.rules()).quorums;
     for (const [id, fields] of entries) {
-      const logged = parseTrigger(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
+      const logged = parseTriggerLogEntry(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
       if (logged !== undefined) quorums.restoreMotion(rules, logged.news, Date.now() * 1000);
     }
   }
@@ -193,11 +198,11 @@ export class AssociateLoop {
     rules: readonly QuorumRule[],
     { id, value }: StreamEntry,
   ): Promise<void> {
-    const logged = parseTrigger(id, value ?? '');
+    const logged = parseTriggerLogEntry(id, value ?? '');
     if (logged === undefined) this.#options.log.error({ entry: id }, 'a trigger cannot be parsed; skipping it');
     else {
       const decisions = association.quorums.apply(rules, logged.news, Date.now() * 1000);
-      await this.#publish(association, decisions, (index) => causeAt(id, index), logged.receivedUs);
+      await this.#publish(association, decisions, (index) => transitionCauseOf(id, index), logged.receivedUs);
     }
     association.position = id;
   }
@@ -205,7 +210,8 @@ export class AssociateLoop {
   async #advance(association: AssociationState, rules: readonly QuorumRule[]): Promise<void> {
     if (performance.now() < this.#advanceDueMs) return;
     this.#advanceDueMs = performance.now() + TICK_INTERVAL_MS;
-    const causeOf = (index: number): TransitionCause => causeAt(association.position, TIMER_CAUSE_OFFSET + index);
+    const causeOf = (index: number): TransitionCause =>
+      transitionCauseOf(association.position, TIMER_CAUSE_OFFSET + index);
     if (!association.isSettled) await this.#cancelOrphans(association, rules);
     await this.#publish(association, association.quorums.advance(rules, Date.now() * 1000), causeOf, undefined);
   }

@@ -1,7 +1,7 @@
-import { PresenceReader, ruleOfPresenceField } from '../../../contracts/redis/presence.ts';
+import { PresenceHashParser, ruleOfPresenceField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Presence } from '../../../core/detection/quorum/presence.ts';
-import type { PresenceByRule } from '../../../core/detection/quorum/quorums.ts';
+import type { DevicePresence } from '../../../core/detection/quorum/presence.ts';
+import type { PresenceByRule } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Presence records of devices that have not been seen for this long are deleted. */
@@ -11,8 +11,8 @@ const PRESENCE_TTL_US = 86_400e6;
 const MAX_CACHE_AGE_MS = 2000;
 
 interface Shard {
-  readonly reader: PresenceReader;
-  heard: ReadonlyMap<string, Presence>;
+  readonly reader: PresenceHashParser;
+  heard: ReadonlyMap<string, DevicePresence>;
   version: string | null;
   readAtMs: number;
 }
@@ -27,12 +27,12 @@ export class PresenceCache {
   readonly #redis: Redis;
   /** A shard retains its previous records while its cluster node does not respond. */
   readonly #shards: readonly Shard[];
-  readonly #byRule = new Map<string, Map<string, Presence>>();
+  readonly #byRule = new Map<string, Map<string, DevicePresence>>();
 
   constructor(redis: Redis, shardCount: number) {
     this.#redis = redis;
     this.#shards = Array.from({ length: shardCount }, () => {
-      return { reader: new PresenceReader(), heard: new Map(), version: null, readAtMs: -Infinity };
+      return { reader: new PresenceHashParser(), heard: new Map(), version: null, readAtMs: -Infinity };
     });
   }
 
@@ -65,9 +65,9 @@ export class PresenceCache {
     if (expired.length > 0) await this.#redis.hdel(key, ...expired);
   }
 
-  #set(field: string, record: Presence): void {
+  #set(field: string, record: DevicePresence): void {
     const rule = ruleOfPresenceField(field);
-    const known = this.#byRule.get(rule) ?? new Map<string, Presence>();
+    const known = this.#byRule.get(rule) ?? new Map<string, DevicePresence>();
     this.#byRule.set(rule, known);
     const before = known.get(record.device)?.position;
     known.set(record.device, record);

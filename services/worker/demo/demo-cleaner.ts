@@ -9,7 +9,7 @@ import {
 } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { StorageWatermark } from '../persist/storage-watermark.ts';
 import { deleteDemoAlerts, trimDemoAlerts } from './demo-alerts.ts';
 import { deleteDemoSeries, trimDemoSeries } from './demo-series.ts';
@@ -91,7 +91,7 @@ export class DemoCleaner {
       await client.query('DELETE FROM devices WHERE id IN (TABLE demo_devices)');
       await client.query('DELETE FROM demo_rules');
       await setDemoState(client, 'removed');
-      return accept({ result: {}, audit: [] });
+      return successResult({ result: {}, audit: [] });
     });
   }
 }

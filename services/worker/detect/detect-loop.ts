@@ -1,26 +1,26 @@
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
-import { causeAt } from '../alerts/cause-at.ts';
+import { transitionCauseOf } from '../alerts/transition-cause.ts';
 import { PastAlertLog } from '../alerts/past-alert-log.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import { DowntimeWatch } from './downtime-watch.ts';
+import { IngestOutageMonitor } from './ingest-outage-monitor.ts';
 import { OwnedShards, type DetectDependencies, type OwnedShard } from './owned-shards.ts';
-import type { DetectPosition } from './lag-reports.ts';
-import { readLogTime } from './log-time.ts';
+import type { DetectionCursor } from './lag-reporter.ts';
+import { readShardRedisTime } from './log-time.ts';
 import { TimeSlicer } from '../time-slicer.ts';
 import { toPastAlertEntry } from './past-alerts.ts';
-import { readPacks, type LoggedPack } from './read-packs.ts';
-import type { RegistryView } from './registry-view.ts';
-import type { RuleTimes } from './rule-times.ts';
-import { isEnabledDevice, NO_OUTPUT, type ShardDetector } from './shard-detector.ts';
-import { allOrFirstFailure, TransitionPublisher, type PublisherOutputs } from './transition-publisher.ts';
+import { parsePackEntries, type PackLogEntry } from './parse-pack-entries.ts';
+import type { DetectionRegistryCache } from './registry-cache.ts';
+import type { RuleCostTracker } from './rule-cost-tracker.ts';
+import { isEnabledDevice, EMPTY_DETECTION_OUTPUT, type ShardDetector } from './shard-detector.ts';
+import { settleAllOrThrow, TransitionPublisher, type PublisherOutputs } from './transition-publisher.ts';
 
 const READ_COUNT = 128;
 /** Maximum rule time per shard and pass (plus one entry), so that an expensive shard cannot starve the others. */
@@ -31,7 +31,7 @@ const CHECKPOINT_INTERVAL_MS = 1000;
 const CHECKPOINT_STEP_MS = 100;
 const PROBE_TTL_S = 3600;
 
-export interface DetectConnections {
+export interface DetectionRedisConnections {
   /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
   readonly redis: Redis;
@@ -59,15 +59,15 @@ interface ShardWork {
  * Reads the log and turns readings into transitions. It runs independently of persistence, so alerts never wait for the
  * database.
  */
-export class DetectLoop {
-  readonly #connections: DetectConnections;
+export class DetectionLoop {
+  readonly #connections: DetectionRedisConnections;
   readonly #ackProbeScript: RedisScript;
-  readonly #registry: RegistryView;
+  readonly #registry: DetectionRegistryCache;
   readonly #outputs: PublisherOutputs;
-  readonly #times: RuleTimes;
+  readonly #times: RuleCostTracker;
   readonly #metrics: WorkerMetrics;
   readonly #shards: OwnedShards;
-  readonly #downtime: DowntimeWatch;
+  readonly #downtime: IngestOutageMonitor;
   readonly #pastAlerts: PastAlertLog;
   /** Monotonic time at which each shard's log was last read to its end. A failed pass does not update it. */
   readonly #caughtUpAtMs = new Map<number, number>();
@@ -76,14 +76,14 @@ export class DetectLoop {
   #checkpointedAtMs = performance.now();
 
   constructor(
-    connections: DetectConnections,
+    connections: DetectionRedisConnections,
     shardCount: number,
     collaborators: DetectDependencies & { readonly metrics: WorkerMetrics },
   ) {
     this.#connections = connections;
-    this.#ackProbeScript = defineScript(connections.redis, 'ttAckProbe', 'ack-probe.lua', import.meta.url);
+    this.#ackProbeScript = defineLuaScript(connections.redis, 'ttAckProbe', 'ack-probe.lua', import.meta.url);
     this.#shards = new OwnedShards(connections.redis, shardCount, collaborators);
-    this.#downtime = new DowntimeWatch(connections.redis);
+    this.#downtime = new IngestOutageMonitor(connections.redis);
     this.#pastAlerts = new PastAlertLog(connections.redis);
     this.#registry = collaborators.registry;
     this.#outputs = collaborators;
@@ -97,7 +97,7 @@ export class DetectLoop {
     return [...this.#caughtUpAtMs].map(([shard, atMs]) => [{ shard: String(shard) }, (nowMs - atMs) / 1000]);
   }
 
-  get positions(): readonly DetectPosition[] {
+  get positions(): readonly DetectionCursor[] {
     return [...this.#shards.all].flatMap(([shard, { detector }]) => {
       const sinceMs = this.#ownedSinceMs.get(shard);
       return sinceMs === undefined ? [] : [{ shard, position: detector.position, sinceMs }];
@@ -120,7 +120,7 @@ export class DetectLoop {
       let results: readonly (readonly [shard: number, isWhole: boolean])[];
       try {
         // Shards run concurrently, so that a device lookup in one does not delay the others.
-        results = await allOrFirstFailure(
+        results = await settleAllOrThrow(
           [...this.#shards.all].map(async ([shard, detection]) => {
             const entries = streams.get(redisKeys.readings(shard)) ?? [];
             return [shard, await this.#evaluateAll({ shard, detection, publisher }, entries, readAtUs, stop)] as const;
@@ -192,7 +192,7 @@ export class DetectLoop {
     // All shards of this loop are on one node, which replies in order: first the time, then the entries.
     const [shard = 0] = this.#shards.all.keys();
     const [readAtUs, streams] = await Promise.all([
-      [...this.#shards.all.values()].some(isNeeded) ? readLogTime(reader, shard) : undefined,
+      [...this.#shards.all.values()].some(isNeeded) ? readShardRedisTime(reader, shard) : undefined,
       readStreams(
         { reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD },
         new Map([...this.#shards.all].map(([shard, { detector }]) => [redisKeys.readings(shard), detector.position])),
@@ -213,7 +213,7 @@ export class DetectLoop {
     const turns = new TimeSlicer();
     let isCaughtUp = entries.length < READ_COUNT;
     let workedMs = 0;
-    for (const logged of readPacks(entries, this.#registry)) {
+    for (const logged of parsePackEntries(entries, this.#registry)) {
       // The budget counts this shard's own rule time, not wall time, so a cheap shard always finishes however long
       // others take.
       if (stop?.aborted === true || workedMs > MAX_SHARD_WORK_MS) {
@@ -237,12 +237,12 @@ export class DetectLoop {
   }
 
   /** Hot path: skips `await` on cache hits to avoid a microtask per message. */
-  async #evaluate(work: ShardWork, { id, pack }: LoggedPack): Promise<EntryResult> {
+  async #evaluate(work: ShardWork, { id, pack }: PackLogEntry): Promise<EntryResult> {
     const { shard, publisher } = work;
     const { detector, intake, token } = work.detection;
     const found = pack && this.#registry.device(pack.device);
     const device = found instanceof Promise ? await found : found;
-    const entryUs = causeAt(id, 0).entryMs * 1000;
+    const entryUs = transitionCauseOf(id, 0).entryMs * 1000;
     this.#downtime.recordArrival(entryUs);
     detector.states.downtime = this.#downtime.at(entryUs);
     // Fire due timers before any entry, so that their causes sort after the previous entry.
@@ -261,7 +261,7 @@ export class DetectLoop {
       const caused = detector.evaluate(id, pack, device, rules, Date.now() * 1000);
       tookMs = performance.now() - startedMs;
       this.#times.record(shard, pack.device, tookMs);
-      if (caused !== NO_OUTPUT) publisher.publish({ lease: shard, token }, caused, pack.received_us);
+      if (caused !== EMPTY_DETECTION_OUTPUT) publisher.publish({ lease: shard, token }, caused, pack.received_us);
     }
     if (pack !== undefined) {
       intake.count(pack, device?.zones ?? [], Date.now(), detector.sensors.find(pack.device)?.intervalUs);
@@ -272,7 +272,7 @@ export class DetectLoop {
 
   /** Acknowledges a health probe. It goes through the same publisher as alerts. */
   async #ackProbe(nonce: string): Promise<void> {
-    const channel = scopedChannel(this.#connections.redis, redisChannels.probes);
+    const channel = databaseScopedChannel(this.#connections.redis, redisChannels.probes);
     await this.#ackProbeScript([redisKeys.lastProbeNonce], [nonce, PROBE_TTL_S, channel]);
   }
 

@@ -1,7 +1,7 @@
-import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { formatSensorProblems, formatSensorState } from '../../../contracts/redis/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
-import type { ShardIntake } from './shard-intake.ts';
+import type { ShardIngestStats } from './shard-ingest-stats.ts';
 
 /**
  * The hash fields of a shard that have changed since its last checkpoint. They are held until the transitions that
@@ -16,8 +16,8 @@ export class DirtyState {
   readonly #sensorProblems = new Map<string, string>();
 
   /** Takes a consistent snapshot of the changes. Call only between passes. */
-  collect(detector: ShardDetector, intake: ShardIntake): void {
-    const { [POSITION_FIELD]: position = '0', ...states } = detector.takeCheckpoint();
+  collect(detector: ShardDetector, intake: ShardIngestStats): void {
+    const { [CHECKPOINT_CURSOR_FIELD]: position = '0', ...states } = detector.takeCheckpoint();
     const { contacts, statistics: figures } = intake.takeChanged();
     this.#position = position;
     add(this.#states, Object.entries(states));
@@ -32,7 +32,7 @@ export class DirtyState {
   /** Returns the arguments for checkpoint.lua, and clears the changes. */
   drain(): readonly string[] {
     const others = [this.#contacts, this.#statistics, this.#sensors, this.#sensorProblems];
-    return [POSITION_FIELD, this.#position].concat(
+    return [CHECKPOINT_CURSOR_FIELD, this.#position].concat(
       drainFields(this.#states),
       ...others.flatMap((hash) => [['', ''], drainFields(hash)]),
     );

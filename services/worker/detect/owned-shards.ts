@@ -1,33 +1,33 @@
 import { parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { PresenceReader } from '../../../contracts/redis/presence.ts';
-import { parseContacts, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
+import { PresenceHashParser } from '../../../contracts/redis/presence.ts';
+import { parseLastSeenByDevice, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
 import { BackgroundWriter } from './background-writer.ts';
-import type { RegistryView } from './registry-view.ts';
-import type { RuleTimes } from './rule-times.ts';
+import type { DetectionRegistryCache } from './registry-cache.ts';
+import type { RuleCostTracker } from './rule-cost-tracker.ts';
 import { ShardDetector } from './shard-detector.ts';
-import { ShardIntake } from './shard-intake.ts';
+import { ShardIngestStats } from './shard-ingest-stats.ts';
 import { DirtyState } from './dirty-state.ts';
 
 /** Dependencies shared by the detection of all shards. */
 export interface DetectDependencies {
-  readonly registry: RegistryView;
+  readonly registry: DetectionRegistryCache;
   readonly alerts: AlertLog;
   readonly triggers: TriggerLog;
-  readonly times: RuleTimes;
+  readonly times: RuleCostTracker;
   readonly log: Logger;
 }
 
 export interface OwnedShard {
   readonly detector: ShardDetector;
-  readonly intake: ShardIntake;
+  readonly intake: ShardIngestStats;
   readonly dirty: DirtyState;
   /** Fencing token of this worker's lease on the shard. */
   readonly token: number;
@@ -43,10 +43,10 @@ export class OwnedShards {
   readonly #checkpointScript: RedisScript;
   readonly #presenceScript: RedisScript;
   readonly #shardCount: number;
-  readonly #registry: RegistryView;
+  readonly #registry: DetectionRegistryCache;
   readonly #alerts: AlertLog;
   readonly #triggers: TriggerLog;
-  readonly #times: RuleTimes;
+  readonly #times: RuleCostTracker;
   readonly #log: Logger;
   readonly #shards = new Map<number, OwnedShard>();
   readonly #writer = new BackgroundWriter();
@@ -57,8 +57,8 @@ export class OwnedShards {
 
   constructor(redis: Redis, shardCount: number, dependencies: DetectDependencies) {
     this.#redis = redis;
-    this.#checkpointScript = defineScript(redis, 'ttKeepCheckpoint', 'checkpoint.lua', import.meta.url);
-    this.#presenceScript = defineScript(redis, 'ttSavePresence', 'save-presence.lua', import.meta.url);
+    this.#checkpointScript = defineLuaScript(redis, 'ttKeepCheckpoint', 'checkpoint.lua', import.meta.url);
+    this.#presenceScript = defineLuaScript(redis, 'ttSavePresence', 'save-presence.lua', import.meta.url);
     this.#shardCount = shardCount;
     this.#registry = dependencies.registry;
     this.#alerts = dependencies.alerts;
@@ -193,7 +193,9 @@ export class OwnedShards {
         for (const field of checkpoint.unreadable ?? []) {
           this.#log.error({ shard, field }, 'a rule state cannot be parsed; resetting it');
         }
-        const { heard, unreadable } = new PresenceReader().read(await this.#redis.hgetall(redisKeys.presence(shard)));
+        const { heard, unreadable } = new PresenceHashParser().read(
+          await this.#redis.hgetall(redisKeys.presence(shard)),
+        );
         for (const field of unreadable) this.#log.error({ shard, field }, 'a presence record cannot be parsed');
         const detector = new ShardDetector(checkpoint, {
           active: active.get(shard) ?? new Set(),
@@ -202,8 +204,8 @@ export class OwnedShards {
           presence: heard,
           sensors: parseSensorStates(await this.#redis.hgetall(redisKeys.sensors(shard))),
         });
-        const intake = new ShardIntake(
-          parseContacts(await this.#redis.hgetall(redisKeys.contacts(shard))),
+        const intake = new ShardIngestStats(
+          parseLastSeenByDevice(await this.#redis.hgetall(redisKeys.contacts(shard))),
           parseIngestCounts(await this.#redis.hgetall(redisKeys.ingestCounts(shard))),
         );
         this.#shards.set(shard, { detector, intake, dirty: new DirtyState(), token });

@@ -1,8 +1,8 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { formatPresence, presenceField } from '../../../contracts/redis/presence.ts';
-import { loadPackReadings, nonNumericMetricsOf, switchesOf } from '../../../contracts/redis/pack-readings.ts';
+import { formatPresence, presenceHashField } from '../../../contracts/redis/presence.ts';
+import { loadPackReadings, nonNumericMetricsOf, booleanMetricsOf } from '../../../contracts/redis/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { leastSeriousStatus } from '../../../core/alerts/alert.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
@@ -10,11 +10,11 @@ import {
   Detector,
   triggerActivityOf,
   updatedPresence,
-  type ArrivedPack,
+  type IncomingPack,
 } from '../../../core/detection/engine/detector.ts';
 import type { RuleMotionReport } from '../../../core/detection/signal/ground-motion.ts';
 import { withoutRetainedReadings } from '../../../core/detection/engine/clock-correction.ts';
-import type { LocatedDevice, Presence } from '../../../core/detection/quorum/presence.ts';
+import type { LocatedDevice, DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import {
   motionMessageOf,
   triggerMessageOf,
@@ -24,15 +24,15 @@ import type { RuleTransition } from '../../../core/detection/engine/reading-eval
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
 import type { SavedRuleState } from '../../../core/detection/engine/rule-state-store.ts';
-import type { RuleIndex, RuleTarget } from '../../../core/detection/engine/rule-index.ts';
-import { RuleStates, type TimedTransition } from '../../../core/detection/engine/rule-states.ts';
+import type { RuleIndex, RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
+import { DeviceRuleEngine, type TimerCausedTransition } from '../../../core/detection/engine/device-rule-engine.ts';
 import type { CausedTransition } from '../../../core/detection/engine/evaluate-message.ts';
 import type { SenderClock } from '../../../core/detection/engine/sender-clock.ts';
-import type { SensorState } from '../../../core/sensor-health/sensor-monitor.ts';
-import { SensorMonitors } from '../../../core/sensor-health/sensor-monitors.ts';
+import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
+import { SensorHealthMonitors } from '../../../core/sensor-health/sensor-monitors.ts';
 import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
-import { causeAt } from '../alerts/cause-at.ts';
-import type { TriggerRequest } from '../triggers/trigger-log.ts';
+import { transitionCauseOf } from '../alerts/transition-cause.ts';
+import type { TriggerAppendRequest } from '../triggers/trigger-log.ts';
 import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
 
 /** Cause indexes reserved for the transitions of one rule and device at one reading. */
@@ -45,11 +45,11 @@ const MAX_TIMER_LEAD_MS = 200_000_000;
 /** The transitions and triggers to publish, each in order. */
 export interface DetectionOutput {
   readonly transitions: readonly TransitionRequest[];
-  readonly triggers: readonly TriggerRequest[];
+  readonly triggers: readonly TriggerAppendRequest[];
 }
 
 /** State read from Redis on takeover, in addition to the checkpoint. */
-export interface TakeoverState {
+export interface ShardTakeoverState {
   /** The shard's active alerts as `<rule>|<device>`, including those raised after the checkpoint. */
   readonly active: ReadonlySet<string>;
   /** Alerts that were cancelled. Their condition may still hold. */
@@ -57,12 +57,12 @@ export interface TakeoverState {
   /** Trigger rules have no alerts, so only the checkpoint says whether they are raised. */
   readonly emitsTriggers: (rule: string) => boolean;
   /** Presence records, keyed as in contracts/redis/presence.ts. */
-  readonly presence: ReadonlyMap<string, Presence>;
+  readonly presence: ReadonlyMap<string, DevicePresence>;
   /** Sensor health states, by device. */
-  readonly sensors?: ReadonlyMap<string, SensorState> | undefined;
+  readonly sensors?: ReadonlyMap<string, SensorHealthState> | undefined;
 }
 
-export const NO_OUTPUT: DetectionOutput = { transitions: [], triggers: [] };
+export const EMPTY_DETECTION_OUTPUT: DetectionOutput = { transitions: [], triggers: [] };
 
 type DeviceLookup = (id: string) => Promise<DeviceRecord | undefined> | DeviceRecord | undefined;
 
@@ -75,7 +75,7 @@ export function isEnabledDevice(device: DeviceRecord | undefined): device is Dev
 export class ShardDetector {
   readonly #detector: Detector;
   readonly #readings = new ReadingColumns();
-  readonly #presence: Map<string, Presence>;
+  readonly #presence: Map<string, DevicePresence>;
   readonly #changedPresence = new Set<string>();
   /** Active alerts for which this detector has not produced a transition since the takeover. */
   readonly #unconfirmedAlerts: Set<string>;
@@ -83,10 +83,13 @@ export class ShardDetector {
   /** Log time (Unix microseconds) up to which every entry has been evaluated. */
   #evaluatedUpToUs = -Infinity;
 
-  constructor(checkpoint: DetectCheckpoint, { active, cancelled, emitsTriggers, presence, sensors }: TakeoverState) {
+  constructor(
+    checkpoint: DetectCheckpoint,
+    { active, cancelled, emitsTriggers, presence, sensors }: ShardTakeoverState,
+  ) {
     this.#presence = new Map(presence);
     this.#position = checkpoint.position;
-    const states = new RuleStates(
+    const states = new DeviceRuleEngine(
       [...checkpoint.states].map(([key, state]) => [
         key,
         emitsTriggers(key.slice(0, key.indexOf('|'))) || active.has(key)
@@ -95,14 +98,14 @@ export class ShardDetector {
       ]),
     );
     this.#unconfirmedAlerts = new Set(active);
-    this.#detector = new Detector(states, checkpoint.clocks, new SensorMonitors(sensors), checkpoint.monitors);
+    this.#detector = new Detector(states, checkpoint.clocks, new SensorHealthMonitors(sensors), checkpoint.monitors);
   }
 
-  get states(): RuleStates {
+  get states(): DeviceRuleEngine {
     return this.#detector.states;
   }
 
-  get sensors(): SensorMonitors {
+  get sensors(): SensorHealthMonitors {
     return this.#detector.sensors;
   }
 
@@ -124,25 +127,25 @@ export class ShardDetector {
     nowUs: number,
   ): DetectionOutput {
     const target = targetOf(device);
-    const arrived: ArrivedPack = {
-      arrivedUs: causeAt(entryId, 0).entryMs * 1000,
+    const arrived: IncomingPack = {
+      arrivedUs: transitionCauseOf(entryId, 0).entryMs * 1000,
       receivedUs: pack.received_us,
       seenUs: Math.max(pack.received_us, nowUs),
       createdUs: pack.created_us,
       clock: clockOf(pack),
       readings: loadPackReadings(pack, this.#readings),
       nonNumeric: nonNumericMetricsOf(pack),
-      switches: switchesOf(pack),
+      switches: booleanMetricsOf(pack),
       isMobile: device.class === 'mobile',
     };
     const { timed, caused, reports } = this.#detector.receive(target, rules, arrived);
     this.#recordPresence(device, arrived, rules);
-    if (timed.length + caused.length + reports.length === 0) return NO_OUTPUT;
+    if (timed.length + caused.length + reports.length === 0) return EMPTY_DETECTION_OUTPUT;
     const withCauses = caused.map(({ rule, transition, index, place }) => ({
       rule,
       transition,
       device,
-      cause: causeAt(entryId, index * CAUSES_PER_READING + place),
+      cause: transitionCauseOf(entryId, index * CAUSES_PER_READING + place),
     }));
     const { transitions, triggers } = this.#output(
       [...timed.map((each) => ({ ...each, device, cause: this.#timerCause(each) })), ...withCauses],
@@ -208,8 +211,8 @@ export class ShardDetector {
   }
 
   /** The cause of a timer-driven transition, which sorts after everything that the last evaluated entry caused. */
-  #timerCause({ place, dueUs }: TimedTransition): TransitionCause {
-    const { entryMs, entrySeq } = causeAt(this.#position, 0);
+  #timerCause({ place, dueUs }: TimerCausedTransition): TransitionCause {
+    const { entryMs, entrySeq } = transitionCauseOf(this.#position, 0);
     // The entry may be up to a second newer than the due time, or more after a rule change. Each due time still gets
     // its own index.
     const sinceMs = Math.max(-MAX_TIMER_LEAD_MS, dueUs / 1000 - entryMs);
@@ -242,13 +245,13 @@ export class ShardDetector {
     return fields;
   }
 
-  #recordPresence(device: DeviceRecord, pack: ArrivedPack, rules: RuleIndex): void {
+  #recordPresence(device: DeviceRecord, pack: IncomingPack, rules: RuleIndex): void {
     // A stuck sensor would count as an online station that did not trigger.
     if (this.sensors.of(device.id).isStuck) return;
     const activity = triggerActivityOf(targetOf(device), rules, pack);
-    const before = (rule: string): Presence | undefined => this.#presence.get(presenceField(rule, device.id));
+    const before = (rule: string): DevicePresence | undefined => this.#presence.get(presenceHashField(rule, device.id));
     for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
-      const field = presenceField(rule, device.id);
+      const field = presenceHashField(rule, device.id);
       this.#presence.set(field, presence);
       this.#changedPresence.add(field);
     }
@@ -279,11 +282,11 @@ function motionRequests(
   device: DeviceRecord,
   reports: readonly RuleMotionReport[],
   receivedUs: number,
-): readonly TriggerRequest[] {
+): readonly TriggerAppendRequest[] {
   const voter = votingDeviceOf(device);
   if (voter === undefined) return [];
   return reports.map(({ rule, motion }) => ({
-    cause: causeAt(entryId, 0),
+    cause: transitionCauseOf(entryId, 0),
     logged: { news: motionMessageOf('', rule, voter, motion), receivedUs },
   }));
 }
@@ -293,7 +296,7 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
   return { key: key.slice(0, 8), nonce, createdUs };
 }
 
-function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTarget {
+function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTargetDevice {
   return { device: id, zones, tags, status };
 }
 
@@ -304,7 +307,7 @@ interface TransitionWithCause extends Pick<CausedTransition, 'rule' | 'transitio
 
 /** @param receivedUs when the causing message was received, Unix microseconds */
 function toOutput(caused: readonly TransitionWithCause[], receivedUs: number | undefined): DetectionOutput {
-  if (caused.length === 0) return NO_OUTPUT;
+  if (caused.length === 0) return EMPTY_DETECTION_OUTPUT;
   return {
     transitions: caused
       .filter(({ rule }) => rule.emits === 'alert')

@@ -1,4 +1,4 @@
-import type { AlertLog, Fence } from '../../../platform/redis/alert-log/alert-log.ts';
+import type { AlertLog, LeaseFence } from '../../../platform/redis/alert-log/alert-log.ts';
 import { observeTransition, type WorkerMetrics } from '../metrics.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
 import type { DetectionOutput } from './shard-detector.ts';
@@ -22,7 +22,7 @@ export class TransitionPublisher {
   }
 
   /** @param receivedUs when the causing message was received, Unix microseconds */
-  publish(fence: Fence, { transitions, triggers }: DetectionOutput, receivedUs: number | undefined): void {
+  publish(fence: LeaseFence, { transitions, triggers }: DetectionOutput, receivedUs: number | undefined): void {
     const { alerts, triggers: triggerLog, metrics } = this.#outputs;
     for (const request of transitions) {
       this.enqueue(request.transition.subject, async () => {
@@ -50,12 +50,12 @@ export class TransitionPublisher {
 
   /** Waits for all appends, and rejects if any has failed. */
   async settle(): Promise<void> {
-    await allOrFirstFailure([...this.#last.values()]);
+    await settleAllOrThrow([...this.#last.values()]);
   }
 }
 
 /** Like `Promise.all`, but rejects only after every promise has settled. */
-export async function allOrFirstFailure<T>(running: readonly Promise<T>[]): Promise<readonly T[]> {
+export async function settleAllOrThrow<T>(running: readonly Promise<T>[]): Promise<readonly T[]> {
   const outcomes = await Promise.allSettled(running);
   return outcomes.map((outcome) => {
     if (outcome.status === 'rejected') throw outcome.reason;

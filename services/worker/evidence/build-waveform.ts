@@ -1,5 +1,5 @@
 import type { Waveform } from '../../../contracts/api/alerts.ts';
-import { computeEnvelope, computeTraces, computeBaselines } from '../../../core/alerts/waveform.ts';
+import { computeMinMaxEnvelope, computeTraces, computeBaselines } from '../../../core/alerts/waveform.ts';
 import type { EvidenceReader, TimeSpanMs } from './evidence-reader.ts';
 
 /** The metrics of one device that share a unit and are plotted together. */
@@ -35,7 +35,7 @@ export async function buildWaveform(
   const steps = await reader.readSteps(device, metrics, span, stepMs);
   const levels = computeBaselines(steps, Math.floor((eventMs - span.fromMs) / stepMs));
   const length = Math.ceil((span.toMs - span.fromMs) / stepMs);
-  const whole = computeEnvelope(steps, levels, { length, stepMs });
+  const whole = computeMinMaxEnvelope(steps, levels, { length, stepMs });
   if (whole === undefined) return undefined;
   const near = triggerMs === undefined ? undefined : await readAroundTrigger(reader, { device, metrics }, triggerMs);
   const traces = near && computeTraces(near, levels);

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
-import type { FalseTriggers } from '../../../core/detection/quorum/quarantine.ts';
+import type { FalseTriggerTimesByDevice } from '../../../core/detection/quorum/quarantine.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { loadNearbyDevices } from './nearby-devices.ts';
 import { buildWaveform, type PlottedMetrics } from './build-waveform.ts';
@@ -118,7 +118,7 @@ export class EvidenceCollector {
     return { device, unit, metrics: rows.filter((row) => row.unit === unit).map(({ name }) => name) };
   }
 
-  async #readFalseTriggers(rule: string): Promise<FalseTriggers> {
+  async #readFalseTriggers(rule: string): Promise<FalseTriggerTimesByDevice> {
     const { states } = parseQuorumCheckpoint(await this.#redis.hgetall(redisKeys.associate));
     return states.get(rule)?.falseTriggers ?? {};
   }

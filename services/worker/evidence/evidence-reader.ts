@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import type { MetricStep, WaveformSample } from '../../../core/alerts/waveform.ts';
+import type { MetricBucket, WaveformSample } from '../../../core/alerts/waveform.ts';
 import {
-  countArrivals,
+  countReceivedReadings,
   readBuckets,
-  type ArrivalCounts,
+  type ReceivedReadingCounts,
 } from '../../../platform/postgres/readings/aggregate-series.ts';
-import { listSeries, readNewest, readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { listSeries, readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 
 /** A time range in Unix milliseconds; `toMs` is exclusive. */
 export interface TimeSpanMs {
@@ -41,10 +41,10 @@ export class EvidenceReader {
     metrics: readonly string[],
     { fromMs, toMs }: TimeSpanMs,
     stepMs: number,
-  ): Promise<readonly MetricStep[]> {
+  ): Promise<readonly MetricBucket[]> {
     const spanMs = Math.ceil(Math.max(SPAN_MS, (toMs - fromMs) / MAX_STATEMENTS) / stepMs) * stepMs;
     const series = await listSeries(this.#database, [device], metrics);
-    const steps: MetricStep[] = [];
+    const steps: MetricBucket[] = [];
     for (let partMs = fromMs; partMs < toMs; partMs += spanMs) {
       const range = rangeOf({ fromMs: partMs, toMs: Math.min(toMs, partMs + spanMs) });
       const query = { ...range, originUs: toUs(fromMs), widthUs: toUs(stepMs) };
@@ -72,15 +72,15 @@ export class EvidenceReader {
     metrics: readonly string[],
     span: TimeSpanMs,
     maxAgeS: number,
-  ): Promise<ArrivalCounts> {
+  ): Promise<ReceivedReadingCounts> {
     const series = await listSeries(this.#database, [device], metrics);
-    return await throttled(countArrivals(this.#database, series, rangeOf(span), maxAgeS * 1e6));
+    return await throttled(countReceivedReadings(this.#database, series, rangeOf(span), maxAgeS * 1e6));
   }
 
   /** Returns the time of the newest reading before `beforeMs` (Unix milliseconds), or undefined if there is none. */
   async readLastMs(device: string, metrics: readonly string[], beforeMs: number): Promise<number | undefined> {
     const series = await listSeries(this.#database, [device], metrics);
-    const newest = await throttled(readNewest(this.#database, series, { toUs: toUs(beforeMs) }));
+    const newest = await throttled(readLatestReadings(this.#database, series, { toUs: toUs(beforeMs) }));
     const timesMs = newest.flatMap((reading) => (reading === undefined ? [] : reading.timeUs / 1000));
     return timesMs.length === 0 ? undefined : Math.max(...timesMs);
   }

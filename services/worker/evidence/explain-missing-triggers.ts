@@ -1,7 +1,11 @@
 import type { StationEvidence } from '../../../contracts/api/alerts.ts';
-import { estimateOfflineDelay, type OfflineDelay } from '../../../core/detection/quorum/offline-delay.ts';
-import { explainNoVote, type NoVoteReason, type QuorumOutcome } from '../../../core/detection/quorum/no-vote.ts';
-import type { FalseTriggers } from '../../../core/detection/quorum/quarantine.ts';
+import { estimateOfflineStationDelay, type OfflineStationDelay } from '../../../core/detection/quorum/offline-delay.ts';
+import {
+  explainNoTrigger,
+  type NoTriggerExplanation,
+  type QuorumOutcome,
+} from '../../../core/detection/quorum/no-trigger.ts';
+import type { FalseTriggerTimesByDevice } from '../../../core/detection/quorum/quarantine.ts';
 import type { NearbyDevice } from './nearby-devices.ts';
 import type { QuorumAlertEvent } from './quorum-event.ts';
 import type { EvidenceReader, TimeSpanMs } from './evidence-reader.ts';
@@ -14,7 +18,7 @@ const MAX_TRIGGER_AGE_S = 60;
 export interface MissingTriggers {
   /** Why each station did not trigger, by device id. Triggered stations have no entry. */
   readonly noVotes: ReadonlyMap<string, NonNullable<StationEvidence['no_vote']>>;
-  readonly delay: OfflineDelay | undefined;
+  readonly delay: OfflineStationDelay | undefined;
 }
 
 /** Determines why nearby stations did not trigger, and how much offline stations delayed the alert. */
@@ -30,7 +34,7 @@ export async function explainMissingTriggers(
     readonly devices: readonly NearbyDevice[];
     readonly metrics: readonly string[];
     readonly raisedMs: number;
-    readonly falseTriggers: FalseTriggers;
+    readonly falseTriggers: FalseTriggerTimesByDevice;
   },
 ): Promise<MissingTriggers> {
   const onsets = new Map(event.votes.map(({ device, ms }) => [device, ms]));
@@ -42,7 +46,7 @@ export async function explainMissingTriggers(
     falseTriggers,
   };
   const span = spanOfVotes(event);
-  const reasons = new Map<NearbyDevice, NoVoteReason>();
+  const reasons = new Map<NearbyDevice, NoTriggerExplanation>();
   for (const device of devices.filter((each) => !onsets.has(each.device))) {
     const presence = await reader.readPresence(device.device, metrics, span, MAX_TRIGGER_AGE_S);
     const wasSeenSince = device.heard_ms !== null && device.heard_ms >= span.fromMs;
@@ -59,7 +63,7 @@ export async function explainMissingTriggers(
       heardUs: lastMs === undefined ? undefined : lastMs * 1000,
       behindMs: wasSeenSince ? (device.behind_ms ?? undefined) : undefined,
     };
-    reasons.set(device, explainNoVote(event.rule, bystander, voted));
+    reasons.set(device, explainNoTrigger(event.rule, bystander, voted));
   }
   const offline = [...reasons].filter(
     ([device, { reason }]) => reason === 'silent' && device.distance_m <= event.rule.within_m,
@@ -81,15 +85,15 @@ function spanOfVotes({ votes, origin, span }: QuorumAlertEvent): TimeSpanMs {
 
 function offlineDelayOf(
   { rule, origin }: QuorumAlertEvent,
-  votes: Parameters<typeof estimateOfflineDelay>[0]['votes'],
-  offline: Parameters<typeof estimateOfflineDelay>[1],
-): OfflineDelay | undefined {
+  votes: Parameters<typeof estimateOfflineStationDelay>[0]['votes'],
+  offline: Parameters<typeof estimateOfflineStationDelay>[1],
+): OfflineStationDelay | undefined {
   if (origin === undefined || rule.wave === undefined) return undefined;
   const began = { position: origin, depthM: origin.depth_m, timeUs: origin.time_us };
-  return estimateOfflineDelay({ needed: rule.k, wave: rule.wave, origin: began, votes }, offline);
+  return estimateOfflineStationDelay({ needed: rule.k, wave: rule.wave, origin: began, votes }, offline);
 }
 
-function describe({ reason, sinceUs, behindMs }: NoVoteReason): NonNullable<StationEvidence['no_vote']> {
+function describe({ reason, sinceUs, behindMs }: NoTriggerExplanation): NonNullable<StationEvidence['no_vote']> {
   return {
     reason,
     since: sinceUs === undefined ? null : new Date(sinceUs / 1000).toISOString(),

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { StationEvidence } from '../../../contracts/api/alerts.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import type { OfflineDelay } from '../../../core/detection/quorum/offline-delay.ts';
+import type { OfflineStationDelay } from '../../../core/detection/quorum/offline-delay.ts';
 import type { StoredWaveform } from './build-waveform.ts';
 
 export interface StationEvidenceRow {
@@ -45,7 +45,11 @@ export class StationEvidenceStore {
    * Marks the alert's evidence as complete.
    * @param devices the final set of stations; any others from the preliminary copy are deleted
    */
-  async markComplete(alertId: string, devices: readonly string[], delay: OfflineDelay | undefined): Promise<void> {
+  async markComplete(
+    alertId: string,
+    devices: readonly string[],
+    delay: OfflineStationDelay | undefined,
+  ): Promise<void> {
     await this.#database.query('DELETE FROM alert_witnesses WHERE alert_id = $1 AND NOT device_id = ANY($2)', [
       alertId,
       devices,

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LeaseTag } from '../../../contracts/redis/redis-keys.ts';
+import type { LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import type { HeldLeases } from './leases.ts';
 
 /** How often a loop without a lease checks whether it has acquired one. */
 const IDLE_POLL_MS = 100;
 
 /** Returns the fencing token of each of the given shards that this worker holds. */
-export function heldShards(held: HeldLeases, shards: readonly number[]): ReadonlyMap<number, number> {
+export function fencingTokensOfHeldShards(held: HeldLeases, shards: readonly number[]): ReadonlyMap<number, number> {
   const tokens = new Map<number, number>();
   for (const shard of shards) {
     const token = held.tokenOf(shard);
@@ -16,21 +16,21 @@ export function heldShards(held: HeldLeases, shards: readonly number[]): Readonl
 }
 
 /** Wraps a loop pass so that it runs only on the shards this worker holds. */
-export function passOverShards(
+export function withHeldShards(
   held: HeldLeases,
   candidates: readonly number[],
   pass: (shards: ReadonlyMap<number, number>, stop: AbortSignal) => Promise<void>,
 ): (stop: AbortSignal) => Promise<void> {
   return async (stop) => {
-    const shards = heldShards(held, candidates);
+    const shards = fencingTokensOfHeldShards(held, candidates);
     await (shards.size > 0 ? pass(shards, stop) : delay(IDLE_POLL_MS));
   };
 }
 
 /** Wraps a loop pass so that it runs only while this worker holds the lease. */
-export function passUnderLease(
+export function whileLeaseHeld(
   held: HeldLeases,
-  tag: LeaseTag,
+  tag: LeaseName,
   pass: (token: number, stop: AbortSignal) => Promise<void>,
 ): (stop: AbortSignal) => Promise<void> {
   return async (stop) => {

@@ -1,23 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from 'ioredis';
-import { redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
+import { redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import type { WorkerObservers } from '../observers.ts';
+import type { WorkerObservability } from '../observers.ts';
 
 /** Read-only view of the leases that a worker holds. */
 export interface HeldLeases {
   /** Returns the fencing token for the tag, or undefined if this worker does not hold its lease. */
-  tokenOf(tag: LeaseTag): number | undefined;
+  tokenOf(tag: LeaseName): number | undefined;
 }
 
 export interface LeasesOptions {
   /** Unique id of this worker process. */
   readonly worker: string;
-  readonly tags: readonly LeaseTag[];
+  readonly tags: readonly LeaseName[];
   readonly durationMs: number;
 }
 
@@ -48,20 +48,20 @@ export class Leases implements HeldLeases {
   readonly #log: Logger;
   readonly #lease: RedisScript;
   readonly #announce: RedisScript;
-  readonly #leases = new Map<LeaseTag, Lease>();
+  readonly #leases = new Map<LeaseName, Lease>();
   /** In-flight lease requests. A request to a slow cluster node is neither repeated nor awaited for long. */
-  readonly #inFlight = new Map<LeaseTag, Promise<void>>();
+  readonly #inFlight = new Map<LeaseName, Promise<void>>();
   readonly #stepTimeoutMs: number;
   #workers = 1;
   /** Leases being drained, with their tokens: no new work starts, and they are released at the next check. */
-  #draining: ReadonlyMap<LeaseTag, number> = new Map();
+  #draining: ReadonlyMap<LeaseName, number> = new Map();
 
-  constructor(redis: Redis, options: LeasesOptions, observers: WorkerObservers) {
+  constructor(redis: Redis, options: LeasesOptions, observers: WorkerObservability) {
     this.#options = options;
     this.#metrics = observers.metrics;
     this.#log = observers.log;
-    this.#lease = defineScript(redis, 'ttLease', 'lease.lua', import.meta.url);
-    this.#announce = defineScript(redis, 'ttAnnounce', 'announce.lua', import.meta.url);
+    this.#lease = defineLuaScript(redis, 'ttLease', 'lease.lua', import.meta.url);
+    this.#announce = defineLuaScript(redis, 'ttAnnounce', 'announce.lua', import.meta.url);
     // A single server is either up or down. On a cluster, one slow node must not cost the leases on the others.
     this.#stepTimeoutMs = redis instanceof Cluster ? this.checkIntervalMs / STEP_TIMEOUT_DIVISOR : Infinity;
   }
@@ -71,7 +71,7 @@ export class Leases implements HeldLeases {
     return this.#options.durationMs / CHECKS_PER_LEASE;
   }
 
-  tokenOf(tag: LeaseTag): number | undefined {
+  tokenOf(tag: LeaseName): number | undefined {
     const lease = this.#leases.get(tag);
     return lease !== undefined && performance.now() < lease.untilMs ? lease.token : undefined;
   }
@@ -140,9 +140,9 @@ export class Leases implements HeldLeases {
     return failures;
   }
 
-  async #drain(tags: readonly LeaseTag[]): Promise<readonly unknown[]> {
+  async #drain(tags: readonly LeaseName[]): Promise<readonly unknown[]> {
     const before = this.#draining;
-    const draining = new Map<LeaseTag, number>();
+    const draining = new Map<LeaseName, number>();
     for (const tag of tags) {
       const lease = this.#leases.get(tag);
       if (lease !== undefined) draining.set(tag, lease.token);
@@ -167,7 +167,7 @@ export class Leases implements HeldLeases {
   }
 
   /** Requests a lease, or joins the request already in flight for the tag. */
-  #request(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
+  #request(tag: LeaseName, freeForMs: number | ''): Promise<void> {
     const pending = this.#inFlight.get(tag);
     if (pending !== undefined) return pending;
     const request = this.#send(tag, freeForMs).finally(() => this.#inFlight.delete(tag));
@@ -175,7 +175,7 @@ export class Leases implements HeldLeases {
     return request;
   }
 
-  async #send(tag: LeaseTag, freeForMs: number | ''): Promise<void> {
+  async #send(tag: LeaseName, freeForMs: number | ''): Promise<void> {
     const { worker, durationMs } = this.#options;
     // Measured from before the request, minus the clock margins, so that the lease expires locally first.
     const untilMs = performance.now() + durationMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;

@@ -1,11 +1,11 @@
-import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
-import type { GaugeSamples } from '../../../platform/metrics/metric-set.ts';
+import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
+import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openBacklogReader, type BacklogReader, type StreamBacklog } from '../../../platform/redis/stream-backlog.ts';
 import type { HeldLeases } from '../lease/leases.ts';
 
 interface WatchedStream {
-  readonly lease: LeaseTag;
+  readonly lease: LeaseName;
   readonly labels: { readonly stream: string; readonly shard: string };
   readonly key: string;
   readonly group: string;
@@ -70,6 +70,6 @@ export class BacklogMonitor {
   }
 }
 
-function watched(lease: LeaseTag, stream: string, key: string, group: string): WatchedStream {
+function watched(lease: LeaseName, stream: string, key: string, group: string): WatchedStream {
   return { lease, labels: { stream, shard: typeof lease === 'number' ? String(lease) : '' }, key, group };
 }

@@ -4,15 +4,15 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import type { Logger } from '../../../platform/log/logger.ts';
 import { mgetAcrossShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { EpochRecords } from './epoch-records.ts';
+import { ShardEpochStore } from './shard-epoch-store.ts';
 
 /**
  * Ensures that every shard's log has an epoch and its consumer groups. Ingest accepts nothing for a shard without an
  * epoch.
  */
-export class LogInitialiser {
+export class ShardLogInitialiser {
   readonly #redis: Redis;
-  readonly #records: EpochRecords;
+  readonly #records: ShardEpochStore;
   readonly #shards: readonly number[];
   readonly #log: Logger;
   /** The epochs known to be recorded in the database, by shard, in their Redis format. */
@@ -20,7 +20,7 @@ export class LogInitialiser {
 
   constructor(redis: Redis, database: Pool, shardCount: number, log: Logger) {
     this.#redis = redis;
-    this.#records = new EpochRecords(database);
+    this.#records = new ShardEpochStore(database);
     this.#shards = Array.from({ length: shardCount }, (_, shard) => shard);
     this.#log = log;
   }

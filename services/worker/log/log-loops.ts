@@ -1,9 +1,9 @@
 import { Cluster } from 'ioredis';
-import { heldShards } from '../lease/leased-pass.ts';
+import { fencingTokensOfHeldShards } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
-import { LogInitialiser } from './log-initialiser.ts';
-import { LogTrimmer } from './log-trimmer.ts';
-import { LogLossDetector } from './log-loss-detector.ts';
+import { ShardLogInitialiser } from './log-initialiser.ts';
+import { ShardLogTrimmer } from './log-trimmer.ts';
+import { ShardLogLossDetector } from './log-loss-detector.ts';
 
 const INIT_INTERVAL_MS = 1000;
 const TRIM_INTERVAL_MS = 1000;
@@ -12,7 +12,7 @@ const TRIM_ALERTS_INTERVAL_MS = 10_000;
 const LOSS_CHECK_INTERVAL_MS = 250;
 
 /** Initialises the logs, and creates the loops that recreate them, trim them and detect their loss. */
-export async function startLogLoops({
+export async function startShardLogMaintenance({
   redis,
   databases,
   metrics,
@@ -21,9 +21,9 @@ export async function startLogLoops({
   shards,
   config,
 }: WorkerContext): Promise<readonly WorkerLoop[]> {
-  const initialiser = new LogInitialiser(redis, databases.write, shards.length, log);
-  const trimmer = new LogTrimmer(redis, { metrics, log });
-  const losses = new LogLossDetector(redis, { metrics, log });
+  const initialiser = new ShardLogInitialiser(redis, databases.write, shards.length, log);
+  const trimmer = new ShardLogTrimmer(redis, { metrics, log });
+  const losses = new ShardLogLossDetector(redis, { metrics, log });
   // An unreachable cluster node must not prevent startup; the loop retries.
   await initialiser.check().catch((error: unknown) => {
     if (!(redis instanceof Cluster)) throw error;
@@ -31,7 +31,11 @@ export async function startLogLoops({
   });
   return [
     { name: 'log', pauseMs: INIT_INTERVAL_MS, pass: () => initialiser.check() },
-    { name: 'trim log', pauseMs: TRIM_INTERVAL_MS, pass: () => trimmer.trim(heldShards(leases, shards).keys()) },
+    {
+      name: 'trim log',
+      pauseMs: TRIM_INTERVAL_MS,
+      pass: () => trimmer.trim(fencingTokensOfHeldShards(leases, shards).keys()),
+    },
     {
       name: 'trim alerts',
       pauseMs: TRIM_ALERTS_INTERVAL_MS,
@@ -40,7 +44,7 @@ export async function startLogLoops({
     {
       name: 'watch logs',
       pauseMs: LOSS_CHECK_INTERVAL_MS,
-      pass: () => losses.check(heldShards(leases, shards).keys()),
+      pass: () => losses.check(fencingTokensOfHeldShards(leases, shards).keys()),
     },
     { name: 'correct lags', pauseMs: TRIM_INTERVAL_MS, pass: () => trimmer.correctGlobalLags() },
   ];

@@ -3,9 +3,9 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import type { Logger } from '../../../platform/log/logger.ts';
 import { batchShards } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import type { WorkerObservers } from '../observers.ts';
+import type { WorkerObservability } from '../observers.ts';
 
 /** The state of a shard's log at the last check. */
 interface LogSnapshot {
@@ -20,16 +20,16 @@ const logStatesSchema = z.array(z.tuple([z.coerce.number(), z.string().nullable(
 /**
  * Detects that a shard's log was lost (its epoch changed), and reports how many accepted messages had not been stored.
  */
-export class LogLossDetector {
+export class ShardLogLossDetector {
   readonly #redis: Redis;
   readonly #inspectScript: RedisScript;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
   readonly #snapshots = new Map<number, LogSnapshot>();
 
-  constructor(redis: Redis, observers: WorkerObservers) {
+  constructor(redis: Redis, observers: WorkerObservability) {
     this.#redis = redis;
-    this.#inspectScript = defineScript(redis, 'ttLookAtLogs', 'inspect-logs.lua', import.meta.url);
+    this.#inspectScript = defineLuaScript(redis, 'ttLookAtLogs', 'inspect-logs.lua', import.meta.url);
     this.#metrics = observers.metrics;
     this.#log = observers.log;
   }

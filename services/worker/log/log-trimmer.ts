@@ -1,12 +1,12 @@
 import { MAX_NOTIFICATION_AGE_MS } from '../../../contracts/alerts/alert-transition.ts';
-import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import type { WorkerObservers } from '../observers.ts';
+import type { WorkerObservability } from '../observers.ts';
 
 /** Minimum age of a trimmed entry; longer than a worker failover. */
 const MIN_ENTRY_AGE_MS = 30_000;
@@ -17,7 +17,7 @@ const MAX_COUNTED_ENTRIES = 200;
  * Trims log entries that have been both stored and evaluated, and repairs consumer group lag. Never trims by length, so
  * unstored entries are never lost.
  */
-export class LogTrimmer {
+export class ShardLogTrimmer {
   readonly #trim: RedisScript;
   readonly #correctLag: RedisScript;
   readonly #metrics: WorkerMetrics;
@@ -25,11 +25,11 @@ export class LogTrimmer {
   readonly #readBacklog: BacklogReader;
   #isLosing = false;
 
-  constructor(redis: Redis, { metrics, log }: Pick<WorkerObservers, 'metrics' | 'log'>) {
+  constructor(redis: Redis, { metrics, log }: Pick<WorkerObservability, 'metrics' | 'log'>) {
     this.#log = log;
     this.#readBacklog = openBacklogReader(redis);
-    this.#trim = defineScript(redis, 'ttTrim', 'trim.lua', import.meta.url);
-    this.#correctLag = defineScript(redis, 'ttCorrectLag', 'correct-lag.lua', import.meta.url);
+    this.#trim = defineLuaScript(redis, 'ttTrim', 'trim.lua', import.meta.url);
+    this.#correctLag = defineLuaScript(redis, 'ttCorrectLag', 'correct-lag.lua', import.meta.url);
     this.#metrics = metrics;
   }
 
@@ -39,7 +39,7 @@ export class LogTrimmer {
       await this.#correct(redisKeys.readings(shard), consumerGroups.persist);
       const deleted = await this.#trim(
         [redisKeys.readings(shard), redisKeys.detect(shard)],
-        [consumerGroups.persist, POSITION_FIELD, MIN_ENTRY_AGE_MS],
+        [consumerGroups.persist, CHECKPOINT_CURSOR_FIELD, MIN_ENTRY_AGE_MS],
       );
       this.#metrics.logTrimmed.inc(Number(deleted));
     }

@@ -2,7 +2,7 @@ import { deadLetterFields, type DeadLetter, type DeadLetterReason } from '../../
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 
 export interface ShardDeadLetter extends DeadLetter {
@@ -19,7 +19,7 @@ export class DeadLetterWriter {
     redis: Redis,
     { metrics, log }: { readonly metrics: Pick<PersistMetrics, 'deadLetters'>; readonly log: Logger },
   ) {
-    this.#script = defineScript(redis, 'ttWriteDeadLetter', 'write-dead-letter.lua', import.meta.url);
+    this.#script = defineLuaScript(redis, 'ttWriteDeadLetter', 'write-dead-letter.lua', import.meta.url);
     this.#metrics = metrics;
     this.#log = log;
   }

@@ -6,11 +6,11 @@ import {
   pickReadings,
   type PackChunk,
 } from '../../../core/telemetry/chunk/pack-columns.ts';
-import type { Overlaps, SampleIndex } from './find-overlaps.ts';
-import type { ResolvedPack } from './key-order.ts';
+import type { OverlappingReadings, SampleIndex } from './find-overlaps.ts';
+import type { PackWithMetricIds } from './key-order.ts';
 
 /** @param reading index in the pack with its chunks expanded */
-export type OnConflict = (packPosition: number, reading: number) => void;
+export type ReadingConflictHandler = (packPosition: number, reading: number) => void;
 
 /**
  * Removes from one device's packs every reading whose metric and time are already taken, by stored data or by an
@@ -18,12 +18,12 @@ export type OnConflict = (packPosition: number, reading: number) => void;
  *
  * @param overlaps is extended with the readings that remain
  */
-export function deduplicate(
-  packs: readonly ResolvedPack[],
-  overlaps: Overlaps,
-  onConflict: OnConflict,
-): ResolvedPack[] {
-  const remaining: ResolvedPack[] = [];
+export function deduplicateReadings(
+  packs: readonly PackWithMetricIds[],
+  overlaps: OverlappingReadings,
+  onConflict: ReadingConflictHandler,
+): PackWithMetricIds[] {
+  const remaining: PackWithMetricIds[] = [];
   for (const resolved of packs) {
     const { pack } = resolved;
     let firstIndex = 0;
@@ -39,12 +39,12 @@ export function deduplicate(
 }
 
 function deduplicateChunk(
-  resolved: ResolvedPack,
+  resolved: PackWithMetricIds,
   chunk: PackChunk,
   firstIndex: number,
-  { inChunks, inRows }: Overlaps,
-  onConflict: OnConflict,
-): ResolvedPack {
+  { inChunks, inRows }: OverlappingReadings,
+  onConflict: ReadingConflictHandler,
+): PackWithMetricIds {
   const alone: AdmittedPack = { ...resolved.pack, metric: [], time_us: [], value: [], sum: undefined, chunks: [chunk] };
   const samples = { ...resolved, pack: expandChunks(alone) };
   const kept = selectNew(samples, [inChunks, inRows], firstIndex, onConflict);
@@ -58,10 +58,10 @@ function deduplicateChunk(
 
 /** Returns the indexes of the single readings that are in none of `taken`. */
 function selectNew(
-  { pack, metricIds, position }: ResolvedPack,
+  { pack, metricIds, position }: PackWithMetricIds,
   taken: readonly SampleIndex[],
   firstIndex: number,
-  onConflict: OnConflict,
+  onConflict: ReadingConflictHandler,
 ): number[] {
   const kept: number[] = [];
   for (const [index, metric] of pack.metric.entries()) {
@@ -73,12 +73,12 @@ function selectNew(
   return kept;
 }
 
-function keep(resolved: ResolvedPack, kept: readonly number[], firstIndex: number): ResolvedPack {
+function keep(resolved: PackWithMetricIds, kept: readonly number[], firstIndex: number): PackWithMetricIds {
   const originalIndexes = kept.map((index) => firstIndex + index);
   return { ...resolved, pack: pickReadings(resolved.pack, kept), originalIndexes };
 }
 
-function register(resolved: ResolvedPack, samples: SampleIndex): ResolvedPack {
+function register(resolved: PackWithMetricIds, samples: SampleIndex): PackWithMetricIds {
   const { pack, metricIds } = resolved;
   for (const [index, metric] of pack.metric.entries()) {
     samples.add(metricIds[metric] ?? 0, pack.time_us[index] ?? 0, comparableValue(pack, index));

@@ -1,8 +1,8 @@
 import type { PoolClient } from 'pg';
-import { MAX_CHUNK_SPAN_US, unpackTimes, unpackValues } from '../../../core/telemetry/chunk/chunk.ts';
+import { MAX_CHUNK_SPAN_US, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
 import { encodeInt2Array, encodeTextArray, encodeTimestamptzArray } from '../../../platform/postgres/binary-array.ts';
-import { formatTimestamp, microsecondsOf } from '../../../platform/postgres/readings/series-query.ts';
-import type { ResolvedPack } from './key-order.ts';
+import { formatTimestamptz, unixMicrosecondsSql } from '../../../platform/postgres/readings/series-query.ts';
+import type { PackWithMetricIds } from './key-order.ts';
 
 /** Values by metric id and time. NaN stands for a reading that no chunk sample equals: a string, boolean or sum. */
 export class SampleIndex {
@@ -21,7 +21,7 @@ export class SampleIndex {
 }
 
 /** The readings of one device that a batch could collide with, by the table that holds them. */
-export interface Overlaps {
+export interface OverlappingReadings {
   readonly inChunks: SampleIndex;
   readonly inRows: SampleIndex;
 }
@@ -64,15 +64,15 @@ const ANY_METRIC = 0;
  * an index scan per probe; the constant bounds keep other partitions out of the plan.
  */
 const SEARCH = `
-  SELECT p.device_id, c.metrics, c.samples, c.data, c.jitter, ${microsecondsOf('c.first_at')} AS first_us,
-    ${microsecondsOf('c.last_at')} AS last_us, NULL AS metric_id, NULL AS value
+  SELECT p.device_id, c.metrics, c.samples, c.data, c.jitter, ${unixMicrosecondsSql('c.first_at')} AS first_us,
+    ${unixMicrosecondsSql('c.last_at')} AS last_us, NULL AS metric_id, NULL AS value
   FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
   CROSS JOIN LATERAL (
     SELECT * FROM chunks WHERE device_id = p.device_id AND last_at BETWEEN $9::timestamptz AND $10::timestamptz
       AND last_at BETWEEN p.from_at AND p.to_at + interval '${MAX_CHUNK_SPAN_US} microseconds' AND first_at <= p.to_at
       AND (p.metric_id = ${ANY_METRIC} OR position(set_byte('\\x00'::bytea, 0, p.metric_id) IN metrics) > 0) OFFSET 0) c
   UNION ALL
-  SELECT p.device_id, NULL, NULL, NULL, NULL, NULL, ${microsecondsOf('r.time')}, p.metric_id,
+  SELECT p.device_id, NULL, NULL, NULL, NULL, NULL, ${unixMicrosecondsSql('r.time')}, p.metric_id,
     CASE WHEN r.value_sum IS NULL THEN r.value END
   FROM unnest($5::text[], $6::smallint[], $7::timestamptz[], $8::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
   CROSS JOIN LATERAL (
@@ -95,12 +95,12 @@ type FoundRow = { readonly device_id: string; readonly last_us: number } & (
  * The result has an entry for each device whose packs overlap stored data or each other; usually there is none.
  * The caller must hold the devices' shard locks.
  */
-export async function findOverlaps(
+export async function findOverlappingReadings(
   client: PoolClient,
-  byDevice: ReadonlyMap<string, readonly ResolvedPack[]>,
-): Promise<Map<string, Overlaps>> {
-  const overlaps = new Map<string, Overlaps>();
-  const overlapsOf = (device: string): Overlaps => {
+  byDevice: ReadonlyMap<string, readonly PackWithMetricIds[]>,
+): Promise<Map<string, OverlappingReadings>> {
+  const overlaps = new Map<string, OverlappingReadings>();
+  const overlapsOf = (device: string): OverlappingReadings => {
     const known = overlaps.get(device) ?? { inChunks: new SampleIndex(), inRows: new SampleIndex() };
     overlaps.set(device, known);
     return known;
@@ -112,8 +112,8 @@ export async function findOverlaps(
   const { rows } = await client.query<FoundRow>(SEARCH, [
     ...inChunks.parameters(),
     ...inRows.parameters(),
-    formatTimestamp(inChunks.fromUs.reduce((min, us) => Math.min(min, us), Infinity)),
-    formatTimestamp(inChunks.toUs.reduce((max, us) => Math.max(max, us), -Infinity) + MAX_CHUNK_SPAN_US),
+    formatTimestamptz(inChunks.fromUs.reduce((min, us) => Math.min(min, us), Infinity)),
+    formatTimestamptz(inChunks.toUs.reduce((max, us) => Math.max(max, us), -Infinity) + MAX_CHUNK_SPAN_US),
   ]);
   for (const row of rows) {
     const found = overlapsOf(row.device_id);
@@ -123,9 +123,9 @@ export async function findOverlaps(
     }
     const jitter = row.jitter.length === 0 ? undefined : row.jitter;
     const chunk = { samples: row.samples, firstUs: row.first_us, lastUs: row.last_us, data: row.data, jitter };
-    const timesUs = unpackTimes(chunk);
+    const timesUs = decodeChunkTimestamps(chunk);
     for (const [position, metricId] of row.metrics.entries()) {
-      const values = unpackValues(chunk, position);
+      const values = decodeChunkValues(chunk, position);
       for (const [index, timeUs] of timesUs.entries()) found.inChunks.add(metricId, timeUs, values[index] ?? 0);
     }
   }
@@ -133,7 +133,7 @@ export async function findOverlaps(
 }
 
 /** Adds the probes for one device. Returns whether its chunks might collide with each other or with its new rows. */
-function addProbes(device: string, packs: readonly ResolvedPack[], inChunks: Probes, inRows: Probes): boolean {
+function addProbes(device: string, packs: readonly PackWithMetricIds[], inChunks: Probes, inRows: Probes): boolean {
   const chunked = new Map<number, Interval[]>();
   const chunkIntervals: Interval[] = [];
   for (const { pack, metricIds } of packs) {

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { unpackTimes, unpackValues, type Chunk } from '../../../core/telemetry/chunk/chunk.ts';
+import { decodeChunkTimestamps, decodeChunkValues, type Chunk } from '../../../core/telemetry/chunk/chunk.ts';
 import { MAX_READINGS_PER_PACK, isDelayedEnvelope, isLateReading } from '../../../core/telemetry/reading.ts';
 import {
   encodeBoolArray,
@@ -8,8 +8,8 @@ import {
   encodeTextArray,
   encodeTimestamptzArray,
 } from '../../../platform/postgres/binary-array.ts';
-import type { ResolvedPack } from './key-order.ts';
-import { HOUR_US, MINUTE_US, Rollups, summarise, type Summary } from './rollups.ts';
+import type { PackWithMetricIds } from './key-order.ts';
+import { HOUR_US, MINUTE_US, RollupAccumulator, aggregateValues, type RollupAggregate } from './rollups.ts';
 
 /** A row of the table `chunks`. */
 interface ChunkRow {
@@ -63,8 +63,8 @@ export class ChunkWriter {
    *
    * @param packs grouped by device
    */
-  async insert(client: PoolClient, packs: readonly ResolvedPack[]): Promise<number> {
-    const rollups = new Rollups();
+  async insert(client: PoolClient, packs: readonly PackWithMetricIds[]): Promise<number> {
+    const rollups = new RollupAccumulator();
     const rows = toRows(packs, rollups);
     if (rows.length === 0) return 0;
     await client.query(INSERT, [
@@ -106,7 +106,7 @@ export class ChunkWriter {
   }
 }
 
-function toRows(packs: readonly ResolvedPack[], rollups: Rollups): ChunkRow[] {
+function toRows(packs: readonly PackWithMetricIds[], rollups: RollupAccumulator): ChunkRow[] {
   const rows: ChunkRow[] = [];
   let minutes: MinuteSummary[] = [];
   for (const [index, { pack, metricIds: idsOfPack }] of packs.entries()) {
@@ -114,7 +114,7 @@ function toRows(packs: readonly ResolvedPack[], rollups: Rollups): ChunkRow[] {
     const envelope = { createdUs: pack.created_us, receivedUs };
     for (const chunk of pack.chunks ?? []) {
       const metricIds = new Uint8Array(chunk.metrics.map((metric) => idsOfPack[metric] ?? 0));
-      unpackTimes(chunk, timesUs);
+      decodeChunkTimestamps(chunk, timesUs);
       let lateSamples = 0;
       while (lateSamples < chunk.samples && isLateReading(timesUs[lateSamples] ?? 0, envelope)) lateSamples += 1;
       rows.push({ device, metricIds, chunk, receivedUs, lateSamples, held: isDelayedEnvelope(envelope) });
@@ -131,7 +131,7 @@ function toRows(packs: readonly ResolvedPack[], rollups: Rollups): ChunkRow[] {
 interface MinuteSummary {
   readonly metricId: number;
   readonly timeUs: number;
-  readonly summary: Summary;
+  readonly summary: RollupAggregate;
 }
 
 /** Expects the chunk's times in `timesUs`. A chunk spans at most 60 s, so it touches at most two minutes. */
@@ -140,9 +140,9 @@ function summariseMinutes(chunk: Chunk, metricIds: Uint8Array, out: MinuteSummar
   let split = chunk.samples;
   while ((timesUs[split - 1] ?? 0) >= nextMinuteUs) split -= 1;
   for (const [position, metricId] of metricIds.entries()) {
-    unpackValues(chunk, position, values);
-    out.push({ metricId, timeUs: chunk.firstUs, summary: summarise(values, 0, split) });
+    decodeChunkValues(chunk, position, values);
+    out.push({ metricId, timeUs: chunk.firstUs, summary: aggregateValues(values, 0, split) });
     if (split < chunk.samples)
-      out.push({ metricId, timeUs: nextMinuteUs, summary: summarise(values, split, chunk.samples) });
+      out.push({ metricId, timeUs: nextMinuteUs, summary: aggregateValues(values, split, chunk.samples) });
   }
 }

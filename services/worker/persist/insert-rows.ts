@@ -9,9 +9,9 @@ import {
   encodeTimestamptzArray,
 } from '../../../platform/postgres/binary-array.ts';
 import { CopyRowEncoder, copyRows } from '../../../platform/postgres/copy-rows.ts';
-import type { OnConflict } from './deduplicate.ts';
-import { packIndexOf, readingIndexOf, type OrderedBatch } from './key-order.ts';
-import { MAX_SUMMED_MAGNITUDE, mergeRollupsCte, Rollups, type RollupTable } from './rollups.ts';
+import type { ReadingConflictHandler } from './deduplicate.ts';
+import { packIndexOf, readingIndexOf, type SortedReadingBatch } from './key-order.ts';
+import { MAX_ROLLUP_ABS_VALUE, mergeRollupsCte, RollupAccumulator, type RollupTable } from './rollups.ts';
 
 interface Columns {
   readonly device: string[];
@@ -33,22 +33,22 @@ const FIELDS = 10;
 const BYTES_PER_ROW = 112;
 
 /** Inserts rows and their rollups, and fails if any row exists. The rollups can thus be computed from the batch. */
-export async function copyNewRows(client: PoolClient, batch: OrderedBatch): Promise<number> {
-  const rollups = new Rollups();
+export async function copyNewRows(client: PoolClient, batch: SortedReadingBatch): Promise<number> {
+  const rollups = new RollupAccumulator();
   await copyRows(client, COPY, encodeRows(batch, rollups));
   await rollups.store(client);
   return batch.refs.length;
 }
 
 /** Like `copyNewRows`, for a database without COPY. */
-export const insertNewRows = (client: PoolClient, batch: OrderedBatch): Promise<number> =>
+export const insertNewRows = (client: PoolClient, batch: SortedReadingBatch): Promise<number> =>
   insert(client, INSERT_NEW, batch);
 
 /** Inserts the rows that do not exist and returns their number. Reports those that exist with a different value. */
 export async function insertMissingRows(
   client: PoolClient,
-  batch: OrderedBatch,
-  onConflict: OnConflict,
+  batch: SortedReadingBatch,
+  onConflict: ReadingConflictHandler,
 ): Promise<number> {
   const stored = await insert(client, INSERT_SKIPPING_EXISTING, batch);
   if (stored === batch.refs.length) return stored;
@@ -64,7 +64,7 @@ export async function insertMissingRows(
   return stored;
 }
 
-async function insert(client: PoolClient, sql: string, batch: OrderedBatch): Promise<number> {
+async function insert(client: PoolClient, sql: string, batch: SortedReadingBatch): Promise<number> {
   const columns = columnsOf(batch);
   const { rows } = await client.query<{ stored: number }>(sql, [
     ...valuesOf(columns),
@@ -86,7 +86,7 @@ const FIND_CONFLICTS = `
     IS DISTINCT FROM (o.value, o.value_string, o.value_bool, o.value_sum)
   ORDER BY o.ordinal`;
 
-function encodeRows({ packs, refs }: OrderedBatch, rollups: Rollups): Buffer {
+function encodeRows({ packs, refs }: SortedReadingBatch, rollups: RollupAccumulator): Buffer {
   const rows = new CopyRowEncoder(refs.length * BYTES_PER_ROW);
   let device = '';
   let deviceBytes = Buffer.alloc(0);
@@ -120,7 +120,7 @@ function encodeRows({ packs, refs }: OrderedBatch, rollups: Rollups): Buffer {
   return rows.end();
 }
 
-function columnsOf({ packs, refs }: OrderedBatch): Columns {
+function columnsOf({ packs, refs }: SortedReadingBatch): Columns {
   const columns = emptyColumns();
   for (const place of refs) {
     const resolved = packs[packIndexOf(place)];
@@ -161,7 +161,7 @@ function rollupsOfInserted(table: RollupTable, stride: string): string {
   return mergeRollupsCte(
     table,
     `SELECT device_id, metric_id, date_bin('${stride}', time, timestamptz 'epoch'), count(*), count(value),
-                sum(value) FILTER (WHERE abs(value) < ${MAX_SUMMED_MAGNITUDE}), min(value), max(value)
+                sum(value) FILTER (WHERE abs(value) < ${MAX_ROLLUP_ABS_VALUE}), min(value), max(value)
          FROM inserted GROUP BY 1, 2, 3`,
   );
 }

@@ -1,7 +1,7 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 
 /** A pack with the database ids of its metrics. */
-export interface ResolvedPack {
+export interface PackWithMetricIds {
   readonly pack: AdmittedPack;
   /** Index of the pack in the batch. */
   readonly position: number;
@@ -22,15 +22,15 @@ const refOf = (pack: number, reading: number): ReadingRef => pack * READINGS_PER
 export const packIndexOf = (ref: ReadingRef): number => Math.floor(ref / READINGS_PER_PACK);
 export const readingIndexOf = (ref: ReadingRef): number => ref % READINGS_PER_PACK;
 
-export interface OrderedBatch {
-  readonly packs: readonly ResolvedPack[];
+export interface SortedReadingBatch {
+  readonly packs: readonly PackWithMetricIds[];
   /** All readings, sorted by day (UTC), device, metric and time. Equal keys stay in log order. */
   readonly refs: readonly ReadingRef[];
 }
 
 /** Groups packs by device, in the order of the device ids. Each device's packs stay in log order. */
-export function groupByDevice(packs: readonly ResolvedPack[]): ReadonlyMap<string, readonly ResolvedPack[]> {
-  const byDevice = new Map<string, ResolvedPack[]>();
+export function groupByDevice(packs: readonly PackWithMetricIds[]): ReadonlyMap<string, readonly PackWithMetricIds[]> {
+  const byDevice = new Map<string, PackWithMetricIds[]>();
   for (const resolved of packs) {
     const known = byDevice.get(resolved.pack.device);
     if (known === undefined) byDevice.set(resolved.pack.device, [resolved]);
@@ -45,7 +45,7 @@ export function groupByDevice(packs: readonly ResolvedPack[]): ReadonlyMap<strin
  *
  * @param packs in the order of `groupByDevice`
  */
-export function sortByKey(packs: readonly ResolvedPack[]): OrderedBatch {
+export function sortReadingsByPrimaryKey(packs: readonly PackWithMetricIds[]): SortedReadingBatch {
   const refs: ReadingRef[] = [];
   let first = 0;
   for (const [index, { pack }] of packs.entries()) {
@@ -53,12 +53,12 @@ export function sortByKey(packs: readonly ResolvedPack[]): OrderedBatch {
     addRefs(refs, packs, first, index + 1);
     first = index + 1;
   }
-  const daysUs = daysOf(packs);
+  const daysUs = utcDayStartsOf(packs);
   return { packs, refs: daysUs.length <= 1 ? refs : byDay(refs, packs, daysUs) };
 }
 
 /** Appends the readings of one device, whose packs are those from index `first` to before `end`. */
-function addRefs(refs: ReadingRef[], packs: readonly ResolvedPack[], first: number, end: number): void {
+function addRefs(refs: ReadingRef[], packs: readonly PackWithMetricIds[], first: number, end: number): void {
   const byMetric = new Map<number, ReadingRef[]>();
   for (let number = first; number < end; number += 1) {
     const resolved = packs[number];
@@ -77,7 +77,7 @@ function addRefs(refs: ReadingRef[], packs: readonly ResolvedPack[], first: numb
   for (const id of ids) for (const ref of inTimeOrder(byMetric.get(id) ?? [], packs)) refs.push(ref);
 }
 
-function inTimeOrder(refs: ReadingRef[], packs: readonly ResolvedPack[]): readonly ReadingRef[] {
+function inTimeOrder(refs: ReadingRef[], packs: readonly PackWithMetricIds[]): readonly ReadingRef[] {
   let beforeUs = -Infinity;
   for (const ref of refs) {
     const timeUs = timeAt(ref, packs);
@@ -87,12 +87,12 @@ function inTimeOrder(refs: ReadingRef[], packs: readonly ResolvedPack[]): readon
   return refs;
 }
 
-function timeAt(ref: ReadingRef, packs: readonly ResolvedPack[]): number {
+function timeAt(ref: ReadingRef, packs: readonly PackWithMetricIds[]): number {
   return packs[packIndexOf(ref)]?.pack.time_us[readingIndexOf(ref)] ?? 0;
 }
 
 /** Returns the start of each UTC day that has single readings, in ascending order. */
-export function daysOf(packs: readonly ResolvedPack[]): readonly number[] {
+export function utcDayStartsOf(packs: readonly PackWithMetricIds[]): readonly number[] {
   const days = new Set<number>();
   let [fromUs, toUs] = [0, 0];
   for (const { pack } of packs) {
@@ -108,7 +108,7 @@ export function daysOf(packs: readonly ResolvedPack[]): readonly number[] {
 
 function byDay(
   refs: readonly ReadingRef[],
-  packs: readonly ResolvedPack[],
+  packs: readonly PackWithMetricIds[],
   daysUs: readonly number[],
 ): readonly ReadingRef[] {
   const ofDays = new Map<number, ReadingRef[]>(daysUs.map((dayUs) => [dayUs, []]));

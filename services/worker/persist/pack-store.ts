@@ -1,15 +1,15 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
-import type { DeviceClocks } from '../clocks/device-clocks.ts';
+import type { ClockOffsetTracker } from '../clocks/clock-offset-tracker.ts';
 import type { MovedDeviceReporter } from '../security/moved-device-reporter.ts';
 import type { PositionsStore } from './positions-store.ts';
-import type { ReadingsStore, StoreResult } from './readings-store.ts';
+import type { ReadingsStore, StoreReadingsResult } from './readings-store.ts';
 
 export interface PackStoreDependencies {
   readonly readings: ReadingsStore;
   readonly positions: PositionsStore;
   readonly strays: MovedDeviceReporter;
-  readonly clocks: DeviceClocks;
+  readonly clocks: ClockOffsetTracker;
 }
 
 /** Stores a batch's readings, positions and clock offsets. Idempotent, so a failed batch can be retried. */
@@ -20,7 +20,7 @@ export class PackStore {
     this.#parts = parts;
   }
 
-  async store(given: readonly AdmittedPack[]): Promise<StoreResult> {
+  async store(given: readonly AdmittedPack[]): Promise<StoreReadingsResult> {
     const { readings, positions, strays, clocks } = this.#parts;
     const packs = given.map((pack) => (pack.device === PROBE_DEVICE_ID ? withoutReadings(pack) : pack));
     const result = await readings.store(packs);

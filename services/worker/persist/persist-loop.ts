@@ -2,22 +2,22 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   ADMITTED_PACK_FIELD,
   formatAdmittedPack,
-  parseLogEntry,
+  parsePackLogEntry,
   type AdmittedPack,
 } from '../../../contracts/redis/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { TIME_OFFSET_FIELD } from '../../../contracts/redis/time-offset.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { expandChunks, pickReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
-import { dataErrorOf, isTimeout } from '../../../platform/postgres/data-error.ts';
-import { GroupReader } from '../../../platform/redis/group-reader.ts';
+import { classifyDataError, isQueryTimeout } from '../../../platform/postgres/data-error.ts';
+import { ConsumerGroupReader } from '../../../platform/redis/consumer-group-reader.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { DeadLetterWriter, type ShardDeadLetter } from './dead-letter-writer.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 import type { PackStore } from './pack-store.ts';
-import type { StoreResult } from './readings-store.ts';
+import type { StoreReadingsResult } from './readings-store.ts';
 
 export interface PersistOptions {
   /** Maximum number of entries read from a shard at once. */
@@ -47,7 +47,7 @@ const CHUNK_SAMPLES_PER_READING = 16;
 
 /** Moves packs from the log to the database: reads as a consumer group, stores, and acknowledges after the commit. */
 export class PersistLoop {
-  readonly #reader: GroupReader;
+  readonly #reader: ConsumerGroupReader;
   readonly #redis: Redis;
   readonly #store: PackStore;
   readonly #options: PersistOptions;
@@ -67,7 +67,7 @@ export class PersistLoop {
     options: PersistOptions,
     observers: { readonly metrics: PersistMetrics; readonly log: Logger },
   ) {
-    this.#reader = new GroupReader({
+    this.#reader = new ConsumerGroupReader({
       reader: redis,
       group: consumerGroups.persist,
       consumer: CONSUMER,
@@ -125,15 +125,15 @@ export class PersistLoop {
    * Other errors propagate.
    */
   async #persist(batch: readonly Entry[], letters: ShardDeadLetter[], stop: AbortSignal | undefined): Promise<void> {
-    let result: StoreResult;
+    let result: StoreReadingsResult;
     try {
       const startedMs = performance.now();
       result = await this.#store.store(batch.map(({ pack }) => pack));
       this.#metrics.persistSeconds.observe((performance.now() - startedMs) / 1000);
     } catch (error) {
-      const dataError = dataErrorOf(error);
+      const dataError = classifyDataError(error);
       const [first] = batch;
-      if (first === undefined || (dataError === undefined && !(isTimeout(error) && batch.length > 1))) throw error;
+      if (first === undefined || (dataError === undefined && !(isQueryTimeout(error) && batch.length > 1))) throw error;
       if (dataError !== undefined && batch.length === 1) {
         const { kind: reason, message } = dataError;
         letters.push({
@@ -158,7 +158,7 @@ export class PersistLoop {
 
   async #acknowledge(
     batch: readonly Entry[],
-    { unstorable, conflicts }: StoreResult,
+    { unstorable, conflicts }: StoreReadingsResult,
     letters: ShardDeadLetter[],
   ): Promise<void> {
     const stored = batch.filter((_, index) => !unstorable.has(index) && !conflicts.has(index));
@@ -188,9 +188,9 @@ function parseEntries(
   const entries: Entry[] = [];
   for (const shard of shards) {
     for (const { id, value = '', fields } of streams.get(redisKeys.readings(shard)) ?? []) {
-      const pack = parseLogEntry(fields);
+      const pack = parsePackLogEntry(fields);
       if (pack === undefined) {
-        const ownTimes = streamFieldValue(fields, OWN_TIMES_FIELD);
+        const ownTimes = streamFieldValue(fields, TIME_OFFSET_FIELD);
         letters.push({ shard, reason: 'unreadable', entry: id, error: '', pack: value, ownTimes });
       } else entries.push({ shard, id, length: value.length, pack });
     }

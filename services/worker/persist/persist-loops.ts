@@ -1,4 +1,4 @@
-import { passOverShards } from '../lease/leased-pass.ts';
+import { withHeldShards } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { throttleForDetection, type LagSources } from './throttle.ts';
 import type { StorageThread } from './storage-thread.ts';
@@ -19,7 +19,7 @@ export function createPersistLoops(
       (held: ReadonlyMap<number, number>, stop) => storage.pass(lane, held, stop),
       lags,
     );
-    return { name: `persist ${lane}`, pass: passOverShards(leases, own, pass) };
+    return { name: `persist ${lane}`, pass: withHeldShards(leases, own, pass) };
   });
   return [...lanes, { name: 'clocks', pauseMs: FLUSH_CLOCKS_INTERVAL_MS, pass: () => storage.flushClocks() }];
 }

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { positionsOf } from '../../../contracts/redis/pack-positions.ts';
+import { reportedPositionsOf } from '../../../contracts/redis/pack-positions.ts';
 import type { MovedDevicePosition } from '../security/moved-device-reporter.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
@@ -109,7 +109,7 @@ export class PositionsStore {
 function columnsOf(packs: readonly AdmittedPack[]): Columns {
   const columns: Columns = { device: [], timeUs: [], lat: [], lon: [], altM: [], receivedUs: [] };
   for (const pack of packs) {
-    for (const { timeUs, lat, lon, altM } of positionsOf(pack)) {
+    for (const { timeUs, lat, lon, altM } of reportedPositionsOf(pack)) {
       columns.device.push(pack.device);
       columns.timeUs.push(timeUs);
       columns.lat.push(lat);

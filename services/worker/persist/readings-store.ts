@@ -5,14 +5,20 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import { countReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
-import { deduplicate, type OnConflict } from './deduplicate.ts';
-import { findOverlaps } from './find-overlaps.ts';
+import { deduplicateReadings, type ReadingConflictHandler } from './deduplicate.ts';
+import { findOverlappingReadings } from './find-overlaps.ts';
 import { ChunkWriter } from './insert-chunks.ts';
 import { copyNewRows, insertMissingRows, insertNewRows } from './insert-rows.ts';
-import { daysOf, groupByDevice, sortByKey, type OrderedBatch, type ResolvedPack } from './key-order.ts';
-import { MetricDirectory } from './metric-directory.ts';
+import {
+  utcDayStartsOf,
+  groupByDevice,
+  sortReadingsByPrimaryKey,
+  type SortedReadingBatch,
+  type PackWithMetricIds,
+} from './key-order.ts';
+import { MetricIdResolver } from './metric-id-resolver.ts';
 
-export interface StoreResult {
+export interface StoreReadingsResult {
   /** Number of readings that were not already stored. */
   readonly stored: number;
   readonly offered: number;
@@ -42,7 +48,7 @@ const IDLE_IN_TRANSACTION_TIMEOUT = '15s';
 export class ReadingsStore {
   readonly #database: Pool;
   readonly #shardCount: number;
-  readonly #metrics: MetricDirectory;
+  readonly #metrics: MetricIdResolver;
   readonly #partitions: PartitionCreator;
   readonly #chunks = new ChunkWriter();
   /** Remaining batches that expect duplicate rows, which come in bursts, for example after a crash. */
@@ -53,11 +59,11 @@ export class ReadingsStore {
   constructor(database: Pool, shardCount: number) {
     this.#database = database;
     this.#shardCount = shardCount;
-    this.#metrics = new MetricDirectory(database);
+    this.#metrics = new MetricIdResolver(database);
     this.#partitions = new PartitionCreator(database);
   }
 
-  async store(packs: readonly AdmittedPack[]): Promise<StoreResult> {
+  async store(packs: readonly AdmittedPack[]): Promise<StoreReadingsResult> {
     try {
       return await this.#store(packs);
     } catch (error) {
@@ -67,10 +73,10 @@ export class ReadingsStore {
     }
   }
 
-  async #store(packs: readonly AdmittedPack[]): Promise<StoreResult> {
+  async #store(packs: readonly AdmittedPack[]): Promise<StoreReadingsResult> {
     await this.#metrics.register(packs);
     const unstorable = new Map<number, DeadLetterReason>();
-    const storable: ResolvedPack[] = [];
+    const storable: PackWithMetricIds[] = [];
     let offered = 0;
     for (const [position, pack] of packs.entries()) {
       const metricIds = this.#metrics.idsOf(pack);
@@ -86,19 +92,19 @@ export class ReadingsStore {
     return { ...(await this.#writeOptimistically(groupByDevice(storable))), offered, unstorable };
   }
 
-  async #createPartitions(packs: readonly ResolvedPack[]): Promise<void> {
+  async #createPartitions(packs: readonly PackWithMetricIds[]): Promise<void> {
     const chunkTimesUs: number[] = [];
     for (const { pack } of packs) for (const chunk of pack.chunks ?? []) chunkTimesUs.push(chunk.firstUs, chunk.lastUs);
     await this.#partitions.ensureFor('chunks', chunkTimesUs);
     // What is left of a chunk after deduplication may become rows.
-    const timesUs = daysOf(packs).concat(chunkTimesUs);
+    const timesUs = utcDayStartsOf(packs).concat(chunkTimesUs);
     for (const table of ['readings', 'readings_minute', 'readings_hour'] as const) {
       await this.#partitions.ensureFor(table, timesUs);
     }
   }
 
   /** Assumes at first that all rows are new, which is cheaper. */
-  async #writeOptimistically(byDevice: ReadonlyMap<string, readonly ResolvedPack[]>) {
+  async #writeOptimistically(byDevice: ReadonlyMap<string, readonly PackWithMetricIds[]>) {
     if (this.#deduplicatingBatches > 0) this.#deduplicatingBatches -= 1;
     else {
       try {
@@ -113,11 +119,11 @@ export class ReadingsStore {
   }
 
   async #write(
-    byDevice: ReadonlyMap<string, readonly ResolvedPack[]>,
-    insertRows: (client: PoolClient, batch: OrderedBatch, onConflict: OnConflict) => Promise<number>,
-  ): Promise<Pick<StoreResult, 'stored' | 'conflicts'>> {
+    byDevice: ReadonlyMap<string, readonly PackWithMetricIds[]>,
+    insertRows: (client: PoolClient, batch: SortedReadingBatch, onConflict: ReadingConflictHandler) => Promise<number>,
+  ): Promise<Pick<StoreReadingsResult, 'stored' | 'conflicts'>> {
     const conflicts = new Map<number, number[]>();
-    const onConflict: OnConflict = (position, reading) => {
+    const onConflict: ReadingConflictHandler = (position, reading) => {
       const known = conflicts.get(position);
       if (known === undefined) conflicts.set(position, [reading]);
       else known.push(reading);
@@ -125,12 +131,12 @@ export class ReadingsStore {
     return await inTransaction(this.#database, async (client) => {
       await this.#lockShards(client, byDevice.keys());
       // A separate statement, so that its snapshot includes what the previous lock holder committed.
-      const overlaps = await findOverlaps(client, byDevice);
+      const overlaps = await findOverlappingReadings(client, byDevice);
       const packs = [...byDevice].flatMap(([device, own]) => {
         const found = overlaps.get(device);
-        return found === undefined ? own : deduplicate(own, found, onConflict);
+        return found === undefined ? own : deduplicateReadings(own, found, onConflict);
       });
-      const rows = sortByKey(packs);
+      const rows = sortReadingsByPrimaryKey(packs);
       const storedRows = rows.refs.length === 0 ? 0 : await insertRows(client, rows, onConflict);
       return { stored: storedRows + (await this.#chunks.insert(client, packs)), conflicts };
     });

@@ -8,13 +8,13 @@ import {
 } from '../../../platform/postgres/binary-array.ts';
 
 /** Larger values are left out of rollup sums: a float8 overflow is an error and would block a valid reading. */
-export const MAX_SUMMED_MAGNITUDE = 1e290;
+export const MAX_ROLLUP_ABS_VALUE = 1e290;
 
 export const MINUTE_US = 60_000_000;
 export const HOUR_US = 60 * MINUTE_US;
 
 /** The aggregates of some readings of one metric. */
-export class Summary {
+export class RollupAggregate {
   readings = 0;
   /** Readings with a numeric value. */
   numbers = 0;
@@ -31,12 +31,12 @@ export class Summary {
     this.numbers += 1;
     if (value < this.min) this.min = value;
     if (value > this.max) this.max = value;
-    if (Math.abs(value) >= MAX_SUMMED_MAGNITUDE) return;
+    if (Math.abs(value) >= MAX_ROLLUP_ABS_VALUE) return;
     this.summed += 1;
     this.sum += value;
   }
 
-  merge(other: Summary): void {
+  merge(other: RollupAggregate): void {
     this.readings += other.readings;
     this.numbers += other.numbers;
     this.summed += other.summed;
@@ -46,8 +46,8 @@ export class Summary {
   }
 }
 
-export function summarise(values: Float64Array, start: number, end: number): Summary {
-  const summary = new Summary();
+export function aggregateValues(values: Float64Array, start: number, end: number): RollupAggregate {
+  const summary = new RollupAggregate();
   for (let index = start; index < end; index += 1) summary.add(values[index] ?? 0);
   return summary;
 }
@@ -57,11 +57,11 @@ interface Bucket {
   readonly metricId: number;
   /** Start of the bucket, in Unix microseconds. */
   readonly timeUs: number;
-  readonly summary: Summary;
+  readonly summary: RollupAggregate;
 }
 
 /** Accumulates the minute and hour rollups of a batch. Everything for one metric and hour must be added in one run, in time order. */
-export class Rollups {
+export class RollupAccumulator {
   readonly #minutes: Bucket[] = [];
 
   add(device: string, metricId: number, timeUs: number, value: number | undefined): void {
@@ -69,7 +69,7 @@ export class Rollups {
   }
 
   /** @param timeUs any time in the minute that the summary covers */
-  addSummary(device: string, metricId: number, timeUs: number, summary: Summary): void {
+  addSummary(device: string, metricId: number, timeUs: number, summary: RollupAggregate): void {
     summaryAt(this.#minutes, MINUTE_US, device, metricId, timeUs).merge(summary);
   }
 
@@ -84,11 +84,17 @@ export class Rollups {
 }
 
 /** Returns the summary of the last bucket, after appending a new one unless the last one has this key. */
-function summaryAt(buckets: Bucket[], widthUs: number, device: string, metricId: number, timeUs: number): Summary {
+function summaryAt(
+  buckets: Bucket[],
+  widthUs: number,
+  device: string,
+  metricId: number,
+  timeUs: number,
+): RollupAggregate {
   const last = buckets[buckets.length - 1];
   const isSame = last?.metricId === metricId && last.device === device;
   if (isSame && timeUs >= last.timeUs && timeUs < last.timeUs + widthUs) return last.summary;
-  const summary = new Summary();
+  const summary = new RollupAggregate();
   buckets.push({ device, metricId, timeUs: Math.floor(timeUs / widthUs) * widthUs, summary });
   return summary;
 }

@@ -1,13 +1,13 @@
 import { parentPort } from 'node:worker_threads';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { DeviceClocks } from '../clocks/device-clocks.ts';
+import { ClockOffsetTracker } from '../clocks/clock-offset-tracker.ts';
 import { loadWorkerConfig } from '../config.ts';
-import { createLane } from './create-lane.ts';
+import { createPersistLoop } from './create-persist-loop.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
 import { lowerThreadPriority } from './thread-priority.ts';
-import type { StorageMetricsUpdate, StorageReply, StorageRequest } from './thread-messages.ts';
+import type { StorageMetricsUpdate, StorageThreadReply, StorageThreadRequest } from './thread-messages.ts';
 
 /** Entry point of the thread that stores readings, off the event loop that evaluates rules. */
 const port = parentPort;
@@ -15,7 +15,7 @@ if (port === null) throw new Error('this module must run in a worker thread');
 lowerThreadPriority();
 const config = loadWorkerConfig(process.env);
 const log = createLogger('worker', config.TELLTALE_LOG_LEVEL);
-const post = (message: StorageMetricsUpdate | StorageReply): void => port.postMessage(message);
+const post = (message: StorageMetricsUpdate | StorageThreadReply): void => port.postMessage(message);
 
 const connections: Redis[] = [];
 function open(name: string): Redis {
@@ -37,15 +37,18 @@ const metrics: PersistMetrics = {
 };
 const lanes = config.TELLTALE_WORKER_PERSIST_LANES;
 // One connection per lane, plus one for flushing device clocks.
-const pool = openPostgres({ url: config.DATABASE_URL, name: 'telltale-worker-store', maxConnections: lanes + 1 }, log);
-const clocks = new DeviceClocks(pool);
+const pool = openPostgresPool(
+  { url: config.DATABASE_URL, name: 'telltale-worker-store', maxConnections: lanes + 1 },
+  log,
+);
+const clocks = new ClockOffsetTracker(pool);
 const loops = Array.from({ length: lanes }, (_, lane) =>
-  createLane({ config, log, metrics, redis: open(`worker-persist-${lane}`), store: pool, clocks }),
+  createPersistLoop({ config, log, metrics, redis: open(`worker-persist-${lane}`), store: pool, clocks }),
 );
 
 const passes = new Map<number, AbortController>();
 
-async function run(request: Extract<StorageRequest, { readonly id: number }>): Promise<void> {
+async function run(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<void> {
   if (request.kind === 'flush-clocks') return clocks.flush();
   if (request.kind === 'stop') return;
   const stop = new AbortController();
@@ -57,7 +60,7 @@ async function run(request: Extract<StorageRequest, { readonly id: number }>): P
   }
 }
 
-async function handle(request: Extract<StorageRequest, { readonly id: number }>): Promise<void> {
+async function handle(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<void> {
   const { id } = request;
   const error: unknown = await run(request).then(
     () => undefined,
@@ -70,12 +73,12 @@ async function handle(request: Extract<StorageRequest, { readonly id: number }>)
 
 async function close(): Promise<void> {
   for (const connection of connections) connection.disconnect();
-  await endPostgres(pool);
+  await closePostgresPool(pool);
   // In a worker thread, this ends only the thread.
   process.exit();
 }
 
-port.on('message', (request: StorageRequest) => {
+port.on('message', (request: StorageThreadRequest) => {
   if (request.kind === 'close') void close();
   else if (request.kind === 'stop') passes.get(request.id)?.abort();
   else void handle(request);

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { PoolMetrics } from '../../../platform/postgres/pool-metrics.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
 import type { PersistMetrics } from './persist-metrics.ts';
-import type { PoolUsage, StorageMetricsUpdate, StorageReply, StorageRequest } from './thread-messages.ts';
+import type { PoolUsage, StorageMetricsUpdate, StorageThreadReply, StorageThreadRequest } from './thread-messages.ts';
 
 export interface StorageThreadOptions {
   readonly metrics: PersistMetrics;
@@ -40,7 +40,7 @@ export class StorageThread {
     options.pools.watch('store', this.#pool);
     const file = new URL(`./storage-thread-main${extname(import.meta.url)}`, import.meta.url);
     this.#thread = new Worker(file);
-    this.#thread.on('message', (message: StorageMetricsUpdate | StorageReply) => this.#onMessage(message));
+    this.#thread.on('message', (message: StorageMetricsUpdate | StorageThreadReply) => this.#onMessage(message));
     this.#thread.on('error', (error) => this.#end(error));
     this.#thread.on('exit', () => this.#end(new Error('the storage thread exited')));
   }
@@ -48,7 +48,7 @@ export class StorageThread {
   /** Runs one pass of a lane's `PersistLoop` in the thread. */
   pass(lane: number, shards: ReadonlyMap<number, number>, stop: AbortSignal): Promise<void> {
     const id = (this.#lastId += 1);
-    const onStop = (): void => this.#thread.postMessage({ kind: 'stop', id } satisfies StorageRequest);
+    const onStop = (): void => this.#thread.postMessage({ kind: 'stop', id } satisfies StorageThreadRequest);
     stop.addEventListener('abort', onStop, { once: true });
     return this.#request({ kind: 'pass', id, lane, shards }).finally(() => stop.removeEventListener('abort', onStop));
   }
@@ -61,11 +61,11 @@ export class StorageThread {
   async close(): Promise<void> {
     this.#isClosing = true;
     const ended = once(this.#thread, 'exit');
-    this.#thread.postMessage({ kind: 'close' } satisfies StorageRequest);
+    this.#thread.postMessage({ kind: 'close' } satisfies StorageThreadRequest);
     await ended;
   }
 
-  #request(request: Extract<StorageRequest, { readonly id: number }>): Promise<void> {
+  #request(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#pending.set(request.id, { resolve, reject });
       this.#thread.postMessage(request);
@@ -79,7 +79,7 @@ export class StorageThread {
     this.#isClosing = true;
   }
 
-  #onMessage(message: StorageMetricsUpdate | StorageReply): void {
+  #onMessage(message: StorageMetricsUpdate | StorageThreadReply): void {
     const { metrics } = this.#options;
     switch (message.kind) {
       case 'done': {

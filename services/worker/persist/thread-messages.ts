@@ -1,7 +1,7 @@
 import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 
 /** A request to the storage thread. All except `stop` and `close` get a reply. */
-export type StorageRequest =
+export type StorageThreadRequest =
   | { readonly kind: 'pass'; readonly id: number; readonly lane: number; readonly shards: ReadonlyMap<number, number> }
   | { readonly kind: 'flush-clocks'; readonly id: number }
   /** Aborts a running pass before its next batch. */
@@ -15,7 +15,7 @@ export type StorageMetricsUpdate =
   | { readonly kind: 'connection'; readonly name: string; readonly status: string; readonly event?: 'close' | 'end' }
   | ({ readonly kind: 'pool' } & PoolUsage);
 
-export interface StorageReply {
+export interface StorageThreadReply {
   readonly kind: 'done';
   readonly id: number;
   /** Set if the request failed. */

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import type { WorkerObservers } from '../observers.ts';
-import { ProjectionWrite, PROJECTION_HASHES, type HashFieldUpdate } from './projection-write.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
+import type { WorkerObservability } from '../observers.ts';
+import { ProjectionWriter, PROJECTION_HASH_KEYS, type HashFieldUpdate } from './projection-writer.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
   loadRegistryRows,
   loadRegistrySizes,
@@ -35,14 +35,14 @@ export class RegistryProjector {
   #currentAtMs = performance.now();
   #version = 0;
 
-  constructor(redis: Redis, database: Pool, shardCount: number, observers: WorkerObservers) {
+  constructor(redis: Redis, database: Pool, shardCount: number, observers: WorkerObservability) {
     this.#redis = redis;
     this.#shardCount = shardCount;
     this.#database = database;
     this.#metrics = observers.metrics;
     this.#log = observers.log;
-    this.#script = defineScript(redis, 'ttProject', 'project.lua', import.meta.url);
-    this.#raise = defineScript(redis, 'ttRaiseTrust', 'raise-trust.lua', import.meta.url);
+    this.#script = defineLuaScript(redis, 'ttProject', 'project.lua', import.meta.url);
+    this.#raise = defineLuaScript(redis, 'ttRaiseTrust', 'raise-trust.lua', import.meta.url);
   }
 
   /** The registry version last read from the database. */
@@ -68,8 +68,8 @@ export class RegistryProjector {
     ]);
     this.#version = Number(version);
     if (projected === version && named === version && trust === this.#trust) return true;
-    const channel = scopedChannel(this.#redis, redisChannels.registryChanged);
-    const write = new ProjectionWrite(this.#script, channel, randomUUID(), projected ?? '');
+    const channel = databaseScopedChannel(this.#redis, redisChannels.registryChanged);
+    const write = new ProjectionWriter(this.#script, channel, randomUUID(), projected ?? '');
     const isNew = projected === null || BigInt(projected) > BigInt(version);
     const after = named !== null && projected !== null && BigInt(named) <= BigInt(projected) ? named : '0';
     if (!isNew && !(await write.apply(updatesOf(await loadRegistryRows(this.#database, after))))) return false;
@@ -95,7 +95,7 @@ export class RegistryProjector {
   async #hasStaleRecords(): Promise<boolean> {
     const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions } =
       await loadRegistrySizes(this.#database);
-    const held = await Promise.all(PROJECTION_HASHES.map((hash) => this.#redis.hlen(hash)));
+    const held = await Promise.all(PROJECTION_HASH_KEYS.map((hash) => this.#redis.hlen(hash)));
     return [devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions].some(
       (size, index) => (held[index] ?? 0) > size,
     );
@@ -111,7 +111,7 @@ export class RegistryProjector {
   async #staleFields(rows: RegistryRows): Promise<HashFieldUpdate[]> {
     const known = mapsOf(rows);
     const updates: HashFieldUpdate[] = [];
-    for (const [index, hash] of PROJECTION_HASHES.entries()) {
+    for (const [index, hash] of PROJECTION_HASH_KEYS.entries()) {
       for (const field of await this.#redis.hkeys(hash)) {
         if (known[index]?.has(field) !== true) updates.push([index + 1, field, '']);
       }

@@ -52,10 +52,10 @@ export async function loadReportIntervals(database: Pool): Promise<string> {
 }
 
 /** Number of records in each part of the registry. */
-export type RegistrySizes = Readonly<Record<keyof RegistryRows, number>>;
+export type RegistryRecordCounts = Readonly<Record<keyof RegistryRows, number>>;
 
-export async function loadRegistrySizes(database: Pool): Promise<RegistrySizes> {
-  const { rows } = await database.query<RegistrySizes>(
+export async function loadRegistrySizes(database: Pool): Promise<RegistryRecordCounts> {
+  const { rows } = await database.query<RegistryRecordCounts>(
     `SELECT (SELECT count(*)::int FROM devices) + provers AS devices, (SELECT count(*)::int FROM api_keys) + provers AS "apiKeys",
             (SELECT count(DISTINCT id)::int FROM rules) AS rules, (SELECT count(*)::int FROM zones) AS zones,
             (SELECT count(*)::int FROM (SELECT DISTINCT ON (id) extensions FROM rules ORDER BY id, version DESC) newest

@@ -1,21 +1,21 @@
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
-  encodeRequestState,
+  encodeRegistryRequestStatus,
   parseRegistryRequest,
   REGISTRY_REQUEST_FIELD,
-  REQUEST_STATE_TTL_S,
-  requestStateOf,
+  REGISTRY_REQUEST_STATUS_TTL_S,
+  registryRequestStatusOf,
   type RegistryRequest,
-  type RequestOutcome,
+  type RegistryRequestOutcome,
 } from '../../../contracts/redis/registry-request.ts';
 import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { GroupReader } from '../../../platform/redis/group-reader.ts';
+import { ConsumerGroupReader } from '../../../platform/redis/consumer-group-reader.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import type { WorkerObservers } from '../observers.ts';
+import type { WorkerObservability } from '../observers.ts';
 
 const READ_COUNT = 50;
 const CONSUMER = 'worker';
@@ -25,7 +25,7 @@ const CONSUMER = 'worker';
  * request.
  */
 export class RegistryRequestLoop {
-  readonly #reader: GroupReader;
+  readonly #reader: ConsumerGroupReader;
   readonly #redis: Redis;
   readonly #stores: DatabaseStore;
   readonly #metrics: WorkerMetrics;
@@ -34,9 +34,9 @@ export class RegistryRequestLoop {
   constructor(
     connections: { readonly reader: Redis; readonly redis: Redis },
     stores: DatabaseStore,
-    observers: WorkerObservers,
+    observers: WorkerObservability,
   ) {
-    this.#reader = new GroupReader({
+    this.#reader = new ConsumerGroupReader({
       reader: connections.reader,
       group: consumerGroups.executeRequests,
       consumer: CONSUMER,
@@ -69,15 +69,15 @@ export class RegistryRequestLoop {
     } else {
       const outcome = await executeRegistryRequest(this.#stores, request);
       this.#report(request, outcome);
-      const state = encodeRequestState(requestStateOf(request, outcome));
-      await this.#redis.set(redisKeys.requestState(request.id), state, 'EX', REQUEST_STATE_TTL_S);
+      const state = encodeRegistryRequestStatus(registryRequestStatusOf(request, outcome));
+      await this.#redis.set(redisKeys.requestState(request.id), state, 'EX', REGISTRY_REQUEST_STATUS_TTL_S);
     }
     await this.#redis.xack(redisKeys.requests, consumerGroups.executeRequests, id);
     // Delete the entry too: ingest limits the backlog by the stream's length.
     await this.#redis.xdel(redisKeys.requests, id);
   }
 
-  #report({ kind, device, key }: RegistryRequest, outcome: RequestOutcome): void {
+  #report({ kind, device, key }: RegistryRequest, outcome: RegistryRequestOutcome): void {
     this.#metrics.requests.inc({ kind, outcome: outcome.state === 'done' ? 'done' : outcome.code });
     const about = { request: kind, device, key: key.id };
     if (outcome.state === 'done') this.#log.info(about, 'executed a registry request from a device');

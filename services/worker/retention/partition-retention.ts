@@ -8,7 +8,7 @@ import {
   type PartitionedTable,
 } from '../../../platform/postgres/partitioned-tables.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import type { WorkerObservers } from '../observers.ts';
+import type { WorkerObservability } from '../observers.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
 const DAY_MS = 86_400_000;
@@ -23,7 +23,12 @@ export class PartitionRetention {
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
 
-  constructor(database: Pool, partitions: PartitionCreator, retentionDays: RetentionDays, observers: WorkerObservers) {
+  constructor(
+    database: Pool,
+    partitions: PartitionCreator,
+    retentionDays: RetentionDays,
+    observers: WorkerObservability,
+  ) {
     this.#database = database;
     this.#partitions = partitions;
     this.#retentionDays = retentionDays;

@@ -3,11 +3,11 @@ import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/sto
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { reportRetention, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
 import { DemoCleaner } from '../demo/demo-cleaner.ts';
-import { passUnderLease } from '../lease/leased-pass.ts';
+import { whileLeaseHeld } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { RowRetention } from './row-retention.ts';
 import { PartitionRetention } from './partition-retention.ts';
-import { sampleStorage } from './sample-storage.ts';
+import { recordDatabaseSize } from './record-database-size.ts';
 
 const RETENTION_INTERVAL_MS = 600_000;
 /** How soon a requested removal of the demo begins. */
@@ -33,12 +33,12 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
     {
       name: 'clean up demo',
       pauseMs: DEMO_INTERVAL_MS,
-      pass: passUnderLease(leases, 'registry', (_token, signal) => demo.pass(Date.now(), signal)),
+      pass: whileLeaseHeld(leases, 'registry', (_token, signal) => demo.pass(Date.now(), signal)),
     },
     {
       name: 'sample storage',
       pauseMs: STORAGE_SAMPLE_INTERVAL_S * 1000,
-      pass: () => sampleStorage({ database }, demoCapMinutes),
+      pass: () => recordDatabaseSize({ database }, demoCapMinutes),
     },
   ];
 }

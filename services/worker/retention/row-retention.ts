@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
 import { GROWING_TABLES, type GrowingTable, type RetentionDays } from '../../../control/system/retention/policies.ts';
-import type { WorkerObservers } from '../observers.ts';
+import type { WorkerObservability } from '../observers.ts';
 
 const DAY_MS = 86_400_000;
 /** Short statements hold locks briefly and let a stopping worker exit promptly. */
@@ -40,9 +40,9 @@ const STATEMENTS: Partial<Record<GrowingTable, string>> = {
 export class RowRetention {
   readonly #database: Pool;
   readonly #retentionDays: RetentionDays;
-  readonly #observers: WorkerObservers;
+  readonly #observers: WorkerObservability;
 
-  constructor(database: Pool, retentionDays: RetentionDays, observers: WorkerObservers) {
+  constructor(database: Pool, retentionDays: RetentionDays, observers: WorkerObservability) {
     this.#database = database;
     this.#retentionDays = retentionDays;
     this.#observers = observers;

@@ -1,5 +1,5 @@
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
-import { nameBasedId } from '../../../platform/crypto/name-based-id.ts';
+import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import { appendSecurityEvents } from '../../../platform/redis/append-security-events.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -55,7 +55,7 @@ function hourOf({ receivedUs }: MovedDevicePosition): number {
 
 function eventOf(position: MovedDevicePosition): SecurityEvent {
   return {
-    id: nameBasedId(`position-moved\n${position.device}\n${hourOf(position)}`),
+    id: nameBasedUuid(`position-moved\n${position.device}\n${hourOf(position)}`),
     at_ms: Math.max(0, Math.floor(position.timeUs / 1000)),
     kind: 'position-moved',
     device: position.device,

@@ -5,12 +5,12 @@ import {
   type SecurityEvent,
 } from '../../../contracts/redis/security-event.ts';
 import type { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
-import type { WorkerObservers } from '../observers.ts';
-import { StoreStreamLoop, type StreamConnections } from '../store-stream-loop.ts';
+import type { WorkerObservability } from '../observers.ts';
+import { StreamToDatabaseLoop, type StreamConnections } from '../stream-to-database-loop.ts';
 
 /** Copies security events from their Redis stream to the database. */
-export class StoreSecurityEventsLoop extends StoreStreamLoop<SecurityEvent> {
-  constructor(connections: StreamConnections, store: SecurityEventStore, { metrics, log }: WorkerObservers) {
+export class StoreSecurityEventsLoop extends StreamToDatabaseLoop<SecurityEvent> {
+  constructor(connections: StreamConnections, store: SecurityEventStore, { metrics, log }: WorkerObservability) {
     super(connections, {
       name: redisKeys.securityEvents,
       group: consumerGroups.storeSecurityEvents,

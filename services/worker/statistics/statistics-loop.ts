@@ -1,6 +1,6 @@
 import {
   ingestCountsField,
-  parseContacts,
+  parseLastSeenByDevice,
   parseIngestCounts,
   parseRejectionCounts,
   type IngestCounts,
@@ -8,9 +8,9 @@ import {
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { connectionStatusOf } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readExpectations } from '../../../platform/redis/read-expectations.ts';
+import { readExpectedReporting } from '../../../platform/redis/read-expected-reporting.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import type { StatisticsStore, SampledDevice } from './statistics-store.ts';
+import type { StatisticsStore, DeviceUptimeSample } from './statistics-store.ts';
 
 const SAMPLE_INTERVAL_MS = 60_000;
 /** Counters of a 15-minute bucket no longer change after this time, and are deleted from Redis. */
@@ -71,9 +71,9 @@ export class StatisticsLoop {
 
   async #sample(nowMs: number): Promise<void> {
     const hashes = await Promise.all(this.#shards.map((shard) => this.#redis.hgetall(redisKeys.contacts(shard))));
-    const expected = await readExpectations(this.#redis);
+    const expected = await readExpectedReporting(this.#redis);
     const sampled = hashes.flatMap((hash) =>
-      [...parseContacts(hash)].map(([device, contact]): SampledDevice => {
+      [...parseLastSeenByDevice(hash)].map(([device, contact]): DeviceUptimeSample => {
         return {
           device,
           isOnline: connectionStatusOf(contact, nowMs * 1000, expected(device)) !== 'silent',

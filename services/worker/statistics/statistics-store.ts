@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { QUARTER_HOUR_S, type IngestCounts, type RejectionCount } from '../../../contracts/redis/ingest-counts.ts';
 
 /** A device's state at the time of an uptime sample. */
-export interface SampledDevice {
+export interface DeviceUptimeSample {
   readonly device: string;
   readonly isOnline: boolean;
   /** Total number of messages received from the device. */
@@ -57,7 +57,7 @@ export class StatisticsStore {
    * Records one uptime sample for every enabled device. Devices missing from `sampled` have never been seen and count
    * as offline.
    */
-  async storeSample(sampled: readonly SampledDevice[], nowMs: number): Promise<void> {
+  async storeSample(sampled: readonly DeviceUptimeSample[], nowMs: number): Promise<void> {
     const nowS = nowMs / 1000;
     await this.#database.query(
       `WITH standing AS MATERIALIZED (

@@ -1,13 +1,13 @@
-import { formatTrigger, type LoggedTrigger } from '../../../contracts/redis/trigger.ts';
+import { formatTriggerLogEntry, type TriggerLogEntry } from '../../../contracts/redis/trigger.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript, type RedisScript } from '../../../platform/redis/script.ts';
-import { FencedError, type Fence } from '../../../platform/redis/alert-log/alert-log.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { StaleFencingTokenError, type LeaseFence } from '../../../platform/redis/alert-log/alert-log.ts';
 
-export interface TriggerRequest {
+export interface TriggerAppendRequest {
   readonly cause: TransitionCause;
-  readonly logged: LoggedTrigger;
+  readonly logged: TriggerLogEntry;
 }
 
 /** Appends to the trigger stream. Each cause is appended once, however often the log is replayed. */
@@ -16,18 +16,23 @@ export class TriggerLog {
   readonly #raiseFence: RedisScript;
 
   constructor(redis: Redis) {
-    this.#append = defineScript(redis, 'ttAppendTrigger', 'append-trigger.lua', import.meta.url);
-    this.#raiseFence = defineScript(redis, 'ttRaiseFence', '../../../platform/redis/raise-fence.lua', import.meta.url);
+    this.#append = defineLuaScript(redis, 'ttAppendTrigger', 'append-trigger.lua', import.meta.url);
+    this.#raiseFence = defineLuaScript(
+      redis,
+      'ttRaiseFence',
+      '../../../platform/redis/raise-fence.lua',
+      import.meta.url,
+    );
   }
 
   /** Fences writers with older tokens. Rejects with a FencedError if a newer token has already taken over. */
-  async takeOver(fence: Fence): Promise<void> {
+  async takeOver(fence: LeaseFence): Promise<void> {
     if ((await this.#raiseFence([redisKeys.triggerFence], [fence.lease, fence.token])) !== 1)
-      throw new FencedError(fence);
+      throw new StaleFencingTokenError(fence);
   }
 
   /** Returns whether the trigger was new. Rejects with a FencedError if a newer token has taken over. */
-  async append({ cause, logged }: TriggerRequest, fence: Fence): Promise<boolean> {
+  async append({ cause, logged }: TriggerAppendRequest, fence: LeaseFence): Promise<boolean> {
     const { rule, device } = logged.news.trigger;
     const reply = await this.#append(
       [redisKeys.triggers, redisKeys.triggerCauses, redisKeys.triggerFence],
@@ -36,13 +41,13 @@ export class TriggerLog {
         cause.entryMs,
         cause.entrySeq,
         cause.index,
-        formatTrigger(logged),
+        formatTriggerLogEntry(logged),
         fence.lease,
         fence.token,
       ],
     );
     const [outcome] = Array.isArray(reply) ? (reply as readonly unknown[]) : [];
-    if (outcome === 'fenced') throw new FencedError(fence);
+    if (outcome === 'fenced') throw new StaleFencingTokenError(fence);
     return outcome === 'appended';
   }
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
-import type { AccountChange } from '../../../contracts/operations/account.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import type { AccountUpdate } from '../../../contracts/operations/account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
 import { openSubscriber, type AlertSubscriber } from '../../support/alert-subscriber.ts';
 import { startBroadcasterProcess, type BroadcasterProcess } from '../../support/running-broadcaster.ts';
@@ -38,7 +38,7 @@ async function alertsToken(handle: string): Promise<string> {
 }
 
 async function listen(token: string): Promise<AlertSubscriber> {
-  return await openSubscriber(url(), [SUBPROTOCOL, `bearer.${token}`], { origin: api.url });
+  return await openSubscriber(url(), [ALERT_STREAM_SUBPROTOCOL, `bearer.${token}`], { origin: api.url });
 }
 
 /** The status with which the server refuses a connection. */
@@ -59,15 +59,15 @@ test('whoever has signed in hears alerts through the API', async () => {
 
 test('nobody else does', async () => {
   const token = await alertsToken('origins');
-  const bearer = [SUBPROTOCOL, `bearer.${token}`];
-  assert.equal(await refusal([SUBPROTOCOL], { origin: api.url }), 401);
-  assert.equal(await refusal([SUBPROTOCOL, 'bearer.x.y.z'], { origin: api.url }), 401);
+  const bearer = [ALERT_STREAM_SUBPROTOCOL, `bearer.${token}`];
+  assert.equal(await refusal([ALERT_STREAM_SUBPROTOCOL], { origin: api.url }), 401);
+  assert.equal(await refusal([ALERT_STREAM_SUBPROTOCOL, 'bearer.x.y.z'], { origin: api.url }), 401);
   assert.equal(await refusal(bearer, { origin: 'http://127.0.0.1:1' }), 403);
   assert.equal(await refusal(bearer, { origin: 'http://evil.example' }), 403);
 });
 
 test('a connection ends with 1008 within five seconds after its account lost a right', async () => {
-  const changes: Record<string, AccountChange> = {
+  const changes: Record<string, AccountUpdate> = {
     disabled: { disabled: true },
     narrowed: { zones: [] },
     lowered: { role: 'viewer' },
@@ -88,7 +88,7 @@ test('a connection ends with 1008 within five seconds after its account lost a r
 test('without a broadcaster the console is told to come again', async () => {
   const token = await alertsToken('waiting');
   await broadcaster.kill9();
-  assert.equal(await refusal([SUBPROTOCOL, `bearer.${token}`], { origin: api.url }), 503);
+  assert.equal(await refusal([ALERT_STREAM_SUBPROTOCOL, `bearer.${token}`], { origin: api.url }), 503);
   await broadcaster.start();
   using subscriber = await listen(token);
   await subscriber.told('hello');

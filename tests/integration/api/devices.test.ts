@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import type { Device, Devices, Readings } from '../../../contracts/api/devices.ts';
+import type { Device, DeviceListResponse, ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
@@ -41,13 +41,13 @@ after(async () => {
 
 const ask = async (request: ApiRequest) => await api.ask({ token: admin, ...request });
 
-async function list(query: string): Promise<Devices> {
+async function list(query: string): Promise<DeviceListResponse> {
   const { status, body } = await ask({ path: `/v1/devices?${query}` });
   assert.equal(status, 200, JSON.stringify(body));
-  return body as Devices;
+  return body as DeviceListResponse;
 }
 
-const idsOf = ({ items }: Devices): readonly string[] => items.map(({ id }) => id);
+const idsOf = ({ items }: DeviceListResponse): readonly string[] => items.map(({ id }) => id);
 
 test('those that need somebody come first, and pages follow each other without a gap', async () => {
   const all = await list('');
@@ -57,7 +57,7 @@ test('those that need somebody come first, and pages follow each other without a
   assert.ok(lateByS >= 120 && lateByS < 180, String(lateByS));
   const seen: string[] = [];
   for (let after: string | null = ''; after !== null;) {
-    const page: Devices = await list(`limit=2${after === '' ? '' : `&after=${after}`}`);
+    const page: DeviceListResponse = await list(`limit=2${after === '' ? '' : `&after=${after}`}`);
     seen.push(...idsOf(page));
     after = page.next;
   }
@@ -148,9 +148,9 @@ test('a creation that is asked for again is answered as the first time', async (
 });
 
 test('readings come as fine as fits: each, by steps, by minutes, by hours', async () => {
-  const read = async (fromMs: number, toMs: number, more = ''): Promise<Readings> => {
+  const read = async (fromMs: number, toMs: number, more = ''): Promise<ReadingsResponse> => {
     const range = `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
-    return (await ask({ path: `/v1/devices/south-1/readings?${range}${more}` })).body as Readings;
+    return (await ask({ path: `/v1/devices/south-1/readings?${range}${more}` })).body as ReadingsResponse;
   };
   const raw = await read(nowMs - 60_000, nowMs + 1000);
   assert.deepEqual([raw.resolution, raw.series[0]?.at_ms.length, raw.series[0]?.at_ms.at(-1)], ['raw', 90, 60_000]);
@@ -184,8 +184,8 @@ test('a long range comes in pages that follow each other', async () => {
   }
   const range = `from=${new Date(fromMs).toISOString()}&to=${new Date(nowMs).toISOString()}`;
   const path = `/v1/devices/nowhere-1/readings?metric=level&metric=flow&${range}`;
-  const first = (await ask({ path })).body as Readings;
-  const second = (await ask({ path: `${path}&after=${first.next ?? ''}` })).body as Readings;
+  const first = (await ask({ path })).body as ReadingsResponse;
+  const second = (await ask({ path: `${path}&after=${first.next ?? ''}` })).body as ReadingsResponse;
   const lengths = [first, second].flatMap(({ series }) => series.map(({ at_ms: at }) => at.length));
   assert.deepEqual([lengths, second.next], [[2500, 2500, 380, 380], null]);
   assert.equal(second.series[0]?.at_ms[0], 2500 * 60_000);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { AskedApi } from '../../support/asked-api.ts';
 import { openClientPage } from '../../support/chromium.ts';
 import { openApi, type Answer } from '../../support/running-api.ts';
@@ -59,7 +59,7 @@ const attempt = (url: string, token: string, alertsToken: string): string => `(a
   document.body.appendChild(form).submit();
   await sent;
   const listen = await new Promise((resolve) => {
-    const socket = new WebSocket('${url.replace('http', 'ws')}/ws/alerts', ['${SUBPROTOCOL}', 'bearer.${alertsToken}']);
+    const socket = new WebSocket('${url.replace('http', 'ws')}/ws/alerts', ['${ALERT_STREAM_SUBPROTOCOL}', 'bearer.${alertsToken}']);
     socket.onopen = () => resolve('open');
     socket.onerror = () => resolve('refused');
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { publicPageSchema, type PublicPage } from '../../../contracts/api/public.ts';
+import { publicPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -43,7 +43,7 @@ after(async () => {
   for (const { server } of [postgres, redis]) await server[Symbol.asyncDispose]();
 });
 
-async function loadPage(at = origin): Promise<PublicPage> {
+async function loadPage(at = origin): Promise<PublicStatusPage> {
   const response = await fetch(`${at}/v1/public`);
   const text = await response.text();
   assert.equal(response.status, 200, text);
@@ -51,7 +51,7 @@ async function loadPage(at = origin): Promise<PublicPage> {
   return publicPageSchema.parse(JSON.parse(text));
 }
 
-const statesOf = ({ alerts }: PublicPage): readonly string[] => alerts.map(({ id, state }) => `${id} ${state}`);
+const statesOf = ({ alerts }: PublicStatusPage): readonly string[] => alerts.map(({ id, state }) => `${id} ${state}`);
 
 test('other alerts neither appear on the public page nor push earthquakes off it', async () => {
   await eventually(async () => assert.deepEqual(statesOf(await loadPage()), [`${past} cleared`]));

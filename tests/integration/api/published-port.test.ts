@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { loadApiConfig } from '../../../services/api/config.ts';
 import { openSubscriber } from '../../support/alert-subscriber.ts';
@@ -58,7 +58,7 @@ test('the alert relay names the broadcaster in Host, by which a service mesh rou
   });
   await once(mesh.listen(broadcasterPort, '127.0.0.1'), 'listening');
   const { body } = await api.ask('POST', '/v1/sessions/alerts-token', { token: await api.signInAs({ handle: 'ben' }) });
-  const protocols = [SUBPROTOCOL, `bearer.${String(body['token'])}`];
+  const protocols = [ALERT_STREAM_SUBPROTOCOL, `bearer.${String(body['token'])}`];
   await assert.rejects(openSubscriber(`ws://127.0.0.1:${port}/ws/alerts`, protocols, { origin: api.url }), /502/);
   assert.deepEqual(hosts, [[`127.0.0.1:${broadcasterPort}`]]);
 });

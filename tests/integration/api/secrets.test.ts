@@ -6,10 +6,10 @@ import { after, before, test } from 'node:test';
 import { decodeProtectedHeader, SignJWT } from 'jose';
 import { WebSocket } from 'ws';
 import { once } from 'node:events';
-import type { ImportResult } from '../../../contracts/api/device-files.ts';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import type { DeviceImportResult } from '../../../contracts/api/device-files.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
-import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openApi, type Answer, type RunningApi } from '../../support/running-api.ts';
@@ -88,7 +88,7 @@ async function makeMore(token: string): Promise<readonly string[]> {
   const imported = await eventually(async () => {
     const { result } = (await api.ask('GET', `/v1/jobs/${String(started.body['id'])}`, { token })).body;
     assert.ok(result, 'the import is not done');
-    return result as ImportResult;
+    return result as DeviceImportResult;
   });
   return [
     ...factor,
@@ -102,7 +102,10 @@ async function tryDoors(secret: string): Promise<readonly string[]> {
   const api_ = await api.ask('GET', '/v1/platform', { token: secret });
   const refresh = await api.ask('POST', '/v1/sessions/refresh', { body: { refresh_token: secret.slice(0, 200) } });
   const link = await api.ask('POST', '/v1/sessions', { body: { method: 'link', code: secret.slice(0, 200) } });
-  const socket = new WebSocket(`${api.url.replace('http', 'ws')}/ws/alerts`, [SUBPROTOCOL, `bearer.${secret}`]);
+  const socket = new WebSocket(`${api.url.replace('http', 'ws')}/ws/alerts`, [
+    ALERT_STREAM_SUBPROTOCOL,
+    `bearer.${secret}`,
+  ]);
   socket.on('error', () => undefined);
   const [, response] = (await once(socket, 'unexpected-response')) as [unknown, { statusCode?: number }];
   socket.terminate();
@@ -131,14 +134,14 @@ test('each kind of token opens its own door alone', async () => {
 
 test('tokens that others have signed, or that are over, open nothing', async () => {
   const token = await api.signInAs({ handle: 'forged' });
-  const { privateKey, jwksPath } = await openSigningKeys(folder, false);
+  const { privateKey, jwksPath } = await loadOrCreateSigningKeys(folder, false);
   const { kid = '' } = decodeProtectedHeader(token);
   const [, payload = ''] = token.split('.');
   const claims = JSON.parse(Buffer.from(payload, 'base64url').toString()) as { sub: string; aud: string; exp: number };
   const sign = async (header: { alg: string; kid: string }, key: Parameters<SignJWT['sign']>[0], exp = claims.exp) =>
     await new SignJWT({ ...claims, exp }).setProtectedHeader(header).sign(key);
   const publicKey = new TextEncoder().encode(JSON.stringify(readJwksFile(jwksPath).keys[0]));
-  const other = await openSigningKeys(mkdtempSync(join(tmpdir(), 'telltale-tokens-')), false);
+  const other = await loadOrCreateSigningKeys(mkdtempSync(join(tmpdir(), 'telltale-tokens-')), false);
   const good = await sign({ alg: 'ES256', kid }, privateKey);
   assert.deepEqual(await tryDoors(good), ['api 200']);
   const forged = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rejectWith, type Outcome } from '../../../control/outcome.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { LimitScript } from '../../../platform/redis/limit-script.ts';
+import { RateLimitScript } from '../../../platform/redis/limit-script.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { AuthAttemptLimiter } from '../../../services/api/access/auth-attempt-limiter.ts';
 import { ApiRateLimiter } from '../../../services/api/security/traffic/rate-limiter.ts';
@@ -77,7 +77,7 @@ test('while Redis is away or silent nobody waits for it, and each process counts
 
 test('an account has one allowance, whichever process it asks', async () => {
   await using stores = await openWorkerStores();
-  const script = new LimitScript(stores.redis);
+  const script = new RateLimitScript(stores.redis);
   const create = () => new ApiRateLimiter({ anonymous: 8, authenticated: 40 });
   const [one, other] = [create(), create()];
   const ask = (limits: ApiRateLimiter): boolean =>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Statistics } from '../../../contracts/api/statistics.ts';
+import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { RejectionLog } from '../../../services/ingest/rejections/rejection-log.ts';
-import { rejected } from '../../../services/ingest/outcome.ts';
+import { rejectedOutcome } from '../../../services/ingest/outcome.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -20,11 +20,11 @@ interface Range {
   readonly to: string | number;
 }
 
-async function ask(api: AskedApi, token: string, { from, to }: Range, more = ''): Promise<Statistics> {
+async function ask(api: AskedApi, token: string, { from, to }: Range, more = ''): Promise<StatisticsResponse> {
   const range = `from=${new Date(from).toISOString()}&to=${new Date(to).toISOString()}`;
   const { status, body } = await api.ask({ path: `/v1/statistics?${range}${more}`, token });
   assert.equal(status, 200, JSON.stringify(body));
-  return body as Statistics;
+  return body as StatisticsResponse;
 }
 
 const packOfNow = (device: string, count: number): DevicePack => {
@@ -100,8 +100,8 @@ test('refusals are counted by code, with their devices where those are known', a
   await using api = await openApi();
   const region = await ObservedRegion.open(api.stores);
   const refusals = new RejectionLog(api.stores.redis, createLogger('test', 'silent'));
-  for (let time = 0; time < 30; time += 1) refusals.record({ deviceId: 'north-1' }, rejected('timestamp-skew'));
-  refusals.record(undefined, rejected('malformed-request'));
+  for (let time = 0; time < 30; time += 1) refusals.record({ deviceId: 'north-1' }, rejectedOutcome('timestamp-skew'));
+  refusals.record(undefined, rejectedOutcome('malformed-request'));
   await refusals.close();
   await region.sumUp();
   await region.sumUp();

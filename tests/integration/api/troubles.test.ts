@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Platform, PlatformProblem } from '../../../contracts/api/platform.ts';
+import type { SystemStatus, SystemProblem } from '../../../contracts/api/platform.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
@@ -10,10 +10,10 @@ import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
 
-async function troublesOf(api: AskedApi, zones: readonly string[] | null): Promise<readonly PlatformProblem[]> {
+async function troublesOf(api: AskedApi, zones: readonly string[] | null): Promise<readonly SystemProblem[]> {
   const { status, body } = await api.ask({ path: '/v1/troubles', token: await api.grant({ role: 'viewer', zones }) });
   assert.equal(status, 200, JSON.stringify(body));
-  return (body as { items: readonly PlatformProblem[] }).items;
+  return (body as { items: readonly SystemProblem[] }).items;
 }
 
 const pack = (device: string, agoMs: number) => {
@@ -104,7 +104,7 @@ test('simulated devices are told of while their runner says that they run', asyn
     redisKeys.demo,
     JSON.stringify({ devices: 50, first_quake_ms: firstMs, quake_every_ms: 60_000 }),
   );
-  const { demo, alerts_need_token: needsToken } = (await api.ask({ path: '/v1/platform', token })).body as Platform;
+  const { demo, alerts_need_token: needsToken } = (await api.ask({ path: '/v1/platform', token })).body as SystemStatus;
   assert.deepEqual(demo, { devices: 50, next_quake_at: new Date(firstMs).toISOString() });
   assert.equal(needsToken, true);
 });

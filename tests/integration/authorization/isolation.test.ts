@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { hasRole } from '../../../control/actor.ts';
 import { loadCoverageStations } from '../../../control/fleet/coverage/load-stations.ts';
 import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
@@ -219,7 +219,7 @@ test('no stream accepts an API token, and the relay accepts no anonymous client'
   assert.equal(apiTokens.length, 3);
   for (const token of apiTokens) {
     assert.equal((await api.ask('POST', '/v1/sessions/alerts-token', { token })).status, 403);
-    const protocols = [SUBPROTOCOL, `bearer.${token}`];
+    const protocols = [ALERT_STREAM_SUBPROTOCOL, `bearer.${token}`];
     await assert.rejects(openSubscriber(socketAt(api.url), protocols), /401/);
     // The broadcaster checks a token after the upgrade.
     using socket = await openSubscriber(socketAt(broadcasterUrl), protocols);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { openEvents } from '../../support/event-reader.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -16,7 +16,7 @@ export async function listen({ api, broadcasterUrl, succeed }: Platform, session
   const headers: Record<string, string> = token ? { authorization: `Bearer ${token}` } : {};
   const streams = new Map<string, Disposable & { readonly read: () => string }>();
   for (const [name, url] of Object.entries({ socket: broadcasterUrl, ...(token && { relay: api.url }) })) {
-    const protocols = [SUBPROTOCOL, ...(token ? [`bearer.${token}`] : [])];
+    const protocols = [ALERT_STREAM_SUBPROTOCOL, ...(token ? [`bearer.${token}`] : [])];
     const socket = await openSubscriber(`${url.replace('http', 'ws')}/ws/alerts`, protocols);
     socket.say({ type: 'subscribe', filters: ALL });
     await socket.told('live');

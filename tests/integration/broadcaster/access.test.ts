@@ -7,10 +7,10 @@ import { after, before, test } from 'node:test';
 import { SignJWT, type JWK } from 'jose';
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
-import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { BEARER_SUBPROTOCOL_PREFIX, ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { TokenVerifier } from '../../../services/broadcaster/access/token-verifier.ts';
-import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { JwtVerifier } from '../../../services/broadcaster/access/jwt-verifier.ts';
+import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import type { AlertSubscriber } from '../../support/alert-subscriber.ts';
 import { ALL } from '../../support/alert-subscriber.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
@@ -20,14 +20,14 @@ import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { startBroadcasterHere, type RunningBroadcaster } from '../../support/running-broadcaster.ts';
 
 let folder: string;
-let keys: SigningKeys;
+let keys: TokenSigningKeys;
 let server: TestRedis;
 let broadcaster: RunningBroadcaster;
 let log: TestAlertLog;
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-tokens-'));
-  keys = await openSigningKeys(folder, false);
+  keys = await loadOrCreateSigningKeys(folder, false);
   server = await startRedis();
   broadcaster = await startBroadcasterHere(server.url, {
     TELLTALE_BROADCASTER_JWKS_PATH: keys.jwksPath,
@@ -44,7 +44,7 @@ after(async () => {
 });
 
 interface TokenChanges {
-  readonly key?: SigningKeys['privateKey'];
+  readonly key?: TokenSigningKeys['privateKey'];
   readonly keyId?: string;
   readonly claims?: Readonly<Record<string, unknown>>;
 }
@@ -79,10 +79,10 @@ test('a token in the first message or among the subprotocols lets a subscriber i
   first.say({ type: 'subscribe', filters: ALL });
   await first.told('live');
   const token = await mint({ claims: { sub: 'page' } });
-  const second = await broadcaster.open([SUBPROTOCOL, `${BEARER_SUBPROTOCOL_PREFIX}${token}`]);
+  const second = await broadcaster.open([ALERT_STREAM_SUBPROTOCOL, `${BEARER_SUBPROTOCOL_PREFIX}${token}`]);
   // The token is still being checked.
   second.say({ type: 'subscribe' });
-  assert.equal(second.socket.protocol, SUBPROTOCOL);
+  assert.equal(second.socket.protocol, ALERT_STREAM_SUBPROTOCOL);
   assert.equal((await second.told('authenticated')).account, 'page');
   await second.told('live');
   await log.append('raised', { subject: 'actual', status: 'Actual' });
@@ -186,7 +186,7 @@ test('a file of keys that nobody could sign for, or that tells a secret, is refu
   ] as const) {
     await writeFile(path, JSON.stringify({ keys: bad }));
     assert.throws(
-      () => new TokenVerifier({ jwksPath: path, audience: 'a', issuer: undefined }, createLogger('test', 'silent')),
+      () => new JwtVerifier({ jwksPath: path, audience: 'a', issuer: undefined }, createLogger('test', 'silent')),
       why,
     );
   }
@@ -261,7 +261,7 @@ test('a key that is taken out of the file ends the connections of its tokens, an
   before.say({ type: 'authenticate', token: await mint() });
   await before.told('authenticated');
   await cp(folder, `${folder}-new`, { recursive: true });
-  const renewed = await openSigningKeys(`${folder}-new`, true);
+  const renewed = await loadOrCreateSigningKeys(`${folder}-new`, true);
   const both = await readFile(renewed.jwksPath, 'utf8');
   await writeFile(keys.jwksPath, both);
   const token = await mint({ key: renewed.privateKey, keyId: renewed.keyId, claims: { sub: 'other' } });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import {
   alertFiltersSchema,
-  decideMatchChange,
+  decideFilterMatchChange,
   matchesFilters,
   type AlertFilters,
 } from '../../../core/alerts/alert-filter.ts';
@@ -82,7 +82,7 @@ test('each of 500 clients with filters of its own gets exactly what a look at ev
     const expected: Pick<AlertMessage, 'cursor' | 'filter'>[] = [];
     const before = new Map<string, (typeof transitions)[number]['transition']>();
     for (const { cursor, transition } of transitions) {
-      const matchChange = decideMatchChange(
+      const matchChange = decideFilterMatchChange(
         filters,
         before.get(transition.alert_id),
         transition,

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, test } from 'node:test';
 import { SignJWT } from 'jose';
-import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
-import { BEARER_SUBPROTOCOL_PREFIX, SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { BEARER_SUBPROTOCOL_PREFIX, ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { ALL, type AlertSubscriber } from '../../support/alert-subscriber.ts';
@@ -19,7 +19,7 @@ import { startBroadcasterHere, type RunningBroadcaster } from '../../support/run
 const MOST_OF_ACCOUNT = 20;
 
 let folder: string;
-let keys: SigningKeys;
+let keys: TokenSigningKeys;
 let server: TestRedis;
 /** Asks for tokens. */
 let closed: RunningBroadcaster;
@@ -29,7 +29,7 @@ let log: TestAlertLog;
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-zones-'));
-  keys = await openSigningKeys(folder, false);
+  keys = await loadOrCreateSigningKeys(folder, false);
   server = await startRedis();
   const settings = { TELLTALE_BROADCASTER_JWKS_PATH: keys.jwksPath };
   closed = await startBroadcasterHere(server.url, settings);
@@ -68,7 +68,7 @@ async function live(
   filters: readonly unknown[] = ALL,
 ): Promise<AlertSubscriber> {
   const bearer = token === undefined ? [] : [`${BEARER_SUBPROTOCOL_PREFIX}${token}`];
-  const subscriber = await at.open([SUBPROTOCOL, ...bearer]);
+  const subscriber = await at.open([ALERT_STREAM_SUBPROTOCOL, ...bearer]);
   subscriber.say({ type: 'subscribe', filters });
   await subscriber.told('live');
   return subscriber;
@@ -258,6 +258,6 @@ test('an account may have any number of connections where it needs no token', as
   const token = await sign({ sub: 'busy', zones: ['a'] });
   for (let count = 0; count < MOST_OF_ACCOUNT + 1; count += 1) await live(open, token);
   for (let count = 0; count < MOST_OF_ACCOUNT; count += 1) await live(closed, token);
-  const another = await closed.open([SUBPROTOCOL, `${BEARER_SUBPROTOCOL_PREFIX}${token}`]);
+  const another = await closed.open([ALERT_STREAM_SUBPROTOCOL, `${BEARER_SUBPROTOCOL_PREFIX}${token}`]);
   assert.equal(await another.closed, 1008);
 });

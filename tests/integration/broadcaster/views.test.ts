@@ -9,7 +9,7 @@ import { AlertClient, type AlertClientOptions } from '../../../clients/js/src/al
 import type { StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { openSubscriber, type AlertSubscriber } from '../../support/alert-subscriber.ts';
@@ -22,7 +22,7 @@ import { startBroadcasterHere, type RunningBroadcaster } from '../../support/run
 const ALL_RULES = ['warm', 'flood', 'gunshot', 'earthquake', 'earthquake'];
 
 let folder: string;
-let keys: SigningKeys;
+let keys: TokenSigningKeys;
 let server: TestRedis;
 let log: TestAlertLog;
 let broadcaster: RunningBroadcaster;
@@ -37,7 +37,7 @@ const startBroadcaster = async () =>
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-views-'));
-  keys = await openSigningKeys(folder, false);
+  keys = await loadOrCreateSigningKeys(folder, false);
   server = await startRedis();
   log = new TestAlertLog(server.url);
   await projectQuorums(log.redis);

@@ -6,8 +6,8 @@ import { after, before, test } from 'node:test';
 import { SignJWT } from 'jose';
 import { activeAlertsSchema, type StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import type { Shaking } from '../../../core/seismology/shaking.ts';
-import { openSigningKeys, type SigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
+import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import type { AlertSubscriber } from '../../support/alert-subscriber.ts';
@@ -23,7 +23,7 @@ const CITY = { lat: 19.38, lon: EPICENTRE.lon, radius_m: 1000 };
 const MANY_ZONES = Array.from({ length: 3000 }, (_, index) => ({ zone: `village-${index}`, intensity: 5 }));
 
 let folder: string;
-let keys: SigningKeys;
+let keys: TokenSigningKeys;
 let server: TestRedis;
 let log: TestAlertLog;
 let broadcaster: RunningBroadcaster;
@@ -62,7 +62,7 @@ async function subscribe({ zones, filter = {} }: Request, resume?: StreamPositio
   return subscriber;
 }
 
-async function append(kind: Transition['kind'], shaking: Shaking | undefined): Promise<Transition> {
+async function append(kind: Transition['kind'], shaking: ShakingEstimate | undefined): Promise<Transition> {
   const quorum = quorumOf('earthquake', '1-0');
   return (await log.append(kind, { ...quorum, evidence: { ...quorum.evidence!, shaking } }))!;
 }
@@ -82,7 +82,7 @@ const changesOf = ({ alerts }: AlertSubscriber) =>
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-warned-'));
-  [keys, server] = await Promise.all([openSigningKeys(folder, false), startRedis()]);
+  [keys, server] = await Promise.all([loadOrCreateSigningKeys(folder, false), startRedis()]);
   log = new TestAlertLog(server.url);
   await projectQuorums(log.redis);
   broadcaster = await startBroadcasterHere(server.url, {

@@ -8,7 +8,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import { CHUNK_CAPABLE_WORKER_PREFIX } from '../../../control/system/chunks/older-processes.ts';
-import { ChunkSwitch } from '../../../services/worker/project/chunk-switch.ts';
+import { ChunkFeatureFlag } from '../../../services/worker/project/chunk-feature-flag.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -44,7 +44,7 @@ test('chunks cannot be enabled while a process of an older release is connected'
 test('ingest may write chunks only while they are enabled and every worker can read them', async () => {
   await using stores = await openWorkerStores();
   const { redis } = stores;
-  const chunkSwitch = new ChunkSwitch(redis, stores.database, stores.log);
+  const chunkSwitch = new ChunkFeatureFlag(redis, stores.database, stores.log);
   const expiresInMs = async (): Promise<number> => {
     await chunkSwitch.readSetting();
     await chunkSwitch.publish();

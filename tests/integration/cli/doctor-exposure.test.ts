@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { reportExposure } from '../../../platform/redis/exposure.ts';
+import { reportAnonymousAccess } from '../../../platform/redis/anonymous-access.ts';
 import { diagnose } from '../../support/doctor.ts';
 import { projectQuorums } from '../../support/earthquakes.ts';
 import { openApi } from '../../support/running-api.ts';
@@ -18,7 +18,7 @@ test('doctor reports what the running services expose, whatever its own environm
   await projectQuorums(redis);
   const folder = await mkdtemp(join(tmpdir(), 'telltale-exposure-'));
   t.after(() => rm(folder, { recursive: true }));
-  const keys = { TELLTALE_BROADCASTER_JWKS_PATH: (await openSigningKeys(folder, false)).jwksPath };
+  const keys = { TELLTALE_BROADCASTER_JWKS_PATH: (await loadOrCreateSigningKeys(folder, false)).jwksPath };
   const report = async (): Promise<string> => {
     const { checks } = await diagnose({ REDIS_URL: server.url, TELLTALE_BROADCASTER_PUBLIC: 'false' });
     return checks.flatMap(({ check, level, found }) => (check === 'exposure' ? `${level} ${found}` : [])).join('\n');
@@ -37,7 +37,7 @@ test('doctor reports what the running services expose, whatever its own environm
     }
     // Tests listen on loopback only, so this one is reported without being started.
     const onLan = { service: 'broadcaster', host: '0.0.0.0', port: 8081, mode: true, verifies_tokens: true } as const;
-    await reportExposure(redis, onLan, { log, resources });
+    await reportAnonymousAccess(redis, onLan, { log, resources });
     const text = await report();
     assert.match(text, /^ok api .* public page shows anyone earthquakes/m);
     assert.match(text, /^ok broadcaster .* every alert needs a token$/m);
@@ -47,7 +47,7 @@ test('doctor reports what the running services expose, whatever its own environm
     assert.match(text, /^warning broadcaster on 0.0.0.0 .* exact positions and readings$/m);
 
     // A restart after a kill: the predecessor's report has not expired yet.
-    await reportExposure(redis, { ...onLan, host: '127.0.0.1', mode: false }, { log, resources });
+    await reportAnonymousAccess(redis, { ...onLan, host: '127.0.0.1', mode: false }, { log, resources });
     assert.doesNotMatch(await report(), /on 0\.0\.0\.0/);
   } finally {
     await resources.close();

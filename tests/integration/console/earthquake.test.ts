@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import type { Shaking } from '../../../core/seismology/shaking.ts';
+import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { openConsoleBrowser, press, says, textOf, type, type ConsoleBrowser } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { EPICENTRE, projectQuorums, quorumOf, SOUTH, storeQuorums } from '../../support/earthquakes.ts';
@@ -49,7 +49,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   const quake = quorumOf('earthquake', 'growing');
   assert.ok(quake.evidence);
   const { origin, ...unlocated } = quake.evidence;
-  let shaking: Shaking = { ...shakingOfSites([SOUTH], 4), anchor: SOUTH };
+  let shaking: ShakingEstimate = { ...shakingOfSites([SOUTH], 4), anchor: SOUTH };
   const { alert_id: id } = await platform.tell('raised', { ...quake, evidence: { ...unlocated, shaking } });
   await browser.load(page, '/public');
   await says(page, 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');

@@ -12,7 +12,7 @@ import {
 import { findDeviceRecord, listDevices } from '../../../control/fleet/devices/device-directory.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../support/control.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
 
@@ -20,7 +20,7 @@ let server: TestDatabase;
 let database: Pool;
 before(async () => {
   server = await createTestDatabase();
-  database = openPostgres({ url: server.url, name: 'test', maxConnections: 4 }, createLogger('test', 'silent'));
+  database = openPostgresPool({ url: server.url, name: 'test', maxConnections: 4 }, createLogger('test', 'silent'));
   const square = 'MULTIPOLYGON(((19 47, 20 47, 20 48, 19 48, 19 47)))';
   await database.query(
     `INSERT INTO zones (id, name, area, registry_version) VALUES ('harbour', 'Harbour', ST_GeomFromText($1, 4326), 1)`,

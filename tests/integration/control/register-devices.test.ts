@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { thresholdRule } from '../../support/detecting.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 import { Registry } from '../../support/registry.ts';
@@ -12,7 +12,7 @@ const log = createLogger('test', 'silent');
 
 async function withStore(use: (store: Registry, database: Pool) => Promise<void>): Promise<void> {
   await using database = await createTestDatabase();
-  const pool = openPostgres({ url: database.url, name: 'test', maxConnections: 4 }, log);
+  const pool = openPostgresPool({ url: database.url, name: 'test', maxConnections: 4 }, log);
   try {
     await use(new Registry(pool), pool);
   } finally {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 import { Registry } from '../../support/registry.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
@@ -12,7 +12,7 @@ const log = createLogger('test', 'silent');
 
 async function withStore(use: (trust: Registry, database: Pool) => Promise<void>): Promise<void> {
   await using database = await createTestDatabase();
-  const pool = openPostgres({ url: database.url, name: 'test', maxConnections: 2 }, log);
+  const pool = openPostgresPool({ url: database.url, name: 'test', maxConnections: 2 }, log);
   try {
     await new Registry(pool).registerDevices([deviceRegistration('dev-1', { apiKeys: [] })]);
     await use(new Registry(pool), pool);

@@ -10,7 +10,7 @@ import pg from 'pg';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
-import { checkRedisIsSafe } from '../../../platform/redis/check-redis.ts';
+import { assertSafeRedisConfig } from '../../../platform/redis/check-redis.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { prepareInstallation } from '../../../cli/system/installation/prepare-installation.ts';
 import { CONTAINER_UIDS } from '../../../cli/system/installation/secret-files.ts';
@@ -245,7 +245,7 @@ test('Redis starts with its configuration, asks for the password and is what ser
   stranger.on('error', () => undefined);
   try {
     await waitForRedis(redis, START_MS);
-    await checkRedisIsSafe(redis, 'worker');
+    await assertSafeRedisConfig(redis, 'worker');
     assert.match(JSON.stringify(await redis.config('GET', 'appendfsync')), /always/);
     await assert.rejects(stranger.set('x', 'y'), /NOAUTH/);
   } finally {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { constants, readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
 import { sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
@@ -112,7 +112,7 @@ test('the first admin signs in with the printed link, and gets the console, the 
   const headers = { authorization: `Bearer ${access}` };
   assert.equal((await fetch(new URL('/v1/devices', link), { headers })).status, 200);
   const { token = '' } = await post('/v1/sessions/alerts-token', { headers });
-  using subscriber = await openSubscriber(`ws://${link.host}/ws/alerts`, [SUBPROTOCOL, `bearer.${token}`]);
+  using subscriber = await openSubscriber(`ws://${link.host}/ws/alerts`, [ALERT_STREAM_SUBPROTOCOL, `bearer.${token}`]);
   subscriber.say({ type: 'subscribe', filters: ALL });
   await subscriber.told('live');
 });

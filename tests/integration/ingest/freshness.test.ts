@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { parseSignatureClaim } from '../../../contracts/protocol/http-signature.ts';
+import { parseSignatureHeaders } from '../../../contracts/protocol/http-signature.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
-import { checkClaim } from '../../../services/ingest/identify/check-claim.ts';
+import { checkKeyAndFreshness } from '../../../services/ingest/identify/check-claim.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { fieldOf, send } from '../../support/raw-http.ts';
@@ -68,7 +68,7 @@ test('expires is honoured: a signature may end earlier than the window', async (
 test('the borders of the window belong to it, to the millisecond', () => {
   const created = 1_734_567_891;
   const request = new SignedDevice('dev').request({ createdS: created });
-  const claim = parseSignatureClaim({
+  const claim = parseSignatureHeaders({
     signatureInput: fieldOf(request, 'Signature-Input'),
     signature: fieldOf(request, 'Signature'),
     contentDigest: fieldOf(request, 'Content-Digest'),
@@ -86,7 +86,7 @@ test('the borders of the window belong to it, to the millisecond', () => {
   };
   assert.ok(claim.ok);
   const decide = (nowMs: number) =>
-    checkClaim(
+    checkKeyAndFreshness(
       parseDeviceRecord(JSON.stringify(record)),
       claim.value,
       { receivedMs: nowMs, mayBeHeld: false },

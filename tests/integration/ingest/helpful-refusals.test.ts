@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
+import { MetricIdResolver } from '../../../services/worker/persist/metric-id-resolver.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { send } from '../../support/raw-http.ts';
@@ -20,7 +20,7 @@ async function refusal(device: SignedDevice, records: unknown): Promise<string> 
 
 /** What a worker does with what was admitted: the metrics become known. */
 async function learnMetrics(device: SignedDevice): Promise<void> {
-  await new MetricDirectory(platform.stores.database).register(await platform.admitted(device));
+  await new MetricIdResolver(platform.stores.database).register(await platform.admitted(device));
   await platform.registry.register();
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { TIME_OFFSET_FIELD } from '../../../contracts/redis/time-offset.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   admitAll,
@@ -23,7 +23,7 @@ async function fieldsOf(shard: number): Promise<readonly (string | undefined)[]>
   const entries = await logs.redis.xrange(redisKeys.readings(shard), '-', '+');
   return entries.map(([, [packField, , ownField, own]]) => {
     assert.equal(packField, ADMITTED_PACK_FIELD);
-    if (ownField !== undefined) assert.equal(ownField, OWN_TIMES_FIELD);
+    if (ownField !== undefined) assert.equal(ownField, TIME_OFFSET_FIELD);
     return own;
   });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { ImportResult } from '../../../contracts/api/device-files.ts';
+import type { DeviceImportResult } from '../../../contracts/api/device-files.ts';
 import type { JobDetails } from '../../../contracts/api/jobs.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
@@ -23,7 +23,7 @@ after(async () => {
   await api[Symbol.asyncDispose]();
 });
 
-async function importText(text: string, token = admin): Promise<ImportResult> {
+async function importText(text: string, token = admin): Promise<DeviceImportResult> {
   const body = { name: 'devices.csv', content: Buffer.from(text).toString('base64') };
   const started = await api.ask('POST', '/v1/devices/imports', { token, body });
   assert.equal(started.status, 202, JSON.stringify(started.body));

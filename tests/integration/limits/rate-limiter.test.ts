@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test, type TestContext } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { emissionIntervalUs, type LimitPolicy } from '../../../core/limits/gcra.ts';
+import { emissionIntervalUs, type RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import type { LimitVerdict } from '../../../core/limits/allowance.ts';
+import type { RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
 import { RateLimiter, type RateLimits, type RateLimitSubject } from '../../../services/ingest/limit/rate-limiter.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
@@ -30,9 +30,9 @@ after(async () => {
 });
 
 const HOUR_S = 3600;
-const WIDE: LimitPolicy = { name: 'wide', quota: 1_000_000, windowS: 1 };
-const hourly = (name: string, quota: number): LimitPolicy => ({ name, quota, windowS: HOUR_S });
-const policies = (burst: number, sustained: number): readonly LimitPolicy[] => [
+const WIDE: RateLimitPolicy = { name: 'wide', quota: 1_000_000, windowS: 1 };
+const hourly = (name: string, quota: number): RateLimitPolicy => ({ name, quota, windowS: HOUR_S });
+const policies = (burst: number, sustained: number): readonly RateLimitPolicy[] => [
   hourly('burst', burst),
   { name: 'sustained', quota: sustained, windowS: 24 * HOUR_S },
 ];
@@ -46,17 +46,17 @@ function openLimiter(limits: Partial<RateLimits>, store = redis): RateLimiter {
   return limiter;
 }
 
-const ofDevice = (...device: readonly LimitPolicy[]): Partial<RateLimits> => ({ device: () => device });
+const ofDevice = (...device: readonly RateLimitPolicy[]): Partial<RateLimits> => ({ device: () => device });
 const requesterOf = (deviceId: string, address?: string): RateLimitSubject => ({
   deviceId,
   deviceClass: 'fixed',
   address,
 });
 const nowUs = (): number => Date.now() * 1000;
-const nameOf = (verdict: LimitVerdict): string => (verdict.allowed ? 'allowed' : verdict.refusedBy.name);
-const ask = (limits: RateLimiter, requester: RateLimitSubject, times: number): LimitVerdict[] =>
+const nameOf = (verdict: RateLimitVerdict): string => (verdict.allowed ? 'allowed' : verdict.refusedBy.name);
+const ask = (limits: RateLimiter, requester: RateLimitSubject, times: number): RateLimitVerdict[] =>
   Array.from({ length: times }, () => limits.decide(requester, nowUs()));
-const passedOf = (verdicts: readonly LimitVerdict[]): number => verdicts.filter(({ allowed }) => allowed).length;
+const passedOf = (verdicts: readonly RateLimitVerdict[]): number => verdicts.filter(({ allowed }) => allowed).length;
 
 /** Advances the limiters' clock, and ages the device's state in Redis by as much. Real time passes in Redis on top of that. */
 async function elapse(clock: ManualClock, deviceId: string, ms: number): Promise<void> {
@@ -68,7 +68,7 @@ async function elapse(clock: ManualClock, deviceId: string, ms: number): Promise
 }
 
 /** How many intervals of the policy one who is refused has to wait. */
-function intervalsToWait(verdict: LimitVerdict | undefined, policy: LimitPolicy): number {
+function intervalsToWait(verdict: RateLimitVerdict | undefined, policy: RateLimitPolicy): number {
   assert.ok(verdict?.allowed === false);
   return Math.ceil(verdict.waitUs / emissionIntervalUs(policy));
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { parseNetwork } from '../../../platform/http/client-address.ts';
-import { AddressGuard } from '../../../platform/sending/web/address-guard.ts';
-import { GuardedPoster } from '../../../platform/sending/web/guarded-poster.ts';
+import { parseCidr } from '../../../platform/http/client-address.ts';
+import { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
+import { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 
 let receiver: HookReceiver;
@@ -13,10 +13,10 @@ after(async () => {
   await receiver[Symbol.asyncDispose]();
 });
 
-const allowed = (...texts: readonly string[]) => texts.map(parseNetwork).filter((network) => network !== undefined);
+const allowed = (...texts: readonly string[]) => texts.map(parseCidr).filter((network) => network !== undefined);
 
-async function post(guard: AddressGuard, host: string) {
-  const poster = new GuardedPoster(guard);
+async function post(guard: SsrfGuard, host: string) {
+  const poster = new SsrfSafeHttpClient(guard);
   try {
     return await poster.post({ url: receiver.url.replace('127.0.0.1', host), headers: {}, body: '{}' });
   } finally {
@@ -25,7 +25,7 @@ async function post(guard: AddressGuard, host: string) {
 }
 
 test('nothing was sent to this machine unless it is allowed, however it is written', async () => {
-  const guard = new AddressGuard([]);
+  const guard = new SsrfGuard([]);
   for (const host of ['127.0.0.1', '2130706433', '0x7f.1', '[::ffff:127.0.0.1]', 'localhost']) {
     const sent = await post(guard, host);
     assert.ok(!sent.ok, host);
@@ -33,7 +33,7 @@ test('nothing was sent to this machine unless it is allowed, however it is writt
   }
   assert.equal(guard.isAllowed('::127.0.0.1'), false, 'the parser takes it for a public address');
   assert.equal(receiver.posts.length, 0);
-  assert.deepEqual(await post(new AddressGuard(allowed('127.0.0.1')), '127.0.0.1'), { ok: true });
+  assert.deepEqual(await post(new SsrfGuard(allowed('127.0.0.1')), '127.0.0.1'), { ok: true });
   assert.equal(receiver.posts.length, 1);
 });
 
@@ -41,7 +41,7 @@ test('the answer of the one look-up is the one that is connected to', async () =
   await using forbidden = await new HookReceiver().start('127.0.0.2', receiver.port);
   const answers = ['127.0.0.1'];
   let asked = 0;
-  const guard = new AddressGuard(allowed('127.0.0.1'), () => {
+  const guard = new SsrfGuard(allowed('127.0.0.1'), () => {
     asked += 1;
     return Promise.resolve([{ address: answers.shift() ?? '127.0.0.2', family: 4 }]);
   });
@@ -56,7 +56,7 @@ test('one address among several that is refused refuses the name', async () => {
   await using forbidden = await new HookReceiver().start('127.0.0.2', receiver.port);
   receiver.posts.length = 0;
   const addresses = ['127.0.0.1', '127.0.0.2'].map((address) => ({ address, family: 4 }));
-  const sent = await post(new AddressGuard(allowed('127.0.0.1'), () => Promise.resolve(addresses)), 'both.example.org');
+  const sent = await post(new SsrfGuard(allowed('127.0.0.1'), () => Promise.resolve(addresses)), 'both.example.org');
   assert.ok(!sent.ok && sent.failure.includes('private network'));
   assert.deepEqual([receiver.posts.length, forbidden.posts.length], [0, 0]);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { publicPageSchema } from '../../../contracts/api/public.ts';
-import { drawMap } from '../../../services/notifier/map/draw-map.ts';
-import { rasterise } from '../../../services/notifier/map/paint.ts';
+import { drawMapSvg } from '../../../services/notifier/map/draw-map.ts';
+import { svgToPng } from '../../../services/notifier/map/paint.ts';
 import { DEVICE_DATA, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
@@ -81,7 +81,7 @@ test('a subscriber gets only earthquakes, with no device in the text or on the m
   });
   const [lon, lat] = wave.origin.coordinates;
   const request = { centre: { lat, lon }, isEpicentre: true, footprints: [], votes: [], named: [] };
-  const publicMap = (await rasterise(drawMap(request))).toString('base64');
+  const publicMap = (await svgToPng(drawMapSvg(request))).toString('base64');
   const hasPublicMap = ({ source }: ReceivedMail): boolean => source.replace(/\s/g, '').includes(publicMap);
   assert.deepEqual([admin, subscriber].map(hasPublicMap), [false, true]);
   await eventually(async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { describeError } from '../../../platform/log/describe-error.ts';
+import { toLoggableError } from '../../../platform/log/loggable-error.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
@@ -60,8 +60,8 @@ test('whatever is thrown can be described', () => {
   const circular = new Error('round');
   circular.cause = circular;
   for (const thrown of [undefined, null, 'text', 7, Symbol('s'), {}, { message: 'like an error' }, circular]) {
-    const { type, message } = describeError(thrown);
+    const { type, message } = toLoggableError(thrown);
     assert.ok(type !== '' && message !== '');
-    JSON.stringify(describeError(thrown));
+    JSON.stringify(toLoggableError(thrown));
   }
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from 'node:tls';
 import { once } from 'node:events';
-import { SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
+import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { ServiceCertificate } from '../../../platform/http/service-certificate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -82,9 +82,13 @@ test('certificates are renewed on both sides under load without a request that f
   const token = await api.signInAs({ handle: 'listener', role: 'operator' });
   const { token: forAlerts } = (await api.ask('POST', '/v1/sessions/alerts-token', { token })).body;
   const listen = async () =>
-    await openSubscriber(`${api.url.replace('http', 'ws')}/ws/alerts`, [SUBPROTOCOL, `bearer.${String(forAlerts)}`], {
-      origin: api.url,
-    });
+    await openSubscriber(
+      `${api.url.replace('http', 'ws')}/ws/alerts`,
+      [ALERT_STREAM_SUBPROTOCOL, `bearer.${String(forAlerts)}`],
+      {
+        origin: api.url,
+      },
+    );
   using subscriber = await listen();
   await subscriber.told('hello');
 

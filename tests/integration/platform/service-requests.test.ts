@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock, test } from 'node:test';
-import { ServiceKeys } from '../../../platform/crypto/service-keys.ts';
+import { ServiceHmacKeyStore } from '../../../platform/crypto/service-keys.ts';
 import {
   SERVICE_SIGNATURE_HEADER,
   ServiceRequestVerifier,
@@ -13,7 +13,7 @@ import {
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 import { startBroadcasterProcess } from '../../support/running-broadcaster.ts';
-import { openSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const log = createLogger('test', 'silent');
@@ -30,7 +30,7 @@ const writeKey = (folder: string, name: string): void =>
 
 test('what a service has signed is good once, for that request, that receiver and half a minute', async () => {
   await using stores = await openWorkerStores();
-  const keys = new ServiceKeys(makeFolder('1'), log);
+  const keys = new ServiceHmacKeyStore(makeFolder('1'), log);
   const judge = async (signature: string, request = REQUEST, receiver: 'broadcaster' | 'ingest' = 'broadcaster') =>
     await new ServiceRequestVerifier(keys, stores.redis, receiver).verify(signature, request);
   const sign = () => signServiceRequest(keys, 'api', 'broadcaster', REQUEST);
@@ -43,7 +43,7 @@ test('what a service has signed is good once, for that request, that receiver an
   assert.deepEqual(await judge(sign(), { ...REQUEST, forwardedFor: '192.0.2.7' }), wrong);
   assert.deepEqual(await judge(sign(), REQUEST, 'ingest'), wrong);
   assert.deepEqual(await judge(sign().replace(/^api/, 'notifier')), wrong);
-  const strangers = new ServiceKeys(makeFolder('1'), log);
+  const strangers = new ServiceHmacKeyStore(makeFolder('1'), log);
   for (const text of ['', 'api', signServiceRequest(strangers, 'api', 'broadcaster', REQUEST)])
     assert.deepEqual(await judge(text), wrong);
 
@@ -60,7 +60,10 @@ test('keys are renewed under load without a request that fails', async () => {
   await using stores = await openWorkerStores();
   const folder = makeFolder('2026');
   const settledMs = 300;
-  const [sender, receiver] = [new ServiceKeys(folder, log, settledMs), new ServiceKeys(folder, log, settledMs)];
+  const [sender, receiver] = [
+    new ServiceHmacKeyStore(folder, log, settledMs),
+    new ServiceHmacKeyStore(folder, log, settledMs),
+  ];
   const requests = new ServiceRequestVerifier(receiver, stores.redis, 'broadcaster');
   using clock = new ManualClock('Date.now', 'setInterval');
   // Each finds out in its own time.
@@ -88,10 +91,10 @@ test('keys are renewed under load without a request that fails', async () => {
 test('a broadcaster takes what a service of its own has signed, and refuses what is wrong or comes again', async () => {
   await using stores = await openWorkerStores();
   const folder = makeFolder('1');
-  const { jwksPath } = await openSigningKeys(mkdtempSync(join(tmpdir(), 'telltale-tokens-')), false);
+  const { jwksPath } = await loadOrCreateSigningKeys(mkdtempSync(join(tmpdir(), 'telltale-tokens-')), false);
   const settings = { TELLTALE_BROADCASTER_JWKS_PATH: jwksPath, TELLTALE_API_SERVICE_KEYS_DIR: folder };
   await using broadcaster = await startBroadcasterProcess(stores.server.url, settings);
-  const keys = new ServiceKeys(folder, log);
+  const keys = new ServiceHmacKeyStore(folder, log);
   const ask = async (signature?: string): Promise<number> => {
     const headers = signature === undefined ? {} : { [SERVICE_SIGNATURE_HEADER]: signature };
     const response = await fetch(`${broadcaster.httpUrl}${REQUEST.path}`, { headers });

@@ -5,8 +5,8 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { openJobQueue, openJobWorker } from '../../../platform/jobs/job-queues.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { scopedChannel } from '../../../platform/redis/scoped-channel.ts';
-import { checkRedisIsSafe } from '../../../platform/redis/check-redis.ts';
+import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
+import { assertSafeRedisConfig } from '../../../platform/redis/check-redis.ts';
 import { openRedis, openSubscriber, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { assertFinds, diagnose } from '../../support/doctor.ts';
@@ -50,7 +50,7 @@ test('two platforms on one server, each in a database of its own, hear nothing o
     const url = urlWith((each) => (each.pathname = `/${database}`));
     const subscriber = openSubscriber({ url, name: 'test' }, log);
     subscriber.on('message', (channel) => told.push(`${database} ${channel}`));
-    await subscriber.subscribe(scopedChannel(subscriber, redisChannels.alerts));
+    await subscriber.subscribe(databaseScopedChannel(subscriber, redisChannels.alerts));
     const redis = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
     platforms.push(redis);
     opened.push(subscriber, redis);
@@ -100,7 +100,7 @@ test('without the right to publish nothing is half done, a worker says so in one
   );
   // Ingest tells nobody: a user of its own that may not publish is enough for it.
   const narrow = openRedis({ url, name: 'test', mode: 'offline-queue' }, log);
-  await checkRedisIsSafe(narrow, 'ingest');
+  await assertSafeRedisConfig(narrow, 'ingest');
   narrow.disconnect();
   assertFinds(await diagnose({ REDIS_URL: url }), 'redis', 'problem', {
     found: /lacks permissions that Telltale needs: PUBLISH/,

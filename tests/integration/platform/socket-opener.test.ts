@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { WebSocket } from 'ws';
-import { SocketOpener } from '../../../platform/http/socket-opener.ts';
-import { createApp, listenExclusively } from '../../../platform/http/uws.ts';
+import { DeferredOpenHandler } from '../../../platform/http/deferred-open-handler.ts';
+import { createHttpApp, listenExclusively } from '../../../platform/http/uws.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 
 test('an asynchronously upgraded socket stays open, whatever its open handler allocates', async (t) => {
   // A greeting as large as the freed HTTP state overwrites it, and "0" reads as the connection-close flag.
   let greeting = '';
-  const opener = new SocketOpener<object>((socket) => void socket.send(greeting, false, false));
+  const opener = new DeferredOpenHandler<object>((socket) => void socket.send(greeting, false, false));
   const ignore = (): void => undefined;
-  const app = createApp();
+  const app = createHttpApp();
   t.after(() => void app.close());
   app.ws<object>('/ws', {
     ...{ compression: 0, maxPayloadLength: 1024, maxBackpressure: 1024, closeOnBackpressureLimit: 1, idleTimeout: 60 },

@@ -1,7 +1,7 @@
 import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { sendArrays } from '../../support/sent-arrays.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
 
@@ -10,7 +10,7 @@ let database: Pool;
 
 before(async () => {
   made = await createTestDatabase();
-  database = openPostgres({ url: made.url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
+  database = openPostgresPool({ url: made.url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
 });
 after(async () => {
   await database.end();

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { endPostgres, openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
 function message(type: string, body: Buffer): Buffer {
@@ -29,12 +29,12 @@ test('a connection that is ended in the moment in which it is made fails its sta
   const address = server.address();
   assert.ok(address !== null && typeof address === 'object');
   const url = `postgres://postgres@127.0.0.1:${address.port}/any`;
-  const pool = openPostgres({ url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
+  const pool = openPostgresPool({ url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
   try {
     await assert.rejects(inTransaction(pool, () => Promise.resolve()));
     await assert.rejects(pool.query('SELECT 1'));
   } finally {
-    await endPostgres(pool);
+    await closePostgresPool(pool);
     server.close();
   }
 });

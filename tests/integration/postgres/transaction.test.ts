@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import pg, { type PoolClient } from 'pg';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgres } from '../../../platform/postgres/open-postgres.ts';
+import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -17,7 +17,7 @@ async function backendOf(client: PoolClient): Promise<number> {
 
 test('a transaction that fails leaves nothing, and its connection is used again', async () => {
   await using database = await createTestDatabase();
-  const pool = openPostgres({ url: database.url, name: 'test', maxConnections: 1 }, log);
+  const pool = openPostgresPool({ url: database.url, name: 'test', maxConnections: 1 }, log);
   await pool.query('CREATE TABLE numbers (n integer)');
   const pids: number[] = [];
   for (const wanted of ['unwanted', undefined]) {
@@ -36,7 +36,7 @@ test('a transaction that fails leaves nothing, and its connection is used again'
 
 test('a connection that breaks between two statements fails the transaction and not the process', async () => {
   await using database = await createTestDatabase();
-  const pool = openPostgres({ url: database.url, name: 'test', maxConnections: 1 }, log);
+  const pool = openPostgresPool({ url: database.url, name: 'test', maxConnections: 1 }, log);
   const killer = new pg.Client({ connectionString: database.url });
   await killer.connect();
   const attempt = inTransaction(pool, async (client) => {
@@ -56,7 +56,7 @@ test('a connection that breaks between two statements fails the transaction and 
 
 test('after a failover no connection to the old server, which is read-only, goes back to the pool', async () => {
   await using database = await createTestDatabase();
-  const pool = openPostgres({ url: database.url, name: 'test', maxConnections: 1 }, log);
+  const pool = openPostgresPool({ url: database.url, name: 'test', maxConnections: 1 }, log);
   await pool.query('CREATE TABLE numbers (n integer)');
   // What a primary that has become a replica answers to writes, and to nothing else.
   await pool.query('SET default_transaction_read_only = on');
@@ -71,7 +71,7 @@ test('a server that has fallen silent is waited for once', async (t) => {
   await using database = await createTestDatabase();
   const { server, url } = await standBefore(database.url);
   await using _server = server;
-  const pool = openPostgres({ url, name: 'test', maxConnections: 1, statementTimeoutMs: 100 }, log);
+  const pool = openPostgresPool({ url, name: 'test', maxConnections: 1, statementTimeoutMs: 100 }, log);
   let countQueries = (): number => 0;
   const attempt = inTransaction(pool, async (client) => {
     server.cutOff = true;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { defineScript } from '../../../platform/redis/script.ts';
-import { AlertLog, FencedError } from '../../../platform/redis/alert-log/alert-log.ts';
+import { defineLuaScript } from '../../../platform/redis/script.ts';
+import { AlertLog, StaleFencingTokenError } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { describeTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -19,7 +19,7 @@ test('the script appends, keeps and publishes in one step, and does none of it a
   const frames: string[] = [];
   subscriber.on('message', (_channel, frame) => frames.push(frame));
   await subscriber.subscribe(redisChannels.alerts);
-  const script = defineScript(redis, 'testAppend', 'append-transition.lua', SCRIPT_FOLDER);
+  const script = defineLuaScript(redis, 'testAppend', 'append-transition.lua', SCRIPT_FOLDER);
   const append = (expected: string, next: string, transition: string) =>
     script(
       [redisKeys.alerts, redisKeys.alertState, redisKeys.alertFence, redisKeys.alertRecords],
@@ -142,8 +142,8 @@ test('who has lost a lease is refused once another has taken over, before that o
   await log.takeOver(older);
   assert.equal((await log.append(transitionRequest('raised', 1), older))?.version, 1);
   await log.takeOver(newer);
-  await assert.rejects(log.append(transitionRequest('cleared', 2), older), FencedError);
-  await assert.rejects(log.takeOver(older), FencedError);
+  await assert.rejects(log.append(transitionRequest('cleared', 2), older), StaleFencingTokenError);
+  await assert.rejects(log.takeOver(older), StaleFencingTokenError);
   assert.equal((await log.append(transitionRequest('cleared', 2), newer))?.version, 2);
   // Another lease has nothing to do with it.
   assert.equal((await log.append(transitionRequest('raised', 3), { lease: 4, token: 1 }))?.version, 1);
@@ -153,7 +153,10 @@ test('a token that nobody announced is the highest from when it first speaks', a
   await using stores = await openWorkerStores();
   const log = new AlertLog(stores.redis);
   await log.append(transitionRequest('raised', 1), { lease: 'alerts', token: 7 });
-  await assert.rejects(log.append(transitionRequest('cleared', 2), { lease: 'alerts', token: 6 }), FencedError);
+  await assert.rejects(
+    log.append(transitionRequest('cleared', 2), { lease: 'alerts', token: 6 }),
+    StaleFencingTokenError,
+  );
 });
 
 test('an alert is taken over and goes out while Redis is full', async () => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
-import { AlertPruner } from '../../../services/worker/alerts/alert-pruner.ts';
+import { AlertStatePruner } from '../../../services/worker/alerts/alert-state-pruner.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
@@ -128,7 +128,7 @@ test('alerts are forgotten a while after their end, and active ones are not', as
   await act(log, cancelled?.alert_id, 'cancelled');
   const known = async (key: string): Promise<readonly string[]> =>
     (await redis.hkeys(key)).map((field) => field.slice('strong-motion|'.length)).sort();
-  const prune = new AlertPruner(redis);
+  const prune = new AlertStatePruner(redis);
   const causedMs = transitionRequest('raised', 1).cause.entryMs;
   await prune.pass(causedMs);
   assert.deepEqual(await known(redisKeys.alertRecords), ['active', 'again', 'dev-1', 'over']);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseTrigger, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
+import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { countTriggers, createAssociating, projectQuorum, quorumRule } from '../../support/associating.ts';
 import {
@@ -141,7 +141,7 @@ test('a trigger says where its device is, whose it is and how strong it was; a d
   assert.equal(entries.length, 1);
   const [id, [field, json]] = entries[0] ?? ['', ['', '']];
   assert.equal(field, TRIGGER_FIELD);
-  const logged = parseTrigger(id, json ?? '');
+  const logged = parseTriggerLogEntry(id, json ?? '');
   assert.deepEqual(logged?.news, {
     kind: 'raised',
     trigger: {

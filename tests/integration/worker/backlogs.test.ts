@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
-import { consumerGroups, redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
+import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
@@ -20,8 +20,8 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-const holding = (...tags: readonly LeaseTag[]) => ({
-  tokenOf: (tag: LeaseTag) => (tags.includes(tag) ? 1 : undefined),
+const holding = (...tags: readonly LeaseName[]) => ({
+  tokenOf: (tag: LeaseName) => (tags.includes(tag) ? 1 : undefined),
 });
 
 /** By `<stream>/<shard>`. */

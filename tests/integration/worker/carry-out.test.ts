@@ -5,9 +5,9 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import {
   encodeRegistryRequest,
   parseRegistryRequest,
-  parseRequestState,
+  parseRegistryRequestStatus,
   type RegistryRequest,
-  type RequestState,
+  type RegistryRequestStatus,
 } from '../../../contracts/redis/registry-request.ts';
 import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
 import { giveToken } from '../../support/enrolling.ts';
@@ -58,8 +58,8 @@ async function carryOutAll(stores: WorkerStores): Promise<void> {
   await loop.pass(TOKEN);
 }
 
-async function readState(stores: WorkerStores, request: RegistryRequest): Promise<RequestState | undefined> {
-  return parseRequestState((await stores.redis.get(redisKeys.requestState(request.id))) ?? '');
+async function readState(stores: WorkerStores, request: RegistryRequest): Promise<RegistryRequestStatus | undefined> {
+  return parseRegistryRequestStatus((await stores.redis.get(redisKeys.requestState(request.id))) ?? '');
 }
 
 async function readTrust(stores: WorkerStores): Promise<unknown> {

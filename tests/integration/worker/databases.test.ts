@@ -4,7 +4,7 @@ import { Registry } from 'prom-client';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { PoolMetrics } from '../../../platform/postgres/pool-metrics.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { openWorkerDatabases } from '../../../services/worker/databases.ts';
+import { openWorkerDatabasePools } from '../../../services/worker/databases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 
@@ -15,7 +15,7 @@ test('reads that hang, however many, keep nothing from being written', async () 
   const resources = new ResourceStack(log);
   const registry = new Registry();
   try {
-    const { write, read } = openWorkerDatabases(made.url, { log, resources, metrics: new PoolMetrics(registry) });
+    const { write, read } = openWorkerDatabasePools(made.url, { log, resources, metrics: new PoolMetrics(registry) });
     const hanging = Array.from({ length: 6 }, () => read.query('SELECT pg_sleep(20)').catch(() => undefined));
     await eventually(() => assert.ok(read.waitingCount > 0, 'the pool of reads is not exhausted'));
     const metrics = await registry.metrics();

@@ -5,7 +5,7 @@ import { publishedTransitionSchema } from '../../../contracts/alerts/alert-trans
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { RegistryWatch } from '../../../platform/redis/registry-watch.ts';
+import { RegistryVersionWatcher } from '../../../platform/redis/registry-version-watcher.ts';
 import { appendEntry, appendPack, metricName, numberReading } from '../../support/admitted-packs.ts';
 import {
   createDetecting,
@@ -297,7 +297,12 @@ test('a changed rule, a changed device and a new device take effect while detect
   await projectDevice(stores.redis, 'dev-1', { zones: [] });
   const { loop, view } = startDetecting(stores);
   const subscriber = stores.openSubscriber('test-subscriber');
-  const watch = new RegistryWatch({ redis: stores.redis, subscriber, onChange: () => view.clear(), log: stores.log });
+  const watch = new RegistryVersionWatcher({
+    redis: stores.redis,
+    subscriber,
+    onChange: () => view.clear(),
+    log: stores.log,
+  });
   await watch.start();
   let timeUs = nowUs();
   const send = async (device: string, value: number): Promise<readonly string[]> => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MAX_CLOCK_SAMPLES } from '../../../core/telemetry/clock-offset.ts';
-import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
+import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { createPersisting, persistAll } from '../../support/persisting.ts';
@@ -84,7 +84,7 @@ test('a device whose clock is 20 s late is known as such, and one whose clock is
 
 test('of an interval the smallest sample counts, and what a gateway held does not', async () => {
   await using stores = await openWorkerStores();
-  const clocks = new DeviceClocks(stores.database);
+  const clocks = new ClockOffsetTracker(stores.database);
   for (const offsets of [[90_000, 20_400, 21_000], [20_300], [200_000], [20_500, 20_450], [-3000]]) {
     clocks.observe(offsets.map((behindMs) => heard('dev-1', behindMs)));
     clocks.observe([heard('dev-1', 3_600_000), heard('held', 301_000)]);
@@ -105,7 +105,7 @@ test('of an interval the smallest sample counts, and what a gateway held does no
 test('the samples outlive the worker, and old ones go', async () => {
   await using stores = await openWorkerStores();
   for (let interval = 0; interval < MAX_CLOCK_SAMPLES + 5; interval += 1) {
-    const clocks = new DeviceClocks(stores.database);
+    const clocks = new ClockOffsetTracker(stores.database);
     clocks.observe([heard('dev-1', interval * 1000)]);
     await clocks.flush();
   }
@@ -120,7 +120,7 @@ test('the samples outlive the worker, and old ones go', async () => {
 
 test('while the database is away the interval goes on, and nothing is lost or counted twice', async () => {
   await using stores = await openWorkerStores();
-  const clocks = new DeviceClocks(stores.database);
+  const clocks = new ClockOffsetTracker(stores.database);
   await stores.database.query('ALTER TABLE device_clocks RENAME TO away');
   clocks.observe([heard('dev-1', 900), heard('dev-2', 50)]);
   await assert.rejects(clocks.flush());
@@ -135,9 +135,9 @@ test('while the database is away the interval goes on, and nothing is lost or co
 
 test('two workers that have heard the same devices do not deadlock, and each counts', async () => {
   await using stores = await openWorkerStores();
-  const workers = [0, 1].map(() => new DeviceClocks(stores.database));
+  const workers = [0, 1].map(() => new ClockOffsetTracker(stores.database));
   const devices = Array.from({ length: 500 }, (_, index) => `dev-${index}`);
-  const seed = new DeviceClocks(stores.database);
+  const seed = new ClockOffsetTracker(stores.database);
   seed.observe(devices.map((device) => heard(device, 100)));
   await seed.flush();
   for (let round = 0; round < 5; round += 1) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { RunPack } from '../../../core/detection/engine/detection-run.ts';
+import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { shakingAt } from '../../../core/seismology/shaking.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';
@@ -40,7 +40,7 @@ for (const [method, stations] of [
     const startUs = (Math.floor(Date.now() / 1000) - UNTIL_S + 8) * 1e6;
     const recording = { stations, startUs, motions: [quakeAt(atKm(0, 0), 6.5, ORIGIN_S, startUs)], untilS: UNTIL_S };
     const packs = packsOf(recording);
-    const append = ({ device, arrivedUs, readings }: RunPack) =>
+    const append = ({ device, arrivedUs, readings }: ReplayPack) =>
       appendPack(stores.redis, {
         device,
         createdUs: arrivedUs,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { maintainDatabase } from '../../../runtime/database/database-maintenance.ts';
 import { Registry } from '../../support/registry.ts';
-import { DeviceClocks } from '../../../services/worker/clocks/device-clocks.ts';
+import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
@@ -47,7 +47,7 @@ test('the embedded database keeps positions and clocks as PostgreSQL does', asyn
   ]);
   const packs = ['fixed', 'mobile'].map((device) => packOf({ device, readings: positionReadings(NOW_US, 0.1, 19, 7) }));
   const positions = new PositionsStore(database, new PartitionCreator(database));
-  const clocks = new DeviceClocks(database);
+  const clocks = new ClockOffsetTracker(database);
   for (let delivery = 0; delivery < 2; delivery += 1) {
     const [stray, ...others] = await positions.store(packs);
     assert.deepEqual([stray?.device, Math.round(stray?.distanceM ?? 0), others.length], ['fixed', 11_057, 0]);

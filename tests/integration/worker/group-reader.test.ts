@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { GroupReader, type ReadableStreams } from '../../../platform/redis/group-reader.ts';
+import { ConsumerGroupReader, type FencingTokensByStream } from '../../../platform/redis/consumer-group-reader.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
@@ -25,18 +25,18 @@ after(async () => {
 });
 
 /** Two streams of their own for a test, with a reader. */
-async function begin(): Promise<GroupReader> {
+async function begin(): Promise<ConsumerGroupReader> {
   last += 1;
   streams = [`a${last}`, `b${last}`];
   for (const stream of streams) await redis.xgroup('CREATE', stream, GROUP, '0', 'MKSTREAM');
   return another();
 }
 
-const another = (): GroupReader =>
-  new GroupReader({ reader: redis, group: GROUP, consumer: 'same', field: FIELD, count: () => 10 });
+const another = (): ConsumerGroupReader =>
+  new ConsumerGroupReader({ reader: redis, group: GROUP, consumer: 'same', field: FIELD, count: () => 10 });
 
 /** Both streams, as somebody with this token has them. */
-const mine = (token = 1): ReadableStreams => new Map(streams.map((stream) => [stream, token]));
+const mine = (token = 1): FencingTokensByStream => new Map(streams.map((stream) => [stream, token]));
 
 async function add(...values: readonly string[]): Promise<void> {
   for (const [index, value] of values.entries()) await redis.xadd(streams[index % 2] ?? '', '*', FIELD, value);
@@ -46,7 +46,7 @@ type Entries = ReadonlyMap<string, readonly StreamEntry[]>;
 const valuesOf = (entries: Entries): (string | undefined)[] => [...entries.values()].flat().map(({ value }) => value);
 
 /** Passes until nothing is left for a while, acknowledging what is read. */
-async function drain(reader: GroupReader, passes: number): Promise<(string | undefined)[][]> {
+async function drain(reader: ConsumerGroupReader, passes: number): Promise<(string | undefined)[][]> {
   const seen: (string | undefined)[][] = [];
   for (let i = 0; i < passes; i += 1) {
     await reader.pass(mine(), async (entries) => {
@@ -124,7 +124,7 @@ test('what somebody read who had lost the stream without knowing, and died, is f
     pendingCheckIntervalMs: 50,
   };
   using clock = new ManualClock('performance.now');
-  const reader = new GroupReader(options);
+  const reader = new ConsumerGroupReader(options);
   await drain(reader, 2);
   await add('1');
   await redis.xreadgroup('GROUP', GROUP, 'same', 'COUNT', 10, 'STREAMS', ...streams, ...streams.map(() => '>'));

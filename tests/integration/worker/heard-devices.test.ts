@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPresence, presenceField } from '../../../contracts/redis/presence.ts';
+import { formatPresence, presenceHashField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Presence } from '../../../core/detection/quorum/presence.ts';
+import type { DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -25,14 +25,14 @@ test('what is read again and again is what is there, and another place or device
   const { redis } = stores;
   const devices = new PresenceCache(redis, SHARD_COUNT);
   const below = createNumbers(7);
-  const written = new Map<string, Presence>();
+  const written = new Map<string, DevicePresence>();
   let told = 0;
   for (let round = 0; round < 60; round += 1) {
     const placesBefore = new Map([...written].map(([key, { position }]) => [key, position]));
     for (let change = below(6); change > 0; change -= 1) {
       const number = below(12);
       const [rule, device, shard] = [RULES[below(2)] ?? '', `dev-${number}`, number % SHARD_COUNT];
-      const key = presenceField(rule, device);
+      const key = presenceHashField(rule, device);
       const before = written.get(key);
       if (below(4) === 0) {
         written.delete(key);
@@ -42,7 +42,7 @@ test('what is read again and again is what is there, and another place or device
       const atUs = below(8) === 0 ? NOW_US - 2 * DAY_US : NOW_US - below(1000);
       const position =
         before !== undefined && below(3) > 0 ? before.position : { lat: 40 + below(5), lon: 19 + below(5) };
-      const heard: Presence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
+      const heard: DevicePresence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
       await redis.hset(redisKeys.presence(shard), key, formatPresence(heard));
       if (atUs < NOW_US - DAY_US) written.delete(key);
       else written.set(key, heard);
@@ -50,7 +50,7 @@ test('what is read again and again is what is there, and another place or device
     if (below(5) === 0) await redis.hset(redisKeys.presence(below(SHARD_COUNT)), 'shaken|dev-x', 'nothing');
     const read = await devices.read(NOW_US);
     const flat = [...read].flatMap(([rule, heard]) =>
-      [...heard].map(([id, one]) => [presenceField(rule, id), one] as const),
+      [...heard].map(([id, one]) => [presenceHashField(rule, id), one] as const),
     );
     assert.deepEqual(new Map(flat), written);
     const isMoved =
@@ -76,8 +76,8 @@ test('a record that does not change is read once', async () => {
   const devices = new PresenceCache(redis, SHARD_COUNT);
   const position = { lat: 47.5, lon: 19 };
   const hear = async (device: string, atUs: number) => {
-    const heard: Presence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
-    await redis.hset(redisKeys.presence(1), presenceField('shaken', device), formatPresence(heard));
+    const heard: DevicePresence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
+    await redis.hset(redisKeys.presence(1), presenceHashField('shaken', device), formatPresence(heard));
   };
   await hear('dev-1', NOW_US);
   await hear('dev-2', NOW_US);
@@ -97,8 +97,8 @@ test('a shard whose version stays is not read again at once, and one without a v
   const devices = new PresenceCache(redis, SHARD_COUNT);
   const hear = async (device: string, shard: number) => {
     const position = { lat: 47.5, lon: 19 };
-    const heard: Presence = { device, site: null, owner: null, position, untilUs: NOW_US, atUs: NOW_US };
-    await redis.hset(redisKeys.presence(shard), presenceField('shaken', device), formatPresence(heard));
+    const heard: DevicePresence = { device, site: null, owner: null, position, untilUs: NOW_US, atUs: NOW_US };
+    await redis.hset(redisKeys.presence(shard), presenceHashField('shaken', device), formatPresence(heard));
   };
   const read = async () => [...((await devices.read(NOW_US)).get('shaken')?.keys() ?? [])].sort();
   await redis.incr(redisKeys.presenceVersion(1));

@@ -4,8 +4,8 @@ import { parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { LagReports, type DetectPosition } from '../../../services/worker/detect/lag-reports.ts';
-import { RuleTimes } from '../../../services/worker/detect/rule-times.ts';
+import { DetectionLagReporter, type DetectionCursor } from '../../../services/worker/detect/lag-reporter.ts';
+import { RuleCostTracker } from '../../../services/worker/detect/rule-cost-tracker.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -35,17 +35,17 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   }
   using _frozen = new ManualClock('performance.now');
   const long = performance.now() - 11_000;
-  let places: DetectPosition[] = [
+  let places: DetectionCursor[] = [
     { shard: 0, position: `${nowMs - 9000}-0`, sinceMs: long },
     { shard: 1, position: '0', sinceMs: performance.now() - 5000 },
     { shard: 2, position: '0', sinceMs: long },
   ];
-  const times = new RuleTimes();
+  const times = new RuleCostTracker();
   for (const ms of [40, 40]) times.record(0, 'much', ms);
   times.record(0, 'once', 40);
   times.record(0, 'little', 0.4);
   times.sample(performance.now() + 500);
-  const reports = new LagReports(redis, () => places, times);
+  const reports = new DetectionLagReporter(redis, () => places, times);
   await reports.send();
   const { packUs, busy } = parseDetectionLag((await redis.get(redisKeys.detectLag(0))) ?? '');
   assert.deepEqual([...packUs], [['much', 40_000]]);

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { Registry } from 'prom-client';
-import { redisKeys, type LeaseTag } from '../../../contracts/redis/redis-keys.ts';
+import { redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { defineScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript } from '../../../platform/redis/script.ts';
 import { Leases } from '../../../services/worker/lease/leases.ts';
 import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
@@ -13,7 +13,7 @@ import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const log = createLogger('test', 'silent');
-const TAGS: readonly LeaseTag[] = [0, 1, 2, 3, 4, 5, 6, 7, 'alerts', 'registry'];
+const TAGS: readonly LeaseName[] = [0, 1, 2, 3, 4, 5, 6, 7, 'alerts', 'registry'];
 /** The longest lease: it expires by `elapse`, not by real time. */
 const LASTS_MS = 60_000;
 
@@ -43,7 +43,7 @@ function worker(name: string, durationMs = LASTS_MS): { readonly leases: Leases;
   return { leases: new Leases(redis, options, { metrics: createWorkerMetrics(metrics), log }), metrics };
 }
 
-const heldBy = (leases: Leases): LeaseTag[] => TAGS.filter((tag) => leases.tokenOf(tag) !== undefined);
+const heldBy = (leases: Leases): LeaseName[] => TAGS.filter((tag) => leases.tokenOf(tag) !== undefined);
 const tokensOf = (leases: Leases): number[] => TAGS.map((tag) => leases.tokenOf(tag) ?? 0);
 
 /** Advances the workers' clock, and ages the timestamps in Redis by as much. */
@@ -161,7 +161,7 @@ test('however workers stand still, start and stop, no two have one lease, and it
   const names = ['a', 'b', 'c'];
   const workers = names.map((name) => worker(name, durationMs).leases);
   const done = new AbortController();
-  const highest = new Map<LeaseTag, { readonly token: number; readonly owner: number }>();
+  const highest = new Map<LeaseName, { readonly token: number; readonly owner: number }>();
   let changes = 0;
   const look = (): void => {
     for (const tag of TAGS) {
@@ -224,7 +224,7 @@ test('a lease that seems to last for hours, because the clock of Redis was set b
 
 test('a lease that is given back late does not end the one that the same worker has taken since', async () => {
   const url = new URL('../../../services/worker/lease/leases.ts', import.meta.url).href;
-  const lease = defineScript(redis, 'testLease', 'lease.lua', url);
+  const lease = defineLuaScript(redis, 'testLease', 'lease.lua', url);
   const ask = async (...asked: readonly [number, number | '']): Promise<number> =>
     Number(await lease([redisKeys.lease(3)], ['a', ...asked]));
   const first = await ask(LASTS_MS, 0);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { LogInitialiser } from '../../../services/worker/log/log-initialiser.ts';
+import { ShardLogInitialiser } from '../../../services/worker/log/log-initialiser.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { createPersisting } from '../../support/persisting.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
@@ -11,8 +11,8 @@ import { EVERY_SHARD } from '../../support/held.ts';
 const EARLY_SKEW_MS = 30_000;
 const SHARDS = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
 
-function createKeeper(stores: WorkerStores, database = stores.database): LogInitialiser {
-  return new LogInitialiser(stores.redis, database, SHARD_COUNT, stores.log);
+function createKeeper(stores: WorkerStores, database = stores.database): ShardLogInitialiser {
+  return new ShardLogInitialiser(stores.redis, database, SHARD_COUNT, stores.log);
 }
 
 interface Epoch {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Registry } from 'prom-client';
 import fc from 'fast-check';
-import { POSITION_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { LogTrimmer } from '../../../services/worker/log/log-trimmer.ts';
+import { ShardLogTrimmer } from '../../../services/worker/log/log-trimmer.ts';
 import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 
@@ -15,7 +15,7 @@ const STREAM = redisKeys.readings(SHARD);
 
 let server: TestRedis;
 let redis: Redis;
-let trimmer: LogTrimmer;
+let trimmer: ShardLogTrimmer;
 const registry = new Registry();
 
 before(async () => {
@@ -23,7 +23,7 @@ before(async () => {
   redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
   await redis.config('SET', 'appendfsync', 'no');
-  trimmer = new LogTrimmer(redis, { metrics: createWorkerMetrics(registry), log: createLogger('test', 'silent') });
+  trimmer = new ShardLogTrimmer(redis, { metrics: createWorkerMetrics(registry), log: createLogger('test', 'silent') });
 });
 after(async () => {
   redis.disconnect();
@@ -41,7 +41,7 @@ async function beginLog(count: number): Promise<string[]> {
 
 const read = (count: number) =>
   redis.xreadgroup('GROUP', consumerGroups.persist, 'shard', 'COUNT', count, 'STREAMS', STREAM, '>');
-const detectAt = (position: string) => redis.hset(redisKeys.detect(SHARD), POSITION_FIELD, position);
+const detectAt = (position: string) => redis.hset(redisKeys.detect(SHARD), CHECKPOINT_CURSOR_FIELD, position);
 const remaining = async () => (await redis.xrange(STREAM, '-', '+')).map(([id]) => id);
 
 test('what is stored and evaluated is deleted, and nothing else, whatever was read and acknowledged in which order', async () => {

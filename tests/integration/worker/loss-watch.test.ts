@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { LogInitialiser } from '../../../services/worker/log/log-initialiser.ts';
-import { LogLossDetector } from '../../../services/worker/log/log-loss-detector.ts';
+import { ShardLogInitialiser } from '../../../services/worker/log/log-initialiser.ts';
+import { ShardLogLossDetector } from '../../../services/worker/log/log-loss-detector.ts';
 import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
@@ -11,7 +11,7 @@ import { createPersisting, persistAll } from '../../support/persisting.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 interface Watching {
-  readonly watch: LogLossDetector;
+  readonly watch: ShardLogLossDetector;
   readonly lost: () => Promise<number>;
   readonly lines: readonly string[];
 }
@@ -20,7 +20,7 @@ function createWatch(stores: WorkerStores): Watching {
   const registry = new Registry();
   const lines: string[] = [];
   const log = pino({ level: 'error' }, { write: (line: string) => void lines.push(line) });
-  const watch = new LogLossDetector(stores.redis, { metrics: createWorkerMetrics(registry), log });
+  const watch = new ShardLogLossDetector(stores.redis, { metrics: createWorkerMetrics(registry), log });
   const lost = async (): Promise<number> => {
     const { values } = await registry.getSingleMetric('log_lost_entries_total')!.get();
     return values[0]?.value ?? NaN;
@@ -36,8 +36,8 @@ async function append(stores: WorkerStores, packs: number): Promise<void> {
 }
 
 /** A watch that has seen four packs in the logs. */
-async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readonly keeper: LogInitialiser }> {
-  const keeper = new LogInitialiser(stores.redis, stores.database, SHARD_COUNT, stores.log);
+async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readonly keeper: ShardLogInitialiser }> {
+  const keeper = new ShardLogInitialiser(stores.redis, stores.database, SHARD_COUNT, stores.log);
   await keeper.check();
   const watching = createWatch(stores);
   await append(stores, 4);
@@ -47,7 +47,7 @@ async function watchFourPacks(stores: WorkerStores): Promise<Watching & { readon
 
 test('of logs that are flushed the worker that had them says how many acknowledged packs were not stored', async () => {
   await using stores = await openWorkerStores();
-  const keeper = new LogInitialiser(stores.redis, stores.database, SHARD_COUNT, stores.log);
+  const keeper = new ShardLogInitialiser(stores.redis, stores.database, SHARD_COUNT, stores.log);
   await keeper.check();
   const [mine, others] = [createWatch(stores), createWatch(stores)];
   await append(stores, 7);

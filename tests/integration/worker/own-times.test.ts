@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { DeadLetterQueue } from '../../../cli/system/dead-letters/dead-letter-queue.ts';
 import { ADMITTED_PACK_FIELD, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { OWN_TIMES_FIELD } from '../../../contracts/redis/own-times.ts';
+import { TIME_OFFSET_FIELD } from '../../../contracts/redis/time-offset.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
@@ -24,7 +24,7 @@ const streamOf = (device: string): string => redisKeys.readings(shardOf(device, 
 
 async function append(device: string, readings: readonly Reading[], ownTimes: string): Promise<void> {
   const json = encodePack({ device, readings });
-  await stores.redis.xadd(streamOf(device), '*', ADMITTED_PACK_FIELD, json, OWN_TIMES_FIELD, ownTimes);
+  await stores.redis.xadd(streamOf(device), '*', ADMITTED_PACK_FIELD, json, TIME_OFFSET_FIELD, ownTimes);
 }
 
 test('packs of one second are stored side by side, and again with the same times', async () => {
@@ -66,7 +66,7 @@ test('dead letters have the times that their readings got, and keep them when th
 
 test('an unreadable entry goes back into the log with all that it had', async () => {
   const stream = streamOf('dev-3');
-  const fields = [ADMITTED_PACK_FIELD, '{"of":"a later version"}', OWN_TIMES_FIELD, '7 all'];
+  const fields = [ADMITTED_PACK_FIELD, '{"of":"a later version"}', TIME_OFFSET_FIELD, '7 all'];
   await stores.redis.xadd(stream, '*', ...fields);
   const { loop } = createPersisting(stores);
   await persistAll(loop, stores.redis);

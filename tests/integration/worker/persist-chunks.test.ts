@@ -6,7 +6,7 @@ import { formatAdmittedPack, parseAdmittedPack, type AdmittedPack } from '../../
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { expandChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
-import type { StoreResult } from '../../../services/worker/persist/readings-store.ts';
+import type { StoreReadingsResult } from '../../../services/worker/persist/readings-store.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import {
   createPersistGroups,
@@ -32,7 +32,7 @@ const MIDNIGHT_US = Math.floor(Date.now() / 86_400_000) * 86_400e6;
 const AXES = { x: noise, y: (us: number) => noise(us + 1), z: (us: number) => noise(us + 2) };
 
 /** The conflicting readings as "position in the batch, metric, time". */
-function describeConflicts(packs: readonly AdmittedPack[], { conflicts }: StoreResult): string[] {
+function describeConflicts(packs: readonly AdmittedPack[], { conflicts }: StoreReadingsResult): string[] {
   return [...conflicts]
     .flatMap(([position, indexes]) => {
       const pack = expandChunks(packs[position]!);

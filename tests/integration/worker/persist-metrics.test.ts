@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
+import { MetricIdResolver } from '../../../services/worker/persist/metric-id-resolver.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
@@ -25,7 +25,7 @@ async function readIds(stores: WorkerStores, device: string): Promise<ReadonlyMa
 
 test('metrics are numbered in the order in which they are first seen, and keep their numbers', async () => {
   await using stores = await openWorkerStores();
-  await new MetricDirectory(stores.database).register([packWith('dev-1', ['z', 'a']), packWith('dev-1', ['m', 'a'])]);
+  await new MetricIdResolver(stores.database).register([packWith('dev-1', ['z', 'a']), packWith('dev-1', ['m', 'a'])]);
   const first = await readIds(stores, 'dev-1');
   assert.deepEqual(
     [...first],
@@ -35,7 +35,7 @@ test('metrics are numbered in the order in which they are first seen, and keep t
       ['m', 3],
     ],
   );
-  const restarted = new MetricDirectory(stores.database);
+  const restarted = new MetricIdResolver(stores.database);
   await restarted.register([packWith('dev-1', ['b', 'm', 'a'])]);
   assert.deepEqual([...(await readIds(stores, 'dev-1'))], [...first, ['b', 4]]);
   assert.deepEqual(restarted.idsOf(packWith('dev-1', ['m', 'z'])), [3, 1]);
@@ -46,7 +46,7 @@ test('concurrent writers of one device agree on numbers without gaps, however fu
   const names = Array.from({ length: 80 }, (_, index) => `m${index}`);
   // A pool of its own each, as workers have them: in one, the last in the queue would wait for the turns of all the others.
   const writers = Array.from({ length: 6 }, (_, offset) => ({
-    directory: new MetricDirectory(stores.openDatabase(stores.databaseUrl)),
+    directory: new MetricIdResolver(stores.openDatabase(stores.databaseUrl)),
     names: [...names.slice(offset * 13), ...names.slice(0, offset * 13)],
   }));
   await Promise.all(

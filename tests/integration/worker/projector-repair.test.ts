@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
-import { defineScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript } from '../../../platform/redis/script.ts';
 import { thresholdRule } from '../../support/detecting.ts';
 import {
   changeRegistry,
@@ -78,7 +78,7 @@ test('projectors of several workers agree', async () => {
 
 test('a projector that another one overtook in the middle writes no more', async () => {
   await using stores = await openWorkerStores();
-  const script = defineScript(stores.redis, 'testProject', 'project.lua', SCRIPT_FOLDER);
+  const script = defineLuaScript(stores.redis, 'testProject', 'project.lua', SCRIPT_FOLDER);
   const write = (writer: string, step: 'first' | 'next', to: string, value: string) =>
     script(
       [redisKeys.registryVersion, redisKeys.registryWriter, ...PROJECTED_HASHES],

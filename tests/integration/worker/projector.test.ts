@@ -7,7 +7,7 @@ import { addPlace, deletePlace } from '../../../control/alerting/places/change-p
 import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { ADMIN, resultOf } from '../../support/control.ts';
 import { Registry } from '../../support/registry.ts';
-import { MetricDirectory } from '../../../services/worker/persist/metric-directory.ts';
+import { MetricIdResolver } from '../../../services/worker/persist/metric-id-resolver.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { thresholdRule } from '../../support/detecting.ts';
 import { changeRegistry, createProjector, readDevice } from '../../support/projecting.ts';
@@ -47,7 +47,7 @@ test('devices, keys, API keys, positions, zones, rules and metrics are in Redis 
     }),
   );
   assert.ok(pack !== undefined);
-  await new MetricDirectory(stores.database).register([pack]);
+  await new MetricIdResolver(stores.database).register([pack]);
   await createProjector(stores).check();
 
   const device = await readDevice(stores, 'urn:dev:1');

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
 import type { QueryResult } from 'pg';
-import { countArrivals, readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import { countReceivedReadings, readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import {
   listSeries,
-  readNewest,
+  readLatestReadings,
   readSeries,
   type NamedSeries,
   type SeriesReading,
@@ -113,7 +113,7 @@ test('buckets and arrival counts are the same from chunks and rows', async () =>
       );
       const timely = expected.filter(({ late, receivedUs, timeUs }) => !late && receivedUs - timeUs < 5 * SECOND_US);
       for (const each of [chunked, rows]) {
-        const arrivals = await countArrivals(stores.database, each, range, 5 * SECOND_US);
+        const arrivals = await countReceivedReadings(stores.database, each, range, 5 * SECOND_US);
         assert.deepEqual(arrivals, { readings: expected.length, timely: timely.length });
       }
     }),
@@ -159,7 +159,7 @@ test('reading a minute or the newest value touches no more pages with ten times 
     const keys = await listSeries(stores.database, ['long']);
     const reads = [
       () => readSeries(explaining, keys, { fromUs: at(500), toUs: at(560) }),
-      () => readNewest(explaining, keys),
+      () => readLatestReadings(explaining, keys),
       () => readSeries(explaining, keys, { limit: 1000 }),
       () =>
         explaining.query('SELECT count(*) FROM readings_between($1, $2, to_timestamp($3), to_timestamp($3 + 60))', [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
+import { splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import { listRules, listRuleVersions } from '../../../control/alerting/rules/visible-rules.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
@@ -10,9 +10,9 @@ import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
-import { RegistryWatch } from '../../../platform/redis/registry-watch.ts';
-import { RegistryView as NotifierView } from '../../../services/notifier/directory/registry-view.ts';
-import { RegistryView as WorkerView } from '../../../services/worker/detect/registry-view.ts';
+import { RegistryVersionWatcher } from '../../../platform/redis/registry-version-watcher.ts';
+import { NotifierRegistryCache as NotifierView } from '../../../services/notifier/directory/registry-cache.ts';
+import { DetectionRegistryCache as WorkerView } from '../../../services/worker/detect/registry-cache.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { changeRegistry, createProjector } from '../../support/projecting.ts';
 import { Registry } from '../../support/registry.ts';
@@ -29,7 +29,7 @@ const EXTENDED: QuorumRule = { ...quorum, ...EXTENSIONS };
 const PLAIN: QuorumRule = { ...quorum, intensity_levels: undefined, strong_motion: undefined, adaptive: undefined };
 const log = createLogger('test', 'silent');
 
-const extensionsOf = (rule: object | undefined): object => splitRule({ ...rule }).extensions;
+const extensionsOf = (rule: object | undefined): object => splitRuleExtensions({ ...rule }).extensions;
 
 async function storedExtensions(stores: WorkerStores): Promise<object> {
   return extensionsOf((await listRules(stores, ADMIN)).find(({ rule }) => rule === quorum.id)?.definition);
@@ -94,7 +94,7 @@ test('workers and notifiers get the extensions of a version that an earlier rele
   const [worker, notifier] = [new WorkerView(redis, log), new NotifierView(redis, log)];
   const callbacks = { onChange: () => worker.clear(), onCompleted: () => worker.clearRules() };
   // Never started, so it does not subscribe: only its periodic check is under test.
-  const watch = new RegistryWatch({ redis, subscriber: redis as RedisConnection, log, ...callbacks });
+  const watch = new RegistryVersionWatcher({ redis, subscriber: redis as RedisConnection, log, ...callbacks });
   const seen = async (): Promise<readonly object[]> => {
     await Promise.all([watch.check(), notifier.refresh()]);
     return [(await worker.rules()).quorums[0], notifier.rules.get(quorum.id)?.rule].map(extensionsOf);

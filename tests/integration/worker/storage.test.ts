@@ -5,7 +5,7 @@ import { checkStorage, forecastStorage } from '../../../cli/system/doctor/storag
 import { GROWING_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { RowRetention } from '../../../services/worker/retention/row-retention.ts';
-import { sampleStorage } from '../../../services/worker/retention/sample-storage.ts';
+import { recordDatabaseSize } from '../../../services/worker/retention/record-database-size.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
@@ -82,7 +82,7 @@ test('history is deleted only by its own setting, and never while it is active o
 
 test('doctor reports growth per day of uptime, and the days left on a disk that it can see', async () => {
   await using stores = await openWorkerStores();
-  await sampleStorage(stores, 30);
+  await recordDatabaseSize(stores, 30);
   assert.match((await checkStorage(stores.database, stores.databaseUrl)).found, /will be known in a few minutes/);
   // One hour at 1 MB a minute, then ten hours of downtime.
   await stores.database.query(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { ZoneWarner } from '../../../services/worker/associate/zone-warner.ts';
+import { WarnedZoneResolver } from '../../../services/worker/associate/warned-zone-resolver.ts';
 import { eventually } from '../../support/eventually.ts';
 import { shakingOfMagnitude } from '../../support/shaking.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
@@ -16,7 +16,7 @@ test('zones are warned by the distance to their nearest point, from the projecti
   await Promise.all([project('coast', -1, 1), project('city', 2.7, 30), project('island', -30, -6)]);
   await stores.redis.hset(redisKeys.zones, 'damaged', '{');
   const registry = { changes: 0 };
-  const warner = new ZoneWarner(stores.redis, registry, stores.log);
+  const warner = new WarnedZoneResolver(stores.redis, registry, stores.log);
   const classesAt = async (magnitude: number) => {
     await warner.refresh();
     const shaking = shakingOfMagnitude({ lat: 0, lon: 0 }, magnitude);

@@ -1,6 +1,6 @@
 import { createDecipheriv, createECDH, hkdfSync, randomBytes } from 'node:crypto';
 import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
-import type { PushBody } from '../../../services/notifier/channels/push-body.ts';
+import type { WebPushPayload } from '../../../services/notifier/channels/push-body.ts';
 import type { ReceivedPost } from '../hook-receiver.ts';
 
 /** A subscribed browser, which decrypts as in RFC 8291 and RFC 8188. */
@@ -17,7 +17,7 @@ export class PushBrowser {
     return { id: endpoint, endpoint, keys };
   }
 
-  read({ body }: ReceivedPost): PushBody {
+  read({ body }: ReceivedPost): WebPushPayload {
     const salt = body.subarray(0, 16);
     const keyEnd = 21 + (body[20] ?? 0);
     const sender = body.subarray(21, keyEnd);
@@ -29,6 +29,6 @@ export class PushBrowser {
     const decipher = createDecipheriv('aes-128-gcm', derive('aes128gcm', 16), derive('nonce', 12));
     decipher.setAuthTag(body.subarray(-16));
     const padded = Buffer.concat([decipher.update(body.subarray(keyEnd, -16)), decipher.final()]);
-    return JSON.parse(padded.subarray(0, padded.lastIndexOf(2)).toString()) as PushBody;
+    return JSON.parse(padded.subarray(0, padded.lastIndexOf(2)).toString()) as WebPushPayload;
   }
 }

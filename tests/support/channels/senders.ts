@@ -12,9 +12,9 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import type { SendFailure, Sent } from '../../../platform/sending/sent.ts';
-import { openSenders } from '../../../services/notifier/channels/open-senders.ts';
+import { createChannelSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
-import type { AlertContent } from '../../../services/notifier/messages/alert-content.ts';
+import type { AlertMessageContent } from '../../../services/notifier/messages/alert-content.ts';
 import type { OutgoingMessage } from '../../../services/notifier/messages/message.ts';
 
 export const ALERT_ID = 'daf9823d-0319-8a07-99e7-7676e891eaf2';
@@ -33,7 +33,7 @@ export function openTestSenders(
     ...settings,
   });
   const resolve = () => Promise.resolve([{ address: '127.0.0.1', family: 4 }]);
-  const senders = openSenders({ config, resources, publicUrl, onPushTargetGone: () => undefined, resolve });
+  const senders = createChannelSenders({ config, resources, publicUrl, onPushTargetGone: () => undefined, resolve });
   return { ...senders, [Symbol.asyncDispose]: () => resources.close() };
 }
 
@@ -55,7 +55,7 @@ export function channelOf(input: object): StoredChannel {
 }
 
 /** A minimal fixture: channel senders read only the rendered texts and a few fields of the alert. */
-export function contentOf(alert: Partial<Alert> = {}, content: Partial<AlertContent> = {}): AlertContent {
+export function contentOf(alert: Partial<Alert> = {}, content: Partial<AlertMessageContent> = {}): AlertMessageContent {
   const at = '2026-11-21T09:11:14.000Z';
   const fields = { id: ALERT_ID, version: 7, state: 'active', status: 'Actual', severity: 'Extreme', ...alert };
   const empty = { device: null, position: null, near: null, acknowledged: null, cause: null, agreement: null };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { splitRule } from '../../../contracts/redis/rule-extensions.ts';
+import { splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import { runTelltale } from '../command-line.ts';
 import { eventually } from '../eventually.ts';
 import type { TestPlatform } from '../platform.ts';
@@ -65,9 +65,11 @@ export class ShippedRulesTown {
     const listed = JSON.parse(await this.#run('rules', 'list', '--json')) as {
       rules: { rule: string; definition: Record<string, unknown> }[];
     };
-    const { definition, extensions } = splitRule(listed.rules.find(({ rule }) => rule === ID)?.definition ?? {});
+    const { definition, extensions } = splitRuleExtensions(
+      listed.rules.find(({ rule }) => rule === ID)?.definition ?? {},
+    );
     assert.ok('strong_motion' in extensions);
-    assert.deepEqual([definition['headline'], extensions], [headline, splitRule(quorum).extensions]);
+    assert.deepEqual([definition['headline'], extensions], [headline, splitRuleExtensions(quorum).extensions]);
   }
 
   async #run(...args: readonly string[]): Promise<string> {

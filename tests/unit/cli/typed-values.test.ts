@@ -9,7 +9,7 @@ import { toSenmlValue } from '../../../cli/fleet/send/parse-value.ts';
 import { unwrapOutcome } from '../../../cli/unwrap-outcome.ts';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { parseInput } from '../../../control/outcome.ts';
-import { accept } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 
 const measured = (value: string, unit?: string, isText = false) =>
   toSenmlValue({ device: 'dev-1', metric: 'temp', value, unit }, isText);
@@ -73,8 +73,8 @@ test('an API key in a wrong form is described and not shown', () => {
 });
 
 test('a name is in any script, and turns no line around', () => {
-  assert.deepEqual(parseDeviceName(' Tűztorony '), accept('Tűztorony'));
-  assert.deepEqual(parseDeviceName('e\u0301'), accept('\u00e9'));
+  assert.deepEqual(parseDeviceName(' Tűztorony '), successResult('Tűztorony'));
+  assert.deepEqual(parseDeviceName('e\u0301'), successResult('\u00e9'));
   for (const [text, mistake] of [
     ['a\u202eb', /control characters/],
     ['a\nb', /line break/],

@@ -10,7 +10,7 @@ import {
 } from '../../../clients/js/src/messages.ts';
 import type {
   activeAlertsSchema,
-  clientMessageSchema,
+  streamClientMessageSchema,
   serverMessageSchema,
 } from '../../../contracts/alerts/alert-stream.ts';
 
@@ -27,7 +27,7 @@ test('the types of the client are those of the contract, in both directions', ()
   const proofs: [
     Is<DeepReadonly<z.infer<typeof serverMessageSchema>>, ServerMessage>,
     Is<ServerMessage, DeepReadonly<z.infer<typeof serverMessageSchema>>>,
-    Is<ClientMessage['type'], z.input<typeof clientMessageSchema>['type']>,
+    Is<ClientMessage['type'], z.input<typeof streamClientMessageSchema>['type']>,
     Is<DeepReadonly<z.infer<typeof activeAlertsSchema>>, ActiveAlerts>,
   ] = [true, true, true, true];
   assert.ok(proofs.every(Boolean));

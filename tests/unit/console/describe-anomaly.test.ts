@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { describeAnomaly } from '../../../console/pages/security/describe-anomaly.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
-import type { Anomaly } from '../../../contracts/api/security.ts';
+import type { SecurityAnomaly } from '../../../contracts/api/security.ts';
 
-const STRANGER: Anomaly = {
+const STRANGER: SecurityAnomaly = {
   ...{ kind: 'weak-spots', at: '2026-12-23T09:14:00Z', address: '198.51.100.23', who: null, name: null, count: 212 },
   ...{ country: null, before: [], tried: ['/.env', '/wp-login.php'], stopped: true },
 };
@@ -28,7 +28,7 @@ test('an anomaly says who, what it means, and the one thing that helps', () => {
 });
 
 test('a sign-in from a new country offers to sign out everywhere, in each language', () => {
-  const travel: Anomaly = {
+  const travel: SecurityAnomaly = {
     ...STRANGER,
     ...{ kind: 'new-country', address: null, who: 'operator:ximena', count: null, country: 'GT', before: ['MX'] },
   };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { derivePublicStatus, findCancellation } from '../../../console/pages/public/public-status.ts';
-import type { PublicAlert, PublicPage } from '../../../contracts/api/public.ts';
+import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
 
-const page: PublicPage = {
+const page: PublicStatusPage = {
   alerts: [],
   history_complete: true,
   detection: 'available',

@@ -4,7 +4,7 @@ import { formatMetricNames, formatReading } from '../../../console/format/measur
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../console/components/alert-text.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
-import type { NoVoteReason, StationEvidence } from '../../../contracts/api/alerts.ts';
+import type { NoTriggerReason, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 
 /** Numbers stay with their units. */
@@ -24,7 +24,7 @@ test('a quorum is a sentence', () => {
   assert.equal(formatAlertTitle(QUAKE, en), 'Earthquake near Pinotepa Nacional');
   assert.equal(said(describeQuorum(QUAKE, en, 'en-GB')), '3 stations triggered; the third after 11.4 s.');
   assert.equal(said(describePeakReading(QUAKE, en, 'en-GB')), 'Peak at Ometepec: 1.9 m/s².');
-  const witness = (reason: NoVoteReason): StationEvidence => ({
+  const witness = (reason: NoTriggerReason): StationEvidence => ({
     ...{ id: null, name: null, position: null, distance_m: null, vote: null },
     no_vote: { reason, since: null, behind_ms: null },
   });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextQuakeMs, parseDemoStatus } from '../../../contracts/redis/demo.ts';
+import { nextSimulatedQuakeMs, parseDemoStatus } from '../../../contracts/redis/demo.ts';
 import { formatRuleEngineLoad, parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import {
-  formatContact,
+  formatLastSeen,
   formatIngestCounts,
   ingestCountsField,
-  parseContacts,
+  parseLastSeenByDevice,
   parseIngestCounts,
   parseRejectionCounts,
   quarterHourStartS,
@@ -23,10 +23,10 @@ test('a quarter of an hour begins with it', () => {
 test('contacts are read as they were written; a device whose contact is damaged is counted anew', () => {
   const often = { atUs: 2, newestUs: 1, periodUs: 1.5, packs: 7, readings: 9 };
   const once = { ...often, periodUs: undefined };
-  const hash = { a: formatContact(often), b: formatContact(once), c: '[', d: '[1,2,null,0.5,3]' };
+  const hash = { a: formatLastSeen(often), b: formatLastSeen(once), c: '[', d: '[1,2,null,0.5,3]' };
   assert.equal(hash.b, '[2,1,null,7,9]');
   assert.deepEqual(
-    parseContacts(hash),
+    parseLastSeenByDevice(hash),
     new Map<string, LastSeen>([
       ['a', often],
       ['b', once],
@@ -88,7 +88,7 @@ test('the simulation shakes again and again from its first earthquake on', () =>
     assert.equal(parseDemoStatus(JSON.stringify(record)), undefined, what);
   assert.equal(parseDemoStatus(JSON.stringify({ ...demo, quake_every_ms: 0 })), undefined);
   assert.deepEqual(
-    [0, 1000, 1001, 1060, 1061].map((nowMs) => nextQuakeMs(demo, nowMs)),
+    [0, 1000, 1001, 1060, 1061].map((nowMs) => nextSimulatedQuakeMs(demo, nowMs)),
     [1000, 1000, 1060, 1060, 1120],
   );
 });

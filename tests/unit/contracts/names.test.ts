@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keyRequestSchema } from '../../../contracts/protocol/enrolment.ts';
-import { statedOriginOf } from '../../../contracts/protocol/envelope-claim.ts';
+import { keyRotationRequestSchema } from '../../../contracts/protocol/enrolment.ts';
+import { parseClaimedKeyAndTime } from '../../../contracts/protocol/unverified-envelope.ts';
 import { mqttUserName } from '../../../contracts/protocol/mqtt-login.ts';
-import { mqttTopics, parseTelemetryTopic, receiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
+import { mqttTopics, parseTelemetryTopic, mqttReceiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
 import { parseRegistryRequest } from '../../../contracts/redis/registry-request.ts';
 import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
 import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
@@ -27,7 +27,7 @@ test('a device publishes under its name, and a topic names it', () => {
 });
 
 test('a receipt says how many readings were accepted, or which problem there was', () => {
-  const isReceipt = (value: unknown) => receiptSchema.safeParse(value).success;
+  const isReceipt = (value: unknown) => mqttReceiptSchema.safeParse(value).success;
   assert.equal(isReceipt({ nonce: '7', status: 202, accepted: 0 }), true);
   assert.equal(isReceipt({ nonce: null, status: 400, code: 'malformed-body' }), true);
   for (const wrong of [
@@ -99,16 +99,16 @@ test('a security event names devices, addresses and what can be counted, and has
 });
 
 test('what an envelope states of itself is read as far as it can be', () => {
-  assert.deepEqual(statedOriginOf('dev-1/k1', 7), { keyName: { deviceId: 'dev-1', keyId: 'k1' }, createdS: 7 });
-  assert.deepEqual(statedOriginOf('dev-1/k1', 0).createdS, 0);
-  assert.deepEqual(statedOriginOf(7, -1), { keyName: undefined, createdS: undefined });
-  assert.deepEqual(statedOriginOf('dev-1', 1.5), { keyName: undefined, createdS: undefined });
+  assert.deepEqual(parseClaimedKeyAndTime('dev-1/k1', 7), { keyName: { deviceId: 'dev-1', keyId: 'k1' }, createdS: 7 });
+  assert.deepEqual(parseClaimedKeyAndTime('dev-1/k1', 0).createdS, 0);
+  assert.deepEqual(parseClaimedKeyAndTime(7, -1), { keyName: undefined, createdS: undefined });
+  assert.deepEqual(parseClaimedKeyAndTime('dev-1', 1.5), { keyName: undefined, createdS: undefined });
 });
 
 test('a request for a new key has no limits unless it says so, and nothing that nobody knows', () => {
   const request = { key_id: 'k1', public_key: 'p', signature: 's'.repeat(86) };
-  const isTaken = (changes: object) => keyRequestSchema.safeParse({ ...request, ...changes }).success;
-  assert.deepEqual(keyRequestSchema.parse(request), { ...request, not_before: null, not_after: null });
+  const isTaken = (changes: object) => keyRotationRequestSchema.safeParse({ ...request, ...changes }).success;
+  assert.deepEqual(keyRotationRequestSchema.parse(request), { ...request, not_before: null, not_after: null });
   assert.equal(isTaken({ not_before: 0, not_after: 1 }), true);
   assert.equal(isTaken({ public_key: 'p'.repeat(1024) }), true);
   for (const wrong of [

@@ -1,8 +1,8 @@
-import { accountChangeSchema, emailSchema, newAccountSchema } from '../../../contracts/operations/account.ts';
+import { accountUpdateSchema, emailSchema, newAccountSchema } from '../../../contracts/operations/account.ts';
 import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
-import { newBlockSchema } from '../../../contracts/operations/blocks.ts';
+import { newIpBlockSchema } from '../../../contracts/operations/blocks.ts';
 import {
-  channelChangeSchema,
+  channelUpdateSchema,
   newChannelSchema,
   newPushTargetSchema,
   slugSchema,
@@ -66,7 +66,7 @@ testSchemas({
     ],
   },
   'a change of an account': {
-    schema: accountChangeSchema,
+    schema: accountUpdateSchema,
     taken: [[{}], [{ name: 'Ana', email: null, role: 'viewer', zones: null, disabled: true, language: null }]],
     refused: [{ second_factor: true }, { language: 'de' }, { disabled: 'yes' }, { handle: 'ben' }],
   },
@@ -76,7 +76,7 @@ testSchemas({
     refused: [{ note: 'n'.repeat(201) }, { note: 'a\nb' }, { more: 1 }],
   },
   'a block': {
-    schema: newBlockSchema,
+    schema: newIpBlockSchema,
     taken: [
       [{ network: '::1' }, { network: '::1', reason: null, for_s: null, even_wide: false }],
       [{ network: '::/8', reason: 'r'.repeat(200), for_s: 0.5, even_wide: true }],
@@ -153,7 +153,7 @@ testSchemas({
     ],
   },
   'a change of a channel': {
-    schema: channelChangeSchema,
+    schema: channelUpdateSchema,
     taken: [[{}], [{ disabled: true, port: 25, user: null, token: null, to: [] }]],
     refused: [{ id: 'other' }, { port: 0 }, { kind: 'push' }, { url: 'siren' }],
   },
@@ -311,7 +311,7 @@ testSchemas({
 
 testSchemas({
   'a choice of a channel': {
-    schema: channelChangeSchema,
+    schema: channelUpdateSchema,
     taken: [
       [{ security: 'starttls' }],
       [{ security: 'none' }],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { DATA_PLANE, SERVICE_NAMES, SERVICE_PORTS, SERVICES } from '../../../contracts/services.ts';
+import { DATA_PLANE_SERVICES, SERVICE_NAMES, SERVICE_PORTS, SERVICES } from '../../../contracts/services.ts';
 
 test('every folder of a service is in the manifest, and every service has its folder', () => {
   const folders = readdirSync('services', { withFileTypes: true }).filter((entry) => entry.isDirectory());
@@ -16,7 +16,7 @@ test('no two services have the same port or the same user', () => {
 });
 
 test('ingest is in the data plane and the API is not', () => {
-  assert.deepEqual([DATA_PLANE.includes('ingest'), DATA_PLANE.includes('api')], [true, false]);
+  assert.deepEqual([DATA_PLANE_SERVICES.includes('ingest'), DATA_PLANE_SERVICES.includes('api')], [true, false]);
 });
 
 test('both ports of a service are listed under their settings', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAdmittedPack, parseLogEntry } from '../../../contracts/redis/admitted-pack.ts';
-import { parseAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { parseAdmittedPack, parsePackLogEntry } from '../../../contracts/redis/admitted-pack.ts';
+import { parseLatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
 import { parseTransition } from '../../../contracts/alerts/alert-transition.ts';
-import { PresenceReader } from '../../../contracts/redis/presence.ts';
+import { PresenceHashParser } from '../../../contracts/redis/presence.ts';
 import {
   parseApiKeyRecord,
   parseDeviceRecord,
@@ -15,13 +15,13 @@ import {
 } from '../../../contracts/redis/registry.ts';
 import {
   parseRegistryRequest,
-  parseRequestOutcome,
-  parseRequestState,
-  requestStateOf,
+  parseRegistryRequestOutcome,
+  parseRegistryRequestStatus,
+  registryRequestStatusOf,
 } from '../../../contracts/redis/registry-request.ts';
 import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
-import { parseBlockChange, parseBlockRecord } from '../../../contracts/redis/source-block.ts';
-import { formatTrigger, parseTrigger } from '../../../contracts/redis/trigger.ts';
+import { parseBlockChange, parseSourceBlockRecord } from '../../../contracts/redis/source-block.ts';
+import { formatTriggerLogEntry, parseTriggerLogEntry } from '../../../contracts/redis/trigger.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
 const US = 1_795_252_273_000_000;
@@ -61,7 +61,7 @@ const RECORDS: readonly (readonly [string, (json: string) => unknown, object, (r
   ['a transition', parseTransition, transition, ['acknowledged_by', 'note', 'limit']],
   [
     'what is known of an alert',
-    parseAlertRecord,
+    parseLatestAlertRecord,
     { transition, earlier: [{ version: 1, decided_us: US }] },
     ['acknowledged_by', 'note', 'limit'],
   ],
@@ -92,11 +92,11 @@ const RECORDS: readonly (readonly [string, (json: string) => unknown, object, (r
   ['an API key', parseApiKeyRecord, { device: 'gauge-1', hash: HASH, ...validity }],
   ['an enrolment token', parseEnrolmentTokenRecord, { device: null, expires_at_ms: MS }],
   ['a block of a network', parseIpBlockRecord, { expires_at_ms: MS }],
-  ['a block', parseBlockRecord, { offence: 2, until_ms: MS }],
+  ['a block', parseSourceBlockRecord, { offence: 2, until_ms: MS }],
   ['the change of a block', parseBlockChange, { offence: 2, until_ms: MS, address: '192.0.2.1', claimant: 'gauge-1' }],
   [
     'a trigger',
-    (json) => parseTrigger('1-0', json),
+    (json) => parseTriggerLogEntry('1-0', json),
     {
       kind: 'raised',
       rule: 'shaking',
@@ -146,12 +146,12 @@ const RECORDS: readonly (readonly [string, (json: string) => unknown, object, (r
   ],
   [
     'a request that was carried out',
-    parseRequestState,
+    parseRegistryRequestStatus,
     { kind: 'key', device: 'gauge-1', key: 'k1', outcome: { state: 'done', version: '17' } },
   ],
   [
     'a request that was refused',
-    parseRequestState,
+    parseRegistryRequestStatus,
     { kind: 'enrolment', device: 'gauge-1', key: 'k1', outcome: { state: 'refused', code: 'key-exists' } },
   ],
   [
@@ -174,7 +174,7 @@ const RECORDS: readonly (readonly [string, (json: string) => unknown, object, (r
   ],
   [
     'who has been heard',
-    (json) => new PresenceReader().read({ 'shaking|dev-1': json }).heard.get('shaking|dev-1'),
+    (json) => new PresenceHashParser().read({ 'shaking|dev-1': json }).heard.get('shaking|dev-1'),
     ['school', null, 47.5, 19.25, US, US + 1, 1e6],
   ],
 ];
@@ -229,16 +229,16 @@ test('a trigger is read as it was written, under the id of its entry', () => {
     ...({ status: 'Test', isChange: true } as const),
   };
   const logged = { news: { kind: 'updated', trigger }, receivedUs: US + 1 } as const;
-  assert.deepEqual(parseTrigger('1-0', formatTrigger(logged)), logged);
-  const withoutStatus = formatTrigger(logged).replace('"status":"Test",', '');
-  assert.equal(parseTrigger('1-0', withoutStatus)?.news.trigger.status, 'Actual');
+  assert.deepEqual(parseTriggerLogEntry('1-0', formatTriggerLogEntry(logged)), logged);
+  const withoutStatus = formatTriggerLogEntry(logged).replace('"status":"Test",', '');
+  assert.equal(parseTriggerLogEntry('1-0', withoutStatus)?.news.trigger.status, 'Actual');
   const cleared = { ...logged, news: { kind: 'cleared', trigger } } as const;
-  assert.deepEqual(parseTrigger('1-0', formatTrigger(cleared)), cleared);
+  assert.deepEqual(parseTriggerLogEntry('1-0', formatTriggerLogEntry(cleared)), cleared);
 });
 
 test('a damaged entry of a stream is unreadable, and does not stop its reader', () => {
-  assert.equal(parseTrigger('1-0', '{}'), undefined);
-  assert.equal(parseLogEntry(['pack', '{}', 'own_times', '1 all']), undefined);
+  assert.equal(parseTriggerLogEntry('1-0', '{}'), undefined);
+  assert.equal(parsePackLogEntry(['pack', '{}', 'own_times', '1 all']), undefined);
 });
 
 test('an alert that was cancelled is still cancelled when its state is read', () => {
@@ -252,7 +252,7 @@ test('the state of a request names its device, its key and what became of it', (
   const parsed = parseRegistryRequest(JSON.stringify(entry));
   assert.ok(parsed !== undefined);
   const outcome = { state: 'done', version: '17' };
-  assert.deepEqual(requestStateOf(parsed, parseRequestOutcome(outcome)), {
+  assert.deepEqual(registryRequestStatusOf(parsed, parseRegistryRequestOutcome(outcome)), {
     kind: 'key',
     device: 'gauge-1',
     key: 'k1',

@@ -5,7 +5,7 @@ import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
 import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { REGISTRY_REQUEST_FIELD } from '../../../contracts/redis/registry-request.ts';
 import { SECURITY_EVENT_FIELD } from '../../../contracts/redis/security-event.ts';
-import { BLOCK_CHANGE_FIELD } from '../../../contracts/redis/source-block.ts';
+import { SOURCE_BLOCK_CHANGE_FIELD } from '../../../contracts/redis/source-block.ts';
 import { TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 
 test('media types stay those that devices in the field send', () => {
@@ -16,7 +16,7 @@ test('media types stay those that devices in the field send', () => {
 test('services of two versions find the entries and proofs of each other under the same names', () => {
   assert.equal(REGISTRY_REQUEST_FIELD, 'request');
   assert.equal(SECURITY_EVENT_FIELD, 'event');
-  assert.equal(BLOCK_CHANGE_FIELD, 'block');
+  assert.equal(SOURCE_BLOCK_CHANGE_FIELD, 'block');
   assert.equal(TRIGGER_FIELD, 'trigger');
   assert.equal(probeStatusPath('7'), '/v1/proofs/7');
 });

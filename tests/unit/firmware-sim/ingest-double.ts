@@ -2,7 +2,7 @@ import { createHash, createPublicKey, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { z } from 'zod';
-import { parseSignatureClaim, signatureBase } from '../../../contracts/protocol/http-signature.ts';
+import { parseSignatureHeaders, signatureBase } from '../../../contracts/protocol/http-signature.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 
 export interface Answer {
@@ -70,7 +70,7 @@ async function readEnvelope(request: IncomingMessage, devices: readonly FleetDev
   for await (const chunk of request) chunks.push(z.instanceof(Buffer).parse(chunk));
   const content = Buffer.concat(chunks);
   const field = (name: keyof IncomingHttpHeaders) => String(request.headers[name]);
-  const claim = parseSignatureClaim({
+  const claim = parseSignatureHeaders({
     signatureInput: field('signature-input'),
     signature: field('signature'),
     contentDigest: field('content-digest'),

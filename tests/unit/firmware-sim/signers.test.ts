@@ -3,7 +3,7 @@ import { createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
 import { importJWK, compactVerify } from 'jose';
 import { parseCoseEnvelope } from '../../../contracts/protocol/cose-envelope.ts';
-import type { EnvelopeClaim } from '../../../contracts/protocol/envelope-claim.ts';
+import type { UnverifiedEnvelope } from '../../../contracts/protocol/unverified-envelope.ts';
 import { parseHttpEnvelope } from '../../../contracts/protocol/http-signature.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import { parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
@@ -18,7 +18,7 @@ import { device, packAt } from './device-fixture.ts';
 const CREATED_S = 1_734_567_891;
 const pack = packAt(CREATED_S * 1e6);
 
-function claimOf(encoding: Encoding, { headers, content }: Envelope): EnvelopeClaim {
+function claimOf(encoding: Encoding, { headers, content }: Envelope): UnverifiedEnvelope {
   const field = (name: string) => headers[name] ?? '';
   const parsed = {
     'http-signature': () =>

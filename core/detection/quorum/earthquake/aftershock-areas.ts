@@ -1,7 +1,7 @@
 /** Around a recent earthquake, single stations often trigger on small aftershocks. That must not quarantine them. */
 import { distanceM, type Position } from '../../../geo/position.ts';
 import { eventCentreOf, type QuorumEvent } from '../quorum-event.ts';
-import { magnitudeOf } from './wavefield.ts';
+import { eventMagnitudeOrDefault } from './wavefield.ts';
 
 export interface AftershockArea {
   readonly position: Position;
@@ -16,9 +16,9 @@ const MAX_DURATION_US = 30 * 86_400e6;
 /** Areas within this distance are merged, so that a long sequence needs only a few records. */
 const SAME_AREA_M = 30_000;
 
-export function withAftershocksOf(areas: readonly AftershockArea[], event: QuorumEvent): readonly AftershockArea[] {
+export function addAftershockArea(areas: readonly AftershockArea[], event: QuorumEvent): readonly AftershockArea[] {
   const position = eventCentreOf(event);
-  const durationUs = Math.min(MAX_DURATION_US, DURATION_AT_M4_US * 10 ** (magnitudeOf(event) - 4));
+  const durationUs = Math.min(MAX_DURATION_US, DURATION_AT_M4_US * 10 ** (eventMagnitudeOrDefault(event) - 4));
   const same = areas.filter((area) => distanceM(area.position, position) <= SAME_AREA_M);
   const untilUs = Math.round(event.raisedUs + durationUs);
   if (same.some((area) => area.untilUs >= untilUs)) return areas;

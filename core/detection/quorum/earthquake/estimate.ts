@@ -3,11 +3,11 @@ import { leastSeriousStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { intensityClass } from '../../../seismology/intensity.ts';
 import { estimateMagnitude, MIN_SIGNAL_TO_NOISE, type StationAmplitude } from '../../../seismology/magnitude.ts';
-import type { Shaking } from '../../../seismology/shaking.ts';
-import { estimateShaking, farthestWarnedM, peakIntensity } from '../../../seismology/warned-area.ts';
+import type { ShakingEstimate } from '../../../seismology/shaking.ts';
+import { estimateShaking, maxWarnedDistanceM, peakIntensity } from '../../../seismology/warned-area.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
-import type { Origin } from '../origin.ts';
-import { phaseDelaysS, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
+import type { EventOrigin } from '../origin.ts';
+import { phaseResidualsS, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
 import { independentVoters } from '../trigger.ts';
 
 /** Shaking continues for this long after the S wave has arrived. */
@@ -21,7 +21,7 @@ const MIN_S_AFTER_P_S = 1.5;
 const URGENT_GROWTH = 0.5;
 
 /** Undefined until there are enough measurements. */
-export function estimateEventShaking(rule: QuorumRule, event: QuorumEvent): Shaking | undefined {
+export function estimateEventShaking(rule: QuorumRule, event: QuorumEvent): ShakingEstimate | undefined {
   const { origin, shaking: before } = event;
   const stations = trustedStations(rule, event).filter((station) => hasSignal(event, station));
   const magnitude = origin && estimateMagnitude(stations.map((station) => amplitudeOf(rule, origin, station)));
@@ -32,9 +32,9 @@ export function estimateEventShaking(rule: QuorumRule, event: QuorumEvent): Shak
 }
 
 /** Mistaking an S wave for a P wave adds a whole magnitude unit, so ambiguous motion is treated as the S wave. */
-function amplitudeOf(rule: QuorumRule, origin: Origin, station: StationMeasurement): StationAmplitude {
+function amplitudeOf(rule: QuorumRule, origin: EventOrigin, station: StationMeasurement): StationAmplitude {
   const { position, untilUs, onset, laterOnsetUs, peak, background } = station;
-  const { fastS, slowS } = phaseDelaysS(rule, origin, { position, onsetUs: untilUs });
+  const { fastS, slowS } = phaseResidualsS(rule, origin, { position, onsetUs: untilUs });
   const agoS = (timeUs = -Infinity): number => (untilUs - timeUs) / 1e6;
   const sArrivalErrorS = Math.max(0, origin.errorM - TRUSTED_ERROR_M) / (rule.wave?.slow_m_s ?? Infinity);
   const sharpOnsets = [onset?.isSharp === true ? onset.timeUs : undefined, laterOnsetUs];
@@ -67,18 +67,19 @@ function hasSignal(
   return isStrong && (onset !== undefined || strongMotionStatus !== undefined);
 }
 
-export function hasShakingChanged(before: Shaking | undefined, after: Shaking | undefined): boolean {
+export function hasShakingChanged(before: ShakingEstimate | undefined, after: ShakingEstimate | undefined): boolean {
   return after?.magnitude !== before?.magnitude || after?.warned !== before?.warned;
 }
 
-export function isUrgentUpdate(before: Shaking | undefined, after: Shaking | undefined): boolean {
-  const classOf = (shaking: Shaking | undefined): number => intensityClass(peakIntensity(shaking?.warned ?? []));
+export function isUrgentUpdate(before: ShakingEstimate | undefined, after: ShakingEstimate | undefined): boolean {
+  const classOf = (shaking: ShakingEstimate | undefined): number =>
+    intensityClass(peakIntensity(shaking?.warned ?? []));
   return classOf(after) > classOf(before) || (after?.magnitude ?? 0) >= (before?.magnitude ?? 0) + URGENT_GROWTH;
 }
 
 /** When the S wave has passed the farthest warned place, Unix microseconds; 0 without an origin. */
 export function shakingEndsUs({ origin, shaking }: QuorumEvent): number {
   if (origin === undefined || shaking === undefined) return 0;
-  const travelS = Math.hypot(farthestWarnedM(shaking, origin.position), origin.depthM) / shaking.s_wave_m_s;
+  const travelS = Math.hypot(maxWarnedDistanceM(shaking, origin.position), origin.depthM) / shaking.s_wave_m_s;
   return origin.timeUs + (travelS + AFTER_S_WAVE_S) * 1e6;
 }

@@ -1,17 +1,17 @@
 /** Attributes the motion reports of stations to the earthquakes that caused them. */
 import { leastSeriousStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
-import { largestPeaks } from '../../../seismology/motion.ts';
+import { maxPeakMotion } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { eventCentreOf, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
-import type { MovingStation, Trigger } from '../trigger.ts';
+import type { ShakingStation, Trigger } from '../trigger.ts';
 import {
-  eventsExplaining,
+  eventsExplainingTrigger,
   expectedIntensityAt,
   areWavesPassing,
-  isPhaseOf,
+  isSeismicPhaseOf,
   hasPWaveArrived,
-  isTooStrongFor,
+  isMotionTooStrongForEvent,
   couldCauseOnset,
 } from './wavefield.ts';
 
@@ -23,15 +23,15 @@ const MAX_PER_SITE_OR_OWNER = 3;
 const MIN_ONSET_GAIN = 2;
 
 /** The event whose waves are passing the station. If there are several, the one with the highest expected intensity. */
-export function eventOfMotion(
+export function findEventForMotion(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
-  { trigger: { position, status }, untilUs, recent }: MovingStation,
+  { trigger: { position, status }, untilUs, recent }: ShakingStation,
 ): QuorumEvent | undefined {
-  const passing = eventsExplaining(rule, events, status).filter(
+  const passing = eventsExplainingTrigger(rule, events, status).filter(
     (event) =>
       areWavesPassing(rule, event, position, untilUs) &&
-      !isTooStrongFor(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),
+      !isMotionTooStrongForEvent(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),
   );
   return passing.length < 2
     ? passing[0]
@@ -43,7 +43,7 @@ export function withStationMotion(
   rule: QuorumRule,
   event: QuorumEvent,
   earlier: readonly QuorumEvent[],
-  station: MovingStation,
+  station: ShakingStation,
 ): QuorumEvent {
   const { measurements = [] } = event;
   const known = measurements.find(({ device }) => device === station.trigger.device);
@@ -71,18 +71,18 @@ function measure(
   event: QuorumEvent,
   earlier: readonly QuorumEvent[],
   known: StationMeasurement | undefined,
-  station: MovingStation,
+  station: ShakingStation,
 ): StationMeasurement {
   const { trigger, isFixed, untilUs, recent, whole, strong } = station;
   const { device, site, owner, position, status } = trigger;
   // An onset that an earlier earthquake may have caused is attributed to this one only if it fits its P or S wave.
   const fits = (timeUs: number): boolean =>
-    event.origin !== undefined && isPhaseOf(rule, event, { ...trigger, onsetUs: timeUs, isInCoda: true });
+    event.origin !== undefined && isSeismicPhaseOf(rule, event, { ...trigger, onsetUs: timeUs, isInCoda: true });
   const isOwn = (timeUs: number): boolean =>
     hasPWaveArrived(rule, event, position, timeUs) &&
     (fits(timeUs) || !earlier.some((other) => couldCauseOnset(rule, other, position, timeUs)));
   const isOwnWhole = isOwn(whole.onsetUs);
-  const isOwnLatest = isOwnWhole || (isOwn(station.onsetUs) && isPhaseOf(rule, event, trigger));
+  const isOwnLatest = isOwnWhole || (isOwn(station.onsetUs) && isSeismicPhaseOf(rule, event, trigger));
   const first = isOwnWhole ? whole : isOwnLatest ? station : undefined;
   const hasOnset =
     first !== undefined && (first.isSharp || first.peak.acceleration >= MIN_ONSET_GAIN * first.background.acceleration);
@@ -91,7 +91,7 @@ function measure(
   return {
     ...{ device, site, owner, position, status, isFixed, onset, untilUs },
     laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
-    peak: largestPeaks([first?.peak ?? recent, known?.peak ?? recent]),
+    peak: maxPeakMotion([first?.peak ?? recent, known?.peak ?? recent]),
     background: known?.background ?? first?.background ?? recent,
     intensity: Math.max(station.intensity, strong?.intensity ?? 0, known?.intensity ?? 0),
     isStrong: known?.isStrong === true || strong !== undefined,

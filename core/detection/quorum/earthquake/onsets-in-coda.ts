@@ -2,7 +2,7 @@
  * Finds an earthquake among onsets that stations picked in the coda of another. Most of them belong to other events or to
  * none, and an S wave is picked as often as a P wave, so the largest consistent set is searched for before it is located.
  */
-import { LocalPlane } from '../../../geo/local-plane.ts';
+import { LocalPlaneProjection } from '../../../geo/local-plane.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { Trigger } from '../trigger.ts';
 
@@ -17,7 +17,7 @@ const DISTANCE_PENALTY = 1.5;
 /**
  * Grid search for the source that explains the newest trigger and most others. Returns the triggers that it explains.
  */
-export function onsetsOfOneSource(
+export function findCommonSourceTriggers(
   { wave }: QuorumRule,
   triggers: readonly Trigger[],
   newest: Trigger,
@@ -28,7 +28,7 @@ export function onsetsOfOneSource(
     slow_m_s: slow,
     depths_m: [depthM = 0],
   } = wave;
-  const plane = new LocalPlane(newest.position);
+  const plane = new LocalPlaneProjection(newest.position);
   const onsets = triggers.map((trigger) => ({
     ...plane.toPoint(trigger.position),
     afterS: (trigger.onsetUs - newest.onsetUs) / 1e6,

@@ -2,10 +2,10 @@
 import { distanceM } from '../../../geo/position.ts';
 import { ruptureDurationS } from '../../../seismology/magnitude.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
-import type { Origin } from '../origin.ts';
+import type { EventOrigin } from '../origin.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
 import type { StationNetwork, Trigger } from '../trigger.ts';
-import { magnitudeOf } from './wavefield.ts';
+import { eventMagnitudeOrDefault } from './wavefield.ts';
 
 /** Origins this close in time and space, plus the extent of the rupture, are the same earthquake. */
 const SAME_RUPTURE_S = 3;
@@ -19,9 +19,9 @@ const TELESEISM_M_S2 = 0.02;
  * Whether the origin is part of a known rupture. A large one radiates for many seconds and makes stations trigger
  * again.
  */
-export function isSameRupture(events: readonly QuorumEvent[], origin: Origin): boolean {
+export function isSameRupture(events: readonly QuorumEvent[], origin: EventOrigin): boolean {
   return events.some((event) => {
-    const durationS = ruptureDurationS(magnitudeOf(event));
+    const durationS = ruptureDurationS(eventMagnitudeOrDefault(event));
     return (
       event.origin !== undefined &&
       Math.abs(origin.timeUs - event.origin.timeUs) / 1e6 <= SAME_RUPTURE_S + durationS &&

@@ -8,25 +8,25 @@
 import { leastSeriousStatus, quorumStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
-import { STRONG_SITES, SUSTAINED_S } from '../../../seismology/strong-motion.ts';
+import { STRONG_SITES, MIN_STRONG_MOTION_DURATION_S } from '../../../seismology/strong-motion.ts';
 import { isRuleActive } from '../../rules/active-hours.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
 import {
   sortedByOnset,
-  Votes,
+  IndependentVoteCounter,
   independentVoters,
-  type MovingStation,
+  type ShakingStation,
   type StationNetwork,
   type Trigger,
 } from '../trigger.ts';
 import {
-  eventsExplaining,
+  eventsExplainingTrigger,
   expectedIntensityAt,
   areWavesPassing,
   hasPWaveArrived,
-  isTooStrongFor,
-  mayStillGrow,
+  isMotionTooStrongForEvent,
+  mayRuptureStillGrow,
 } from './wavefield.ts';
 
 /** Strong motion at two sites farther apart than this is treated as a coincidence. */
@@ -59,23 +59,25 @@ const DEFICIT_PER_M = 1 / 40_000;
 const MAX_NEIGHBOUR_HZ = 7;
 
 /** Returns a new event (without measurements) if this report completes a strong-motion quorum. */
-export function findStrongMotion(
+export function detectStrongMotionEvent(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
-  newest: MovingStation,
+  newest: ShakingStation,
   network: StationNetwork,
 ): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
-  const leastExcess = (station: MovingStation, over: keyof Excess): number =>
+  const leastExcess = (station: ShakingStation, over: keyof Excess): number =>
     Math.min(
-      ...eventsExplaining(rule, events, station.trigger.status).map((event) => excessOver(rule, event, station)[over]),
+      ...eventsExplainingTrigger(rule, events, station.trigger.status).map(
+        (event) => excessOver(rule, event, station)[over],
+      ),
     );
-  const clearlyExceedsEstimate = (station: MovingStation): boolean => {
+  const clearlyExceedsEstimate = (station: ShakingStation): boolean => {
     const excess = leastExcess(station, 'overEstimate');
     const isCredible =
       station.whole.background.acceleration <= MAX_NOISE_M_S2 && predominantFrequencyHz(station.recent) >= BASIN_HZ;
     return excess === Infinity || (excess >= CLEAR_EXCESS && isCredible);
   };
-  const isCandidate = (station: MovingStation): boolean =>
+  const isCandidate = (station: ShakingStation): boolean =>
     station.isFixed &&
     network.isExcluded?.(station.trigger.device) !== true &&
     (station.strong?.intensity ?? 0) >= (rule.strong_motion?.intensity ?? Infinity) &&
@@ -111,7 +113,11 @@ export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: Q
  * By how much the site's sustained intensity exceeds the event's estimate there and, once its waves have passed, the
  * site's measured peak. Infinite if the event cannot have caused the motion.
  */
-function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, recent, strong }: MovingStation): Excess {
+function excessOver(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  { trigger, untilUs, recent, strong }: ShakingStation,
+): Excess {
   // A strong-motion alert covers the motion that raised it, however badly it is located, so that no duplicate follows.
   const isCovered =
     event.strongMotionStatus !== undefined &&
@@ -121,13 +127,13 @@ function excessOver(rule: QuorumRule, event: QuorumEvent, { trigger, untilUs, re
   if (!hasPWaveArrived(rule, event, trigger.position, untilUs)) return { overEstimate: Infinity, overPeak: Infinity };
   const isInWaves = areWavesPassing(rule, event, trigger.position, untilUs);
   if (event.origin === undefined) {
-    const isOwn = isInWaves && !isTooStrongFor(rule, event, { ...trigger, peak: recent.acceleration });
+    const isOwn = isInWaves && !isMotionTooStrongForEvent(rule, event, { ...trigger, peak: recent.acceleration });
     return isOwn ? { overEstimate: 0, overPeak: 0 } : { overEstimate: Infinity, overPeak: Infinity };
   }
   const intensity = strong?.intensity ?? 0;
   const expected = expectedIntensityAt(event, trigger.position);
   // Near a large rupture the model is least reliable, and people are already warned.
-  if (isInWaves && (expected >= WELL_WARNED_MMI || mayStillGrow(rule, event, untilUs)))
+  if (isInWaves && (expected >= WELL_WARNED_MMI || mayRuptureStillGrow(rule, event, untilUs)))
     return { overEstimate: 0, overPeak: 0 };
   const measured = event.measurements?.find(({ device }) => device === trigger.device)?.intensity;
   const isPast = measured !== undefined && !isInWaves;
@@ -143,14 +149,14 @@ interface Excess {
 }
 
 /** Whether the two sites' intensities are close enough to come from one earthquake. */
-function areAlike(a: MovingStation, b: MovingStation): boolean {
+function areAlike(a: ShakingStation, b: ShakingStation): boolean {
   const difference = Math.abs((a.strong?.intensity ?? 0) - (b.strong?.intensity ?? 0));
   return difference <= NEIGHBOUR_DEFICIT + DEFICIT_PER_M * apartM(a, b);
 }
 
 function isConfirmed(
   rule: QuorumRule,
-  pair: readonly [MovingStation, MovingStation],
+  pair: readonly [ShakingStation, ShakingStation],
   network: StationNetwork,
 ): boolean {
   const [a, b] = pair;
@@ -176,7 +182,9 @@ function isConfirmed(
   const isContradicted = pair.some((site, index) => {
     const neighbours = neighbourhoods[index] ?? [];
     const quiet = neighbours.filter(({ device, awayM, heardUntilUs }) => {
-      const dueUs = (site.strong?.sinceUs ?? 0) + (awayM / (rule.wave?.fast_m_s ?? Infinity) - SUSTAINED_S / 2) * 1e6;
+      const dueUs =
+        (site.strong?.sinceUs ?? 0) +
+        (awayM / (rule.wave?.fast_m_s ?? Infinity) - MIN_STRONG_MOTION_DURATION_S / 2) * 1e6;
       return awayM <= MEASURABLE_RADIUS_M && heardUntilUs >= dueUs && !isMoving(device);
     });
     return quiet.length > neighbours.filter(({ device }) => isMoving(device)).length + 1;
@@ -190,12 +198,12 @@ function isConfirmed(
 
 /** The nearest online stations that are independent of the pair and of each other. */
 function neighboursOf(
-  { trigger }: MovingStation,
-  pair: readonly MovingStation[],
+  { trigger }: ShakingStation,
+  pair: readonly ShakingStation[],
   network: StationNetwork,
   canConfirm: (device: string) => boolean,
 ) {
-  const votes = new Votes();
+  const votes = new IndependentVoteCounter();
   for (const site of pair) votes.add(site.trigger);
   return [...network.onlineStations(trigger.position, MAX_PAIR_M)]
     .map((station) => ({ ...station, awayM: distanceM(trigger.position, station.position) }))
@@ -208,16 +216,16 @@ function neighboursOf(
  * Converts a station's strong motion into a vote.
  * @param isFirst no other earthquake can have started the motion
  */
-function voteOf(station: MovingStation, isFirst: boolean): Trigger {
+function voteOf(station: ShakingStation, isFirst: boolean): Trigger {
   const { trigger, whole, strong } = station;
-  const beganUs = (strong?.sinceUs ?? trigger.onsetUs) - SUSTAINED_S * 1e6;
+  const beganUs = (strong?.sinceUs ?? trigger.onsetUs) - MIN_STRONG_MOTION_DURATION_S * 1e6;
   const arrival = (isFirst ? [whole, station] : [station]).find(({ onsetUs }) => beganUs - onsetUs <= MAX_LEAD_US);
   const { isInCoda, ...vote } = { ...trigger, onsetUs: arrival?.onsetUs ?? beganUs };
   if (arrival?.isSharp !== true) return { ...vote, isEmergent: true };
   return arrival === whole ? vote : { ...vote, isInCoda };
 }
 
-const apartM = (a: MovingStation, b: MovingStation): number => distanceM(a.trigger.position, b.trigger.position);
+const apartM = (a: ShakingStation, b: ShakingStation): number => distanceM(a.trigger.position, b.trigger.position);
 
-const areIndependent = (a: MovingStation, b: MovingStation): boolean =>
+const areIndependent = (a: ShakingStation, b: ShakingStation): boolean =>
   independentVoters([a.trigger, b.trigger]).length === 2;

@@ -5,7 +5,7 @@ import { peakAccelerationMS2 } from '../../../seismology/attenuation.ts';
 import { expectedIntensity, MIN_INTENSITY } from '../../../seismology/intensity.ts';
 import { ruptureDurationS, shakingDurationS } from '../../../seismology/magnitude.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
-import { eventCentreOf, phaseDelaysS, eventStatusOf, arrivalToleranceS, type QuorumEvent } from '../quorum-event.ts';
+import { eventCentreOf, phaseResidualsS, eventStatusOf, arrivalToleranceS, type QuorumEvent } from '../quorum-event.ts';
 import type { Trigger } from '../trigger.ts';
 import { CODA_TOLERANCE_S } from './onsets-in-coda.ts';
 
@@ -32,12 +32,12 @@ const SITE_AMPLIFICATION = 3;
 /** Multiple of the expected acceleration that rules the event out: over 2.5 standard deviations of the model. */
 const TOO_STRONG = 6;
 
-export const magnitudeOf = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
+export const eventMagnitudeOrDefault = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
 
 /**
  * The events that may explain measurements of a device with this status. An exercise never explains an Actual device.
  */
-export function eventsExplaining(
+export function eventsExplainingTrigger(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
   status: CapStatus,
@@ -47,7 +47,7 @@ export function eventsExplaining(
 }
 
 /** Whether the earthquake is, or may still become, large enough to trigger a station at this position. */
-export function mayTriggerAt(
+export function canTriggerStationAt(
   rule: QuorumRule,
   event: QuorumEvent,
   { position, onsetUs }: Pick<Trigger, 'position' | 'onsetUs'>,
@@ -56,13 +56,13 @@ export function mayTriggerAt(
   return (
     event.shaking?.magnitude === undefined ||
     expectedIntensityAt(event, position) >= TRIGGERING_MMI ||
-    mayStillGrow(rule, event, onsetUs)
+    mayRuptureStillGrow(rule, event, onsetUs)
   );
 }
 
 /** Expected intensity at a position, from magnitude and distance alone. */
 export function expectedIntensityAt(event: QuorumEvent, position: Position): number {
-  return expectedIntensity(magnitudeOf(event), distanceM(eventCentreOf(event), position));
+  return expectedIntensity(eventMagnitudeOrDefault(event), distanceM(eventCentreOf(event), position));
 }
 
 /** Whether the P wave can have reached the position by `timeUs`. */
@@ -71,7 +71,8 @@ export function hasPWaveArrived(rule: QuorumRule, event: QuorumEvent, position: 
   if (origin !== undefined) {
     const mantleLeadS = Math.max(0, distanceM(origin.position, position) - CROSSOVER_M) * MANTLE_LEAD_S_PER_M;
     return (
-      phaseDelaysS(rule, origin, { position, onsetUs: timeUs }).fastS >= -arrivalToleranceS(rule, origin) - mantleLeadS
+      phaseResidualsS(rule, origin, { position, onsetUs: timeUs }).fastS >=
+      -arrivalToleranceS(rule, origin) - mantleLeadS
     );
   }
   const [first] = members;
@@ -92,31 +93,31 @@ export function areWavesPassing(rule: QuorumRule, event: QuorumEvent, position: 
     const travelS = distanceM(eventCentreOf(event), position) / (rule.wave?.slow_m_s ?? Infinity);
     return timeUs <= (first?.onsetUs ?? 0) + (travelS + UNLOCATED_DURATION_S) * 1e6;
   }
-  const durationS = shakingDurationS(magnitudeOf(event), distanceM(origin.position, position));
-  return phaseDelaysS(rule, origin, { position, onsetUs: timeUs }).slowS <= durationS + lateToleranceS(rule, event);
+  const durationS = shakingDurationS(eventMagnitudeOrDefault(event), distanceM(origin.position, position));
+  return phaseResidualsS(rule, origin, { position, onsetUs: timeUs }).slowS <= durationS + lateToleranceS(rule, event);
 }
 
 /** Whether the onset is the earthquake's P or S wave, and therefore no evidence of another earthquake. */
-export function isPhaseOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
+export function isSeismicPhaseOf(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
   if (event.origin === undefined) return true;
-  const { fastS, slowS } = phaseDelaysS(rule, event.origin, trigger);
+  const { fastS, slowS } = phaseResidualsS(rule, event.origin, trigger);
   const lateS = trigger.isInCoda ? 2 * CODA_TOLERANCE_S : lateToleranceS(rule, event);
   return (
     (fastS <= lateS && (fastS >= -lateS || !trigger.isInCoda)) ||
-    (slowS >= -lateS && slowS <= lateS + Math.min(lateS, ruptureDurationS(magnitudeOf(event))))
+    (slowS >= -lateS && slowS <= lateS + Math.min(lateS, ruptureDurationS(eventMagnitudeOrDefault(event))))
   );
 }
 
 /**
  * Whether the rupture may still be growing, as seen from the first station. A large earthquake begins like a small one.
  */
-export function mayStillGrow(rule: QuorumRule, event: QuorumEvent, timeUs: number): boolean {
+export function mayRuptureStillGrow(rule: QuorumRule, event: QuorumEvent, timeUs: number): boolean {
   const [first] = event.members;
   return first === undefined || timeUs < first.onsetUs || areWavesPassing(rule, event, first.position, timeUs);
 }
 
 /** Whether the motion is far stronger than this earthquake can cause at that position. */
-export function isTooStrongFor(
+export function isMotionTooStrongForEvent(
   rule: QuorumRule,
   event: QuorumEvent,
   { position, onsetUs, peak }: Pick<Trigger, 'position' | 'onsetUs' | 'peak'>,
@@ -128,7 +129,7 @@ export function isTooStrongFor(
     return !event.members.slice(0, 2).some(isNear) && raisers.every((raiser) => peak > raiser.peak.acceleration);
   }
   const magnitude = event.shaking?.magnitude;
-  if (magnitude === undefined || mayStillGrow(rule, event, onsetUs)) return false;
+  if (magnitude === undefined || mayRuptureStillGrow(rule, event, onsetUs)) return false;
   return peak > TOO_STRONG * peakAccelerationMS2(magnitude, distanceM(eventCentreOf(event), position));
 }
 
@@ -138,13 +139,13 @@ export function couldCauseOnset(rule: QuorumRule, event: QuorumEvent, position: 
 }
 
 /** Whether the trigger occurred while the earthquake's waves were passing, and is no stronger than they can be. */
-export function isMaskedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
+export function isTriggerMaskedByEvent(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
   if (!areWavesPassing(rule, event, trigger.position, trigger.onsetUs)) return false;
   if (event.shaking?.magnitude === undefined || event.origin === undefined) {
-    return mayTriggerAt(rule, event, trigger) && !isTooStrongFor(rule, event, trigger);
+    return canTriggerStationAt(rule, event, trigger) && !isMotionTooStrongForEvent(rule, event, trigger);
   }
   // After the S wave of the whole rupture has passed, motion only decays, so a new onset is another event.
-  const afterS = phaseDelaysS(rule, event.origin, trigger).slowS - ruptureDurationS(event.shaking.magnitude);
+  const afterS = phaseResidualsS(rule, event.origin, trigger).slowS - ruptureDurationS(event.shaking.magnitude);
   if (trigger.isInCoda === true && afterS > 0) return false;
   const expected = peakAccelerationMS2(event.shaking.magnitude, distanceM(eventCentreOf(event), trigger.position));
   return trigger.peak <= SITE_AMPLIFICATION * expected;

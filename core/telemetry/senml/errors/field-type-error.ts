@@ -1,4 +1,4 @@
-import { explainNumberText, isMissingValueText } from '../../number-text.ts';
+import { suggestJsonNumber, isMissingValueText } from '../../number-text.ts';
 
 const TIME_LABELS: ReadonlySet<string> = new Set(['t', 'bt']);
 const STRING_LABELS: ReadonlySet<string> = new Set(['bn', 'bu', 'n', 'u', 'vs']);
@@ -27,7 +27,7 @@ export function explainFieldTypeError(record: unknown, label: string): string {
 
 function explainTextForNumber(record: unknown, label: string, text: string): string {
   if (isMissingValueText(text)) return `${nameOf(record)} has no value (${text}): omit the record until there is one`;
-  const number = explainNumberText(text);
+  const number = suggestJsonNumber(text);
   if (number !== undefined) return `${number}, without quotes`;
   const rest = label === 'v' ? ': send a string as "vs"' : TIME_LABELS.has(label) ? `: ${explainTime(text)}` : '';
   return `${label} must be a number, not ${quote(text)}${rest}`;

@@ -1,4 +1,4 @@
-import { explainNumberText, isMissingValueText } from '../../number-text.ts';
+import { suggestJsonNumber, isMissingValueText } from '../../number-text.ts';
 
 /** Sticky patterns match only at `lastIndex`. */
 const SPACE = /[ \t\r\n]*/y;
@@ -90,7 +90,7 @@ function explain(text: string, error: SyntaxErrorLocation): string {
   if (expected === 'nothing') return `unexpected text after the end, at character ${at + 1}`;
   const word = wordOf(text, error);
   if (isMissingValueText(word)) return `${word} is not a value: omit the record until there is one`;
-  const number = explainNumberText(word);
+  const number = suggestJsonNumber(word);
   if (number !== undefined) return number;
   if (/^(?:true|false)$/i.test(word)) return `${word} is not a JSON value: write ${word.toLowerCase()}`;
   return explainCharacter(text, error) ?? `invalid JSON at character ${at + 1}${quote(word)}`;

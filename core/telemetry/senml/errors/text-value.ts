@@ -1,4 +1,4 @@
-import { explainNumberText, isMissingValueText, parseNumberText } from '../../number-text.ts';
+import { suggestJsonNumber, isMissingValueText, parseFormattedNumber } from '../../number-text.ts';
 
 /**
  * Explains why a string value looks like a number, which rules would ignore. Returns undefined for a genuine string.
@@ -8,8 +8,8 @@ export function explainNumericString(metric: string, text: string, unit: string 
   if (unit !== undefined && isMissingValueText(text)) {
     return `${metric} has no value (${text}): omit the record until there is one`;
   }
-  const number = parseNumberText(text);
+  const number = parseFormattedNumber(text);
   if (number === undefined || (unit === undefined && number.mayBeText)) return undefined;
   if (number.numbers[0] === text) return `"${text}" is sent as a string: write "v":${text}`;
-  return `${explainNumberText(text) ?? ''}, as "v"`;
+  return `${suggestJsonNumber(text) ?? ''}, as "v"`;
 }

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { authorNameOf } from '../../../../control/alerting/alerts/stored-alert.ts';
 import type { CallerPermissions } from '../../../../control/identity/sessions/find-permissions.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
-import { requestService } from '../../../../platform/http/request-service.ts';
+import { startServiceRequest } from '../../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
 import { SERVICE_SIGNATURE_HEADER } from '../../../../platform/http/service-signature.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
@@ -134,7 +134,7 @@ export class AlertRelay {
       ...(sign === undefined ? [] : [SERVICE_SIGNATURE_HEADER, sign(forwardedFor)]),
     ];
     const url = new URL(ALERTS_PATH, broadcaster);
-    const upstream = requestService(url, { headers, timeout: UPSTREAM_TIMEOUT_MS }, certificate);
+    const upstream = startServiceRequest(url, { headers, timeout: UPSTREAM_TIMEOUT_MS }, certificate);
     client.once('close', () => upstream.destroy());
     upstream.on('timeout', () => upstream.destroy(new Error('the broadcaster timed out')));
     upstream.on('error', (error) => {

@@ -2,7 +2,7 @@ import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import { accountSchema, accountsSchema, signInLinkSchema, type Account } from '../../../../contracts/api/sessions.ts';
 import { pageQuerySchema } from '../../../../contracts/api/common.ts';
-import { accountChangeSchema, newAccountSchema } from '../../../../contracts/operations/account.ts';
+import { accountUpdateSchema, newAccountSchema } from '../../../../contracts/operations/account.ts';
 import { addAccount } from '../../../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../../../control/identity/accounts/change-account.ts';
 import { createSignInLink } from '../../../../control/identity/accounts/create-sign-in-link.ts';
@@ -85,7 +85,7 @@ export function addAccountRoutes(operations: OperationRouter, stores: AccountSto
     needs: 'admin',
     scope: 'zone',
     params,
-    body: accountChangeSchema,
+    body: accountUpdateSchema,
     reply: accountSchema,
     handle: async ({ actor }, { params: { handle }, body, request, reply }) =>
       withVersion(reply, await changeAccount(stores, actor, handle, body, readIfMatchVersion(request))),

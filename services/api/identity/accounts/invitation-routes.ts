@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import { pageQuerySchema } from '../../../../contracts/api/common.ts';
-import { addedInvitationSchema, addInvitationSchema, invitationsSchema } from '../../../../contracts/api/sessions.ts';
+import {
+  addInvitationResponseSchema,
+  addInvitationSchema,
+  invitationsSchema,
+} from '../../../../contracts/api/sessions.ts';
 import {
   addInvitation,
   withdrawInvitation,
@@ -33,7 +37,7 @@ export function addInvitationRoutes(
     path: '/v1/invitations',
     summary: 'Create an invitation; the console link /#join=<code> works once and expires after a week',
     body: addInvitationSchema,
-    reply: addedInvitationSchema,
+    reply: addInvitationResponseSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) => {
       void reply.header('cache-control', 'no-store');

@@ -3,11 +3,11 @@ import { z } from 'zod';
 import {
   changedEmailSchema,
   changeEmailSchema,
-  changeMeSchema,
+  updateProfileSchema,
   changePasswordSchema,
   confirmEmailSchema,
-  meSchema,
-  type Me,
+  currentUserSchema,
+  type CurrentUser,
 } from '../../../../contracts/api/sessions.ts';
 import { changeAccount } from '../../../../control/identity/accounts/change-account.ts';
 import { changeOwnEmail, confirmOwnEmail } from '../../../../control/identity/accounts/change-own-email.ts';
@@ -19,7 +19,7 @@ import {
   decideReauthentication,
   findRecentSignIn,
 } from '../../../../control/identity/sessions/reauthentication-input.ts';
-import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
 import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
@@ -37,12 +37,12 @@ export function addProfileRoutes(
     found: Outcome<AccountRecord>,
     session: string | undefined,
     reply: FastifyReply,
-  ): Promise<Outcome<Me>> => {
+  ): Promise<Outcome<CurrentUser>> => {
     if (!found.ok) return found;
     const { version, zones, ...account } = found.value;
     const recent = await findRecentSignIn(stores.database, session);
     setVersionEtag(reply, version);
-    return accept({
+    return successResult({
       ...account,
       zones: zones === null ? null : [...zones],
       reauthentication: decideReauthentication(found.value, recent),
@@ -55,7 +55,7 @@ export function addProfileRoutes(
     method: 'GET',
     path: '/v1/me',
     summary: 'Get your own account',
-    reply: meSchema,
+    reply: currentUserSchema,
     handle: async ({ actor, session }, { reply }) => await toMe(await findOwnAccount(stores, actor), session, reply),
   });
 
@@ -64,8 +64,8 @@ export function addProfileRoutes(
     method: 'PATCH',
     path: '/v1/me',
     summary: 'Change your name or the language of the console',
-    body: changeMeSchema,
-    reply: meSchema,
+    body: updateProfileSchema,
+    reply: currentUserSchema,
     handle: async ({ actor, session }, { body, request, reply }) => {
       const account = await findOwnAccount(stores, actor);
       if (!account.ok) return account;
@@ -93,7 +93,7 @@ export function addProfileRoutes(
       for (const other of ended.value) permissions.invalidate(other);
       // The cached permissions may still say that the password is missing.
       if (session !== undefined) permissions.invalidate(session);
-      return accept(null);
+      return successResult(null);
     },
   });
 

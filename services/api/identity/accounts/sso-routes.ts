@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { joinWithSsoSchema, reauthenticationSchema, ssoRedirectSchema } from '../../../../contracts/api/sessions.ts';
+import { signUpWithSsoSchema, reauthenticationSchema, ssoRedirectSchema } from '../../../../contracts/api/sessions.ts';
 import { checkRegistration } from '../../../../control/identity/accounts/register-account.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { findOwnAccount } from '../../../../control/identity/accounts/stored-account.ts';
@@ -68,7 +68,7 @@ export function addSsoRoutes(
     path: '/v1/accounts/join/sso',
     summary: 'Start creating an account with single sign-on; open the returned URL in the same browser',
     tag: 'Sessions',
-    body: joinWithSsoSchema,
+    body: signUpWithSsoSchema,
     reply: ssoRedirectSchema,
     handle: async ({ body: registration, request, reply }) => {
       if (flow === undefined) return ssoNotConfigured();

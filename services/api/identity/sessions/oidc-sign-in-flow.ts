@@ -1,9 +1,9 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { joinWithSsoSchema } from '../../../../contracts/api/sessions.ts';
+import { signUpWithSsoSchema } from '../../../../contracts/api/sessions.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import type { SsoIdentity } from '../../../../control/identity/sso/stored-identity.ts';
-import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { HttpOnlyCookie } from '../../http/http-only-cookie.ts';
@@ -13,7 +13,7 @@ export const SSO_START_PATH = '/v1/sessions/provider';
 export const SSO_CALLBACK_PATH = `${SSO_START_PATH}/callback`;
 
 /** What to do with the identity; a plain sign-in has neither field. */
-const intentSchema = z.object({ linkToSession: z.string().optional(), registration: joinWithSsoSchema.optional() });
+const intentSchema = z.object({ linkToSession: z.string().optional(), registration: signUpWithSsoSchema.optional() });
 export type SsoIntent = z.infer<typeof intentSchema>;
 const stateSchema = oidcChecksSchema.extend(intentSchema.shape);
 type FlowState = z.infer<typeof stateSchema>;
@@ -54,7 +54,7 @@ export class OidcSignInFlow {
         reply.header('cache-control', 'no-store'),
         keyRing.seal(JSON.stringify({ ...checks, ...intent }), this.#sealContext),
       );
-      return accept({ url: url.href });
+      return successResult({ url: url.href });
     } catch (error) {
       log.warn(
         { reason: describeProviderError(error) },

@@ -1,13 +1,13 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import {
-  alertsTokenSchema,
+  alertStreamTokenSchema,
   invitationPreviewSchema,
-  joinSchema,
+  signUpSchema,
   previewInvitationSchema,
-  refreshSchema,
+  refreshSessionSchema,
   sessionSchema,
-  sessionsSchema,
+  sessionListSchema,
   signInSchema,
   signInOptionsSchema,
   type Session,
@@ -121,7 +121,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     path: '/v1/accounts/join',
     summary: 'Create an account with an invitation, or without one if sign-up is open, and sign in',
     tag: TAG,
-    body: joinSchema,
+    body: signUpSchema,
     reply: sessionSchema,
     status: 201,
     handle: async ({ body: { client, code, ...person }, request, reply }) => {
@@ -168,7 +168,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
-    reply: sessionsSchema,
+    reply: sessionListSchema,
     handle: async ({ actor, session }) => await listSessions(stores, actor, session),
   });
 
@@ -196,7 +196,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     path: '/v1/sessions/refresh',
     summary: 'Get a new access token',
     tag: TAG,
-    body: refreshSchema,
+    body: refreshSessionSchema,
     reply: sessionSchema,
     handle: async ({ body, request, reply }) => {
       const client = 'secret' in body ? 'browser' : 'script';
@@ -221,7 +221,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    reply: alertsTokenSchema,
+    reply: alertStreamTokenSchema,
     handle: async ({ actor, session }, { reply }) => {
       if (session === undefined)
         return rejectWith(

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import { publicPageSchema, type PublicPage } from '../../../../contracts/api/public.ts';
+import { publicPageSchema, type PublicStatusPage } from '../../../../contracts/api/public.ts';
 import type { DeviceStores } from '../../../../control/fleet/devices/presence.ts';
 import { TtlCache } from '../../../../control/ttl-cache.ts';
 import { PublicHistory } from '../../../../control/notifications/subscribers/public-history.ts';
@@ -13,7 +13,7 @@ const TTL_MS = 500;
 const WARM_INTERVAL_MS = 60_000;
 
 interface CachedPage {
-  readonly page: PublicPage;
+  readonly page: PublicStatusPage;
   readonly json: Buffer;
   readonly gzip: Buffer;
   readonly etag: string;

@@ -9,7 +9,7 @@ import { newSubscriptionSchema } from '../../../../contracts/operations/subscrip
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
 import { rejectWith } from '../../../../control/outcome.ts';
 import { confirmSubscription, subscribe } from '../../../../control/notifications/subscribers/subscriptions.ts';
-import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../../http/operation.ts';
 import type { PublicPageCache } from './page-cache.ts';
 
@@ -41,7 +41,7 @@ export function addPublicRoutes(
         .headers(isGzip ? { 'content-encoding': 'gzip' } : {})
         // Fastify sends a Buffer from a serializer as it is, although its types allow only strings.
         .serializer(() => (isGzip ? cached.gzip : cached.json) as unknown as string);
-      return accept(cached.page);
+      return successResult(cached.page);
     },
   });
 

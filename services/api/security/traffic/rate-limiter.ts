@@ -1,8 +1,8 @@
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
-import { Allowance, consumeAllowances } from '../../../../core/limits/allowance.ts';
-import type { LimitPolicy } from '../../../../core/limits/gcra.ts';
+import { RateLimitQuota, consumeQuotas } from '../../../../core/limits/rate-limit-quota.ts';
+import type { RateLimitPolicy } from '../../../../core/limits/gcra.ts';
 import { rateLimitStatusOf, type RateLimitStatus } from '../../../../core/limits/rate-limit-status.ts';
-import type { LimitScript } from '../../../../platform/redis/limit-script.ts';
+import type { RateLimitScript } from '../../../../platform/redis/limit-script.ts';
 import { evictOldest } from '../../../../core/memory/evict-oldest.ts';
 
 export interface ApiRateLimits {
@@ -34,10 +34,10 @@ const HEAVY_ROUTES = /\/(export|imports|backtests?)$/;
  * memory and syncs its counts through Redis; see docs/adr/0006-limits-decided-in-memory.md.
  */
 export class ApiRateLimiter {
-  readonly #policies: Readonly<Record<keyof ApiRateLimits, readonly LimitPolicy[]>>;
-  readonly #heavy: readonly LimitPolicy[];
-  readonly #allowances = new Map<string, Allowance>();
-  readonly #unshared = new Set<Allowance>();
+  readonly #policies: Readonly<Record<keyof ApiRateLimits, readonly RateLimitPolicy[]>>;
+  readonly #heavy: readonly RateLimitPolicy[];
+  readonly #allowances = new Map<string, RateLimitQuota>();
+  readonly #unshared = new Set<RateLimitQuota>();
 
   constructor({ anonymous, authenticated }: ApiRateLimits) {
     this.#policies = { anonymous: policiesOf(anonymous), authenticated: policiesOf(authenticated) };
@@ -55,7 +55,7 @@ export class ApiRateLimiter {
     const nowUs = nowMs * 1000;
     const own = this.#find(key, this.#policies[role], nowUs);
     const all = HEAVY_ROUTES.test(route ?? '') ? [own, this.#find(`heavy ${key}`, this.#heavy, nowUs)] : [own];
-    const verdict = consumeAllowances(all, nowUs);
+    const verdict = consumeQuotas(all, nowUs);
     if (verdict.allowed) {
       for (const allowance of all) this.#unshared.add(allowance);
       return { isAllowed: true, status: rateLimitStatusOf(verdict) };
@@ -65,7 +65,7 @@ export class ApiRateLimiter {
   }
 
   /** Syncs counts through Redis. If that fails, each process limits by its own counts. */
-  async share(script: Pick<LimitScript, 'run'>): Promise<void> {
+  async share(script: Pick<RateLimitScript, 'run'>): Promise<void> {
     const allowances = [...this.#unshared];
     this.#unshared.clear();
     for (let from = 0; from < allowances.length; from += SYNC_BATCH_SIZE) {
@@ -76,11 +76,11 @@ export class ApiRateLimiter {
     }
   }
 
-  #find(key: string, policies: readonly LimitPolicy[], nowUs: number): Allowance {
+  #find(key: string, policies: readonly RateLimitPolicy[], nowUs: number): RateLimitQuota {
     const known = this.#allowances.get(key);
     if (known !== undefined) return known;
     if (this.#allowances.size >= MAX_CLIENTS) this.#evict(nowUs);
-    const allowance = new Allowance(redisKeys.clientLimit(key), 0, policies);
+    const allowance = new RateLimitQuota(redisKeys.clientLimit(key), 0, policies);
     this.#allowances.set(key, allowance);
     return allowance;
   }
@@ -92,7 +92,7 @@ export class ApiRateLimiter {
   }
 }
 
-const policiesOf = (perMinute: number): readonly LimitPolicy[] => [
+const policiesOf = (perMinute: number): readonly RateLimitPolicy[] => [
   { name: 'burst', quota: Math.max(1, Math.ceil(perMinute * BURST_SHARE)), windowS: BURST_S },
   { name: 'sustained', quota: perMinute, windowS: SUSTAINED_S },
 ];

@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
 import type { Pool } from 'pg';
 import { PartitionCreator } from '../../../../platform/postgres/partitions.ts';
-import { storeRequests, type LoggedRequest } from '../../../../platform/postgres/request-store.ts';
+import { insertRequestLogEntries, type RequestLogEntry } from '../../../../platform/postgres/request-store.ts';
 
 /** A request whose response was just sent. */
-export type CompletedRequest = Omit<LoggedRequest, 'id' | 'times'>;
+export type CompletedRequest = Omit<RequestLogEntry, 'id' | 'times'>;
 
 /** Maximum number of distinct buffered requests, about 500 bytes each. */
 const MAX_BUFFERED = 10_000;
@@ -19,7 +19,7 @@ export class RequestLog {
   readonly #database: Pool;
   readonly #partitions: PartitionCreator;
   readonly #onDropped: (count: number) => void;
-  readonly #buffer = new Map<string, { readonly request: Omit<LoggedRequest, 'times'>; times: number }>();
+  readonly #buffer = new Map<string, { readonly request: Omit<RequestLogEntry, 'times'>; times: number }>();
 
   constructor(database: Pool, onDropped: (count: number) => void) {
     this.#database = database;
@@ -49,7 +49,7 @@ export class RequestLog {
       try {
         const timesUs = requests.map(({ atMs }) => atMs * 1000);
         await this.#partitions.ensureFor('api_requests', timesUs);
-        await storeRequests(this.#database, requests);
+        await insertRequestLogEntries(this.#database, requests);
       } catch (error) {
         this.#partitions.clearCache();
         for (const [key, entry] of batch) {

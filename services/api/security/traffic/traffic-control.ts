@@ -6,13 +6,13 @@ import { blockAbusiveClients } from '../../../../control/security/traffic/block-
 import { liftAutomaticBlocks } from '../../../../control/security/traffic/block-client.ts';
 import { recordSignInCountries } from '../../../../control/security/traffic/record-countries.ts';
 import type { Stores } from '../../../../control/stores.ts';
-import { matchScanPattern } from '../../../../core/access/scan-patterns.ts';
+import { matchAttackPattern } from '../../../../core/access/attack-patterns.ts';
 import { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import { LoopMetrics } from '../../../../platform/lifecycle/loop-metrics.ts';
 import type { ResourceStack } from '../../../../platform/lifecycle/resource-stack.ts';
 import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
-import { LimitScript } from '../../../../platform/redis/limit-script.ts';
+import { RateLimitScript } from '../../../../platform/redis/limit-script.ts';
 import type { ApiConfig } from '../../config.ts';
 import { isHealthCheck } from '../../http/health-checks.ts';
 import { createTrafficMetrics, registerTrafficGauges } from '../../metrics.ts';
@@ -39,7 +39,7 @@ function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOpti
   server.addHook('onResponse', (request, reply, done) => {
     const route = request.is404 ? null : (request.routeOptions.url ?? null);
     const isAsset = route !== null && reply.statusCode < 400 && STATIC_ASSET.test(route);
-    const probe = matchScanPattern(request.url, route !== null) ?? null;
+    const probe = matchAttackPattern(request.url, route !== null) ?? null;
     const isView = isPublicPageView(request) && probe === null && !isRejected(reply, route);
     if (!isAsset && !isView && !isHealthCheck(request)) {
       const address = sourceOf(request);
@@ -101,7 +101,7 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
     anonymous: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,
     authenticated: config.TELLTALE_API_LIMIT_PEOPLE_PER_MIN,
   });
-  const limitScript = new LimitScript(stores.redis);
+  const limitScript = new RateLimitScript(stores.redis);
   const guard = new TrafficGuard({
     ...{ blocks, places, limits, sourceOf },
     liftBlocks: async (actor, source) => {

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import type { Actor } from '../../../../control/actor.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
-import { formatRateLimitPolicy, formatRateLimit } from '../../../../core/limits/rate-limit-status.ts';
+import { formatRateLimitPolicy, formatRateLimitHeader } from '../../../../core/limits/rate-limit-status.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import type { Authenticate, Caller } from '../../http/operation.ts';
@@ -57,7 +57,7 @@ export class TrafficGuard {
       if (rateLimit !== undefined) {
         void reply.headers({
           'ratelimit-policy': formatRateLimitPolicy(rateLimit.policy),
-          ratelimit: formatRateLimit(rateLimit),
+          ratelimit: formatRateLimitHeader(rateLimit),
         });
       }
       done();

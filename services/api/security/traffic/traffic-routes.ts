@@ -1,13 +1,13 @@
 import { Readable } from 'node:stream';
 import { z } from 'zod';
 import {
-  endedSessionsSchema,
-  listedEventsSchema,
+  revokedSessionsSchema,
+  securityEventPageSchema,
   loggedRequestsSchema,
   newClientBlockSchema,
   openSessionsSchema,
-  requestExportQuerySchema,
-  requestQuerySchema,
+  requestLogExportQuerySchema,
+  requestLogQuerySchema,
   securityEventQuerySchema,
   securitySummarySchema,
   clientBlocksSchema,
@@ -20,7 +20,7 @@ import { loadSecuritySummary } from '../../../../control/security/traffic/load-s
 import { endAccountSessions, listOpenSessions } from '../../../../control/security/traffic/open-sessions.ts';
 import { exportRequests, listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { listSecurityEvents } from '../../../../control/security/traffic/list-events.ts';
-import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { OperationRouter } from '../../http/operation.ts';
@@ -49,7 +49,7 @@ export function addTrafficRoutes(
     handle: async ({ actor }) => {
       const described = await loadSecuritySummary(stores, actor);
       return described.ok
-        ? accept({
+        ? successResult({
             ...described.value,
             knows_countries: places.isLoaded,
             audit: await loadAuditIntegrity(stores.redis),
@@ -65,7 +65,7 @@ export function addTrafficRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'global',
-    query: requestQuerySchema,
+    query: requestLogQuerySchema,
     reply: loggedRequestsSchema,
     handle: async ({ actor }, { query }) => {
       const listed = await listRequests(stores, actor, query);
@@ -75,7 +75,7 @@ export function addTrafficRoutes(
         stores.database,
         items.map(({ who }) => who),
       );
-      return accept({ next, items: items.map((item) => ({ ...item, token_name: names.get(item.who) })) });
+      return successResult({ next, items: items.map((item) => ({ ...item, token_name: names.get(item.who) })) });
     },
   });
 
@@ -86,7 +86,7 @@ export function addTrafficRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'global',
-    query: requestExportQuerySchema,
+    query: requestLogExportQuerySchema,
     type: 'text/csv',
     reply: z.string(),
     handle: async ({ actor }, { query, reply }) => {
@@ -94,7 +94,7 @@ export function addTrafficRoutes(
       if (!written.ok) return written;
       void reply.header('content-disposition', 'attachment; filename="requests.csv"');
       // The body is streamed; the response schema describes it as a string.
-      return accept(Readable.from(written.value) as unknown as string);
+      return successResult(Readable.from(written.value) as unknown as string);
     },
   });
 
@@ -106,10 +106,10 @@ export function addTrafficRoutes(
     needs: 'admin',
     scope: 'global',
     query: securityEventQuerySchema,
-    reply: listedEventsSchema,
+    reply: securityEventPageSchema,
     handle: async ({ actor }, { query }) => {
       const listed = await listSecurityEvents(stores, actor, query);
-      return listed.ok ? accept({ ...listed.value, items: [...listed.value.items] }) : listed;
+      return listed.ok ? successResult({ ...listed.value, items: [...listed.value.items] }) : listed;
     },
   });
 
@@ -124,7 +124,7 @@ export function addTrafficRoutes(
     handle: async ({ actor }) => {
       const listed = await listOpenSessions(stores, actor);
       if (!listed.ok) return listed;
-      return accept({ items: listed.value.map((session) => ({ ...session, ...places.find(session.address) })) });
+      return successResult({ items: listed.value.map((session) => ({ ...session, ...places.find(session.address) })) });
     },
   });
 
@@ -136,12 +136,12 @@ export function addTrafficRoutes(
     needs: 'admin',
     scope: 'zone',
     params: z.object({ handle: z.string().max(64) }),
-    reply: endedSessionsSchema,
+    reply: revokedSessionsSchema,
     handle: async ({ actor }, { params: { handle } }) => {
       const ended = await endAccountSessions(stores, actor, handle);
       if (!ended.ok) return ended;
       for (const session of ended.value) permissions.invalidate(session);
-      return accept({ ended: ended.value.length });
+      return successResult({ ended: ended.value.length });
     },
   });
 
@@ -155,7 +155,7 @@ export function addTrafficRoutes(
     reply: clientBlocksSchema,
     handle: async ({ actor }) => {
       const listed = await listClientBlocks(stores, actor);
-      return listed.ok ? accept({ items: [...listed.value] }) : listed;
+      return listed.ok ? successResult({ items: [...listed.value] }) : listed;
     },
   });
 

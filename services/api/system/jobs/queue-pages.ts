@@ -11,7 +11,7 @@ import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only
 import { checkAccess, registerWithAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
 import { z } from 'zod';
 import { rejectWith } from '../../../../control/outcome.ts';
-import { accept } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
 
 const require = createRequire(import.meta.url);
 
@@ -112,7 +112,7 @@ export function addQueueRoutes(operations: OperationRouter, tokens: AccessTokens
       if (session === undefined)
         return rejectWith('forbidden', 'the queue dashboard needs a session: sign in to the console');
       cookie.set(reply, await tokens.issueForQueues(session));
-      return accept(null);
+      return successResult(null);
     },
   });
 }

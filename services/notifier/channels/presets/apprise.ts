@@ -9,7 +9,7 @@ const TYPES = { emergency: 'failure', high: 'failure', normal: 'warning', quiet:
 const escape = (character: string): string => (character === '<' ? '<\u200b' : escapeMention(character));
 
 /** `POST /notify/<key>` of an Apprise API server. */
-export const apprise: WebhookPreset = {
+export const apprisePreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 4 },
   write(message) {
     const { title, text, stamp, url, urgency } = toPlainText(message);

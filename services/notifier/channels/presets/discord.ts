@@ -1,5 +1,5 @@
 import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
-import { HUMAN_CHANNEL_TRAITS, perMinute } from '../type-definition.ts';
+import { HUMAN_CHANNEL_TRAITS, ratePerMinute } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 const MAX_CONTENT = 2000;
@@ -9,8 +9,8 @@ const SUPPRESS_NOTIFICATIONS = 1 << 12;
 const escape = (character: string): string =>
   /[\\*_~`|<>[\]()#:-]/.test(character) ? `\\${character}` : escapeMention(character);
 
-export const discord: WebhookPreset = {
-  traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: perMinute(30) },
+export const discordPreset: WebhookPreset = {
+  traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: ratePerMinute(30) },
   write(message, target) {
     // Without `wait`, Discord reports success before it has saved the message.
     target.searchParams.set('wait', 'true');

@@ -1,10 +1,10 @@
 import { escapeAndTruncate, toPlainText } from '../message-text.ts';
 import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
-import { expectedShaking, testWebhookBody } from './standard.ts';
+import { expectedShakingFields, testWebhookBody } from './standard.ts';
 
 /** A flat object, for `trigger.json` in an automation. */
-export const homeAssistant: WebhookPreset = {
+export const homeAssistantPreset: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [content] = message.contents;
@@ -23,7 +23,7 @@ export const homeAssistant: WebhookPreset = {
       state,
       version,
       reason,
-      ...expectedShaking(content),
+      ...expectedShakingFields(content),
     });
   },
 };

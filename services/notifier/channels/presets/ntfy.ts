@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import type { AlertContent } from '../../messages/alert-content.ts';
+import type { AlertMessageContent } from '../../messages/alert-content.ts';
 import { escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
@@ -9,13 +9,13 @@ const [LOW, DEFAULT] = [2, 3];
 /** ntfy turns a message of more than 4,096 bytes into an attachment. */
 const MAX_TEXT_BYTES = 3500;
 
-const isReal = ({ alert }: AlertContent): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
+const isReal = ({ alert }: AlertMessageContent): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
 
-const priorityOf = (content: AlertContent): number =>
+const priorityOf = (content: AlertMessageContent): number =>
   isReal(content) ? (content.urgency === 'quiet' ? LOW : PRIORITIES[content.alert.severity]) : DEFAULT;
 
 /** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */
-export const ntfy: WebhookPreset = {
+export const ntfyPreset: WebhookPreset = {
   traits: HUMAN_CHANNEL_TRAITS,
   write(message, url) {
     const topic = unescape(url.pathname.replace(/\/+$/, '').split('/').at(-1) ?? '');

@@ -12,7 +12,7 @@ const plain = (text: string, limit: number) => ({
 });
 
 /** An incoming webhook. Phone notifications show `text`; the channel shows `blocks`. */
-export const slack: WebhookPreset = {
+export const slackPreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 1, seconds: 1 } },
   write(message) {
     const { title, text, stamp, url } = toPlainText(message);

@@ -1,4 +1,4 @@
-import type { AlertContent } from '../../messages/alert-content.ts';
+import type { AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { isFullAlert } from '../../messages/recipient-alert.ts';
 import { toPlainText } from '../message-text.ts';
@@ -6,7 +6,7 @@ import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 /** Cache of serialised bodies: in an alert storm, many receivers get the same one. */
-const cache = new WeakMap<AlertContent, { readonly event: string; readonly body: string }>();
+const cache = new WeakMap<AlertMessageContent, { readonly event: string; readonly body: string }>();
 
 export const standardPreset: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
@@ -30,7 +30,7 @@ export const standardPreset: WebhookPreset = {
         title,
         url,
         alert,
-        ...expectedShaking(content),
+        ...expectedShakingFields(content),
       },
     });
     cache.set(content, { event, body });
@@ -39,7 +39,7 @@ export const standardPreset: WebhookPreset = {
 };
 
 /** For an earthquake: the magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
-export function expectedShaking({ earthquake }: AlertContent): object {
+export function expectedShakingFields({ earthquake }: AlertMessageContent): object {
   const { intensity, arrivalMs } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
   return {
     magnitude: earthquake?.magnitude,

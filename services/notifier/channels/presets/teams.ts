@@ -13,7 +13,7 @@ const paragraph = (text: string, style: object = {}) => ({
 });
 
 /** An Adaptive Card for a workflow with the trigger "When a Teams webhook request is received". */
-export const teams: WebhookPreset = {
+export const teamsPreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 25, seconds: 300 } },
   write(message) {
     const { title, text, stamp, url } = toPlainText(message);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
 import { checkHealth } from '../../../../cli/system/doctor/health-check.ts';
-import { channelChangeSchema } from '../../../../contracts/operations/channels.ts';
+import { channelUpdateSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
 import { changeChannel, removeChannel } from '../../../../control/notifications/channels/change-channels.ts';
 import { findChannel } from '../../../../control/notifications/channels/list-channels.ts';
@@ -31,7 +31,7 @@ before(async () => {
 after(() => platform[Symbol.asyncDispose]());
 
 const change = (id: string, fields: object) =>
-  changeChannel(platform.accounts, ADMIN, id, channelChangeSchema.parse(fields));
+  changeChannel(platform.accounts, ADMIN, id, channelUpdateSchema.parse(fields));
 const find = async (id: string, actor = ADMIN) => valueOf(await findChannel(platform.accounts, actor, id));
 
 /** `configurationSchema` in control/notifications/channels/stored-channel.ts of release 38b2dba, which throws on any other row. */

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import {
   serialiseNextAlertRecord,
   hasAlertEnded,
-  parseAlertRecord,
-  type AlertRecord,
+  parseLatestAlertRecord,
+  type LatestAlertRecord,
 } from '../../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 
@@ -27,9 +27,9 @@ const transition = (version: number, changes: Partial<Transition> = {}): Transit
   ...changes,
 });
 
-function recordAfter(transitions: readonly Transition[]): AlertRecord {
-  let record: AlertRecord | undefined;
-  for (const next of transitions) record = parseAlertRecord(serialiseNextAlertRecord(record, next));
+function recordAfter(transitions: readonly Transition[]): LatestAlertRecord {
+  let record: LatestAlertRecord | undefined;
+  for (const next of transitions) record = parseLatestAlertRecord(serialiseNextAlertRecord(record, next));
   assert.ok(record !== undefined);
   return record;
 }

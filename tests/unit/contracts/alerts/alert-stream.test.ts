@@ -4,10 +4,10 @@ import {
   activeAlertsSchema,
   BEARER_SUBPROTOCOL_PREFIX,
   CLIENT_MESSAGE_TYPES,
-  clientMessageSchema,
+  streamClientMessageSchema,
   closeCodes,
   serverMessageSchema,
-  SUBPROTOCOL,
+  ALERT_STREAM_SUBPROTOCOL,
 } from '../../../../contracts/alerts/alert-stream.ts';
 import { damageEach } from '../../../support/damaged-records.ts';
 
@@ -30,7 +30,7 @@ const FROM_SERVERS: readonly object[] = [
 ];
 
 for (const [schema, messages] of [
-  [clientMessageSchema, FROM_CLIENTS],
+  [streamClientMessageSchema, FROM_CLIENTS],
   [serverMessageSchema, FROM_SERVERS.map((message) => [message, []] as const)],
 ] as const) {
   for (const [message, optional] of messages) {
@@ -45,8 +45,8 @@ for (const [schema, messages] of [
 }
 
 test('a client has only members that are known, a token of up to 8192 characters, and wants everything actual unless it says more', () => {
-  const isTaken = (message: object) => clientMessageSchema.safeParse(message).success;
-  assert.deepEqual(clientMessageSchema.parse({ type: 'subscribe' }), {
+  const isTaken = (message: object) => streamClientMessageSchema.safeParse(message).success;
+  assert.deepEqual(streamClientMessageSchema.parse({ type: 'subscribe' }), {
     type: 'subscribe',
     filters: [{ status: ['Actual'] }],
   });
@@ -78,9 +78,9 @@ test('words of the protocol are the same in every release', () => {
 });
 
 test('the names that clients are built with stay as they are', () => {
-  assert.deepEqual([SUBPROTOCOL, BEARER_SUBPROTOCOL_PREFIX], ['telltale.v1', 'bearer.']);
+  assert.deepEqual([ALERT_STREAM_SUBPROTOCOL, BEARER_SUBPROTOCOL_PREFIX], ['telltale.v1', 'bearer.']);
   assert.deepEqual(
     CLIENT_MESSAGE_TYPES,
-    clientMessageSchema.options.map(({ shape }) => shape.type.value),
+    streamClientMessageSchema.options.map(({ shape }) => shape.type.value),
   );
 });

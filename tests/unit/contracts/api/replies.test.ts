@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { z } from 'zod';
 import {
-  alertDaysSchema,
+  dailyAlertCountsSchema,
   alertDetailsSchema,
   alertsSchema,
   waveformsSchema,
@@ -17,11 +17,11 @@ import {
 } from '../../../../contracts/api/credentials.ts';
 import {
   activitySchema,
-  addedDeviceSchema,
+  addDeviceResponseSchema,
   deviceClockSchema,
-  devicesSchema,
+  deviceListResponseSchema,
   mapDevicesSchema,
-  readingsSchema,
+  readingsResponseSchema,
   deviceRejectionsSchema,
 } from '../../../../contracts/api/devices.ts';
 import { answeredDrillSchema, drillReportSchema, drillsSchema } from '../../../../contracts/api/drills.ts';
@@ -29,20 +29,20 @@ import { jobDetailsSchema, jobsSchema } from '../../../../contracts/api/jobs.ts'
 import {
   addedPushSchema,
   deliveriesSchema,
-  newChannelReplySchema,
-  ownPushSchema,
+  channelWithSecretSchema,
+  userPushSettingsSchema,
   routePreviewSchema,
   routesSchema,
-  channelTestSchema,
+  channelTestResponseSchema,
 } from '../../../../contracts/api/notifications.ts';
-import { packResultSchema } from '../../../../contracts/api/packs.ts';
-import { demoQuakeSchema, platformSchema, platformProblemsSchema } from '../../../../contracts/api/platform.ts';
+import { packIngestResultSchema } from '../../../../contracts/api/packs.ts';
+import { demoQuakeSchema, systemStatusSchema, systemProblemsSchema } from '../../../../contracts/api/platform.ts';
 import { apiProblemSchema } from '../../../../contracts/api/problems.ts';
 import { probeStatusSchema } from '../../../../contracts/api/probe.ts';
 import { confirmedSubscriptionSchema, publicPageSchema } from '../../../../contracts/api/public.ts';
 import {
-  endedSessionsSchema,
-  listedEventsSchema,
+  revokedSessionsSchema,
+  securityEventPageSchema,
   loggedRequestsSchema,
   openSessionsSchema,
   securitySummarySchema,
@@ -50,19 +50,19 @@ import {
 } from '../../../../contracts/api/security.ts';
 import {
   accountsSchema,
-  addedInvitationSchema,
-  alertsTokenSchema,
+  addInvitationResponseSchema,
+  alertStreamTokenSchema,
   totpSecretSchema,
   invitationsSchema,
-  meSchema,
+  currentUserSchema,
   recoveryCodesSchema,
   sessionSchema,
-  sessionsSchema,
+  sessionListSchema,
   signInLinkSchema,
   signInOptionsSchema,
 } from '../../../../contracts/api/sessions.ts';
-import { statisticsSchema } from '../../../../contracts/api/statistics.ts';
-import { addedTokenSchema, tokensSchema } from '../../../../contracts/api/tokens.ts';
+import { statisticsResponseSchema } from '../../../../contracts/api/statistics.ts';
+import { createdApiTokenSchema, tokensSchema } from '../../../../contracts/api/tokens.ts';
 import {
   deletedRuleSchema,
   deletedZoneSchema,
@@ -70,7 +70,7 @@ import {
   importedZonesSchema,
   mutedRuleSchema,
   placesSchema,
-  ruleCheckSchema,
+  ruleValidationResultSchema,
   rulesSchema,
   ruleTemplatesSchema,
   savedRuleSchema,
@@ -209,7 +209,7 @@ const trouble = { since: AT };
 /** An answer with all that it can have, and members that may be missing. */
 const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[])?])[] = [
   ['alerts', alertsSchema, page(alert)],
-  ['days with alerts', alertDaysSchema, { items: [{ day: '2026-11-21', alerts: { Severe: 2 } }] }, ['Severe']],
+  ['days with alerts', dailyAlertCountsSchema, { items: [{ day: '2026-11-21', alerts: { Severe: 2 } }] }, ['Severe']],
   [
     'an alert',
     alertDetailsSchema,
@@ -264,10 +264,10 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     },
   ],
   ['devices on a map', mapDevicesSchema, page({ ...gauge, state: 'late', heard_at: AT, position: point })],
-  ['devices', devicesSchema, { ...page(device), counts: { online: 1, late: 2, silent: 3, disabled: 4 } }],
+  ['devices', deviceListResponseSchema, { ...page(device), counts: { online: 1, late: 2, silent: 3, disabled: 4 } }],
   [
     'a device that was added',
-    addedDeviceSchema,
+    addDeviceResponseSchema,
     { device: wholeDevice, api_key: 'tt_a_b', enrolment_token: 'te_a', enrolment_expires_at: AT },
   ],
   [
@@ -277,7 +277,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   [
     'readings',
-    readingsSchema,
+    readingsResponseSchema,
     {
       ...{ from: AT, to: AT, resolution: 'raw', step_s: 5, next: 'more' },
       series: [{ metric: 'level', unit: 'm', at_ms: [1], min: [1], max: [2], mean: [1.5] }],
@@ -312,11 +312,11 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['jobs', jobsSchema, page(job)],
   ['a back-test', jobDetailsSchema, { ...job, result: backtest }],
   ['an import', jobDetailsSchema, { ...job, kind: 'device-import', result: imported }],
-  ['a new channel', newChannelReplySchema, { channel, secret: 'whsec_a' }, Object.keys(channel.settings)],
-  ['a test of a channel', channelTestSchema, { delivery: UUID }],
+  ['a new channel', channelWithSecretSchema, { channel, secret: 'whsec_a' }, Object.keys(channel.settings)],
+  ['a test of a channel', channelTestResponseSchema, { delivery: UUID }],
   [
     'web push',
-    ownPushSchema,
+    userPushSettingsSchema,
     { channels: [{ ...harbour, public_key: 'k' }], devices: [{ id: 'd', label: 'Phone', created_at: AT }] },
   ],
   ['a browser that was added', addedPushSchema, { id: 'd' }],
@@ -325,12 +325,12 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['deliveries', deliveriesSchema, page(delivery)],
   [
     'a pack that was refused',
-    packResultSchema,
+    packIngestResultSchema,
     { accepted: 0, refused: { status: 403, code: 'blocked', detail: 'why' } },
   ],
   [
     'the platform',
-    platformSchema,
+    systemStatusSchema,
     {
       ...{ now: AT, devices: { total: 9, online: 5, late: 2, silent: 1, disabled: 1 }, alerts_need_token: true },
       demo: { devices: 5, next_quake_at: AT },
@@ -343,7 +343,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     { kind: 'behind', part: 'storing', by_s: 5 },
     { kind: 'channel-fails', channel: harbour, failure: 'no answer' },
     { kind: 'way-broken', link: 'worker', failure: 'no answer' },
-  ].map((each) => [`trouble: ${each.kind}`, platformProblemsSchema, { items: [{ ...each, ...trouble }] }] as const),
+  ].map((each) => [`trouble: ${each.kind}`, systemProblemsSchema, { items: [{ ...each, ...trouble }] }] as const),
   [
     'a problem',
     apiProblemSchema,
@@ -394,7 +394,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['blocks', clientBlocksSchema, { items: [block] }],
   [
     'security events',
-    listedEventsSchema,
+    securityEventPageSchema,
     page({
       ...{ id: UUID, kind: 'replay', at: AT, device: 'gauge-1', address: '192.0.2.1', who: 'token:a' },
       ...{ code: 'replay-detected', actor: 'ingest', detail: { count: 3 } },
@@ -406,7 +406,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     openSessionsSchema,
     { items: [{ ...from, id: 's', handle: 'ana', client: 'browser', created_at: AT, used_at: AT }] },
   ],
-  ['sessions that were ended', endedSessionsSchema, { ended: 2 }],
+  ['sessions that were ended', revokedSessionsSchema, { ended: 2 }],
   [
     'security at a glance',
     securitySummarySchema,
@@ -429,27 +429,27 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     { access_token: 'a', expires_in_s: 60, secret: 's', refresh_token: 'r' },
     ['secret', 'refresh_token'],
   ],
-  ['a token for alerts', alertsTokenSchema, { token: 't', expires_in_s: 60 }],
+  ['a token for alerts', alertStreamTokenSchema, { token: 't', expires_in_s: 60 }],
   ['accounts', accountsSchema, page(account)],
   ['a link that signs in', signInLinkSchema, { handle: 'ana', code: 'c', expires_at: AT }],
   [
     'oneself',
-    meSchema,
+    currentUserSchema,
     { ...account, has_password: true, reauthentication: 'password', is_resetting_password: false, language: 'es' },
   ],
   ['the secret of an authenticator', totpSecretSchema, { secret: 's', uri: 'otpauth://x' }],
   ['recovery codes', recoveryCodesSchema, { recovery_codes: ['a'] }],
   [
     'sessions',
-    sessionsSchema,
+    sessionListSchema,
     { items: [{ id: 's', client: 'script', address: '::1', created_at: AT, used_at: AT, is_current: true }] },
   ],
   ['invitations', invitationsSchema, page(invitation)],
-  ['a new invitation', addedInvitationSchema, { invitation, code: 'c' }],
+  ['a new invitation', addInvitationResponseSchema, { invitation, code: 'c' }],
   ['ways to sign in', signInOptionsSchema, { sign_up: true, password_reset: true, provider: { name: 'School' } }],
   [
     'statistics',
-    statisticsSchema,
+    statisticsResponseSchema,
     {
       ...{ from: AT, to: AT, time_zone: 'UTC', now: { devices: 9, online: 8, readings_per_s: 100, packs_per_s: 10 } },
       ...{ noticed: { share: 0.9, soon_share: 0.5 }, availability: 0.99, step: 'hour' },
@@ -467,7 +467,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     ['Severe'],
   ],
   ['tokens', tokensSchema, page(token)],
-  ['a new token', addedTokenSchema, { token, secret: 'ta_a_b' }],
+  ['a new token', createdApiTokenSchema, { token, secret: 'ta_a_b' }],
   ['zones', zonesSchema, page({ ...harbour, devices: 9 })],
   [
     'a zone',
@@ -483,7 +483,11 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['rules', rulesSchema, page(rule)],
   ['a rule that was saved', savedRuleSchema, { ...rule, warnings: ['no such zone'] }],
   ['a rule that was deleted', deletedRuleSchema, { rule: 'flood', cancelled: 1 }],
-  ['what is wrong with a rule', ruleCheckSchema, { errors: [{ pointer: '/id', detail: 'why' }], warnings: ['why'] }],
+  [
+    'what is wrong with a rule',
+    ruleValidationResultSchema,
+    { errors: [{ pointer: '/id', detail: 'why' }], warnings: ['why'] },
+  ],
   ['a rule that is muted', mutedRuleSchema, { rule: 'flood', devices: ['a'], muted_until: AT, unknown_devices: ['b'] }],
   [
     'templates of rules',

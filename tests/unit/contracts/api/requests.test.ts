@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  acknowledgeSchema,
+  acknowledgeAlertSchema,
   addCommentSchema,
-  alertDaysQuerySchema,
+  dailyAlertCountsQuerySchema,
   alertsQuerySchema,
   cancelAlertSchema,
   alertCauseSchema,
@@ -11,42 +11,47 @@ import {
 import { auditQuerySchema } from '../../../../contracts/api/audit.ts';
 import {
   addEnrolmentTokenSchema,
-  addKeySchema,
+  addDeviceKeySchema,
   correctUnitSchema,
-  renewApiKeySchema,
+  rotateApiKeySchema,
 } from '../../../../contracts/api/credentials.ts';
 import { exportQuerySchema, MAX_IMPORT_BODY_BYTES, startImportSchema } from '../../../../contracts/api/device-files.ts';
 import {
-  activityQuerySchema,
+  deviceActivityQuerySchema,
   addDeviceSchema,
-  changeDeviceSchema,
+  updateDeviceSchema,
   devicesQuerySchema,
   readingsQuerySchema,
 } from '../../../../contracts/api/devices.ts';
-import { answerDrillSchema } from '../../../../contracts/api/drills.ts';
+import { acknowledgeDrillSchema } from '../../../../contracts/api/drills.ts';
 import { startBacktestSchema } from '../../../../contracts/api/jobs.ts';
 import {
-  changeRouteSchema,
+  updateRouteSchema,
   deliveriesQuerySchema,
-  recoverySchema,
+  accountRecoveryRequestSchema,
   rotateSecretSchema,
 } from '../../../../contracts/api/notifications.ts';
 import { sendPackSchema } from '../../../../contracts/api/packs.ts';
-import { singleLineSchema, pageQuerySchema, pointSchema, repeatedParam } from '../../../../contracts/api/common.ts';
+import {
+  singleLineSchema,
+  pageQuerySchema,
+  geoJsonPointSchema,
+  repeatedParam,
+} from '../../../../contracts/api/common.ts';
 import { subscriptionTokenSchema } from '../../../../contracts/api/public.ts';
 import {
   newClientBlockSchema,
-  requestExportQuerySchema,
-  requestQuerySchema,
+  requestLogExportQuerySchema,
+  requestLogQuerySchema,
   securityEventQuerySchema,
 } from '../../../../contracts/api/security.ts';
 import {
   addInvitationSchema,
-  changeMeSchema,
+  updateProfileSchema,
   changePasswordSchema,
   twoFactorCodeSchema,
-  joinSchema,
-  refreshSchema,
+  signUpSchema,
+  refreshSessionSchema,
   signInSchema,
 } from '../../../../contracts/api/sessions.ts';
 import { statisticsQuerySchema } from '../../../../contracts/api/statistics.ts';
@@ -94,7 +99,7 @@ testSchemas({
     refused: [{ state: 'over' }, { acknowledged: 'perhaps' }, { from: '2026-11-21' }, { text: 'x'.repeat(101) }],
   },
   'days with alerts': {
-    schema: alertDaysQuerySchema,
+    schema: dailyAlertCountsQuerySchema,
     taken: [
       [{ limit: 5, after: 'x' }, { time_zone: 'UTC' }],
       [
@@ -105,7 +110,7 @@ testSchemas({
     refused: [{ time_zone: 'z'.repeat(65) }, { state: 'over' }],
   },
   'an acknowledgement': {
-    schema: acknowledgeSchema,
+    schema: acknowledgeAlertSchema,
     taken: [[{}], [{ until: AT, note: 'n'.repeat(200) }]],
     refused: [{ until: 'soon' }, { note: '' }, { note: 'n'.repeat(201) }, { by: 'ana' }],
   },
@@ -136,7 +141,7 @@ testSchemas({
     refused: [{ limit: '501' }, { limit: '0' }, { actor: 'x'.repeat(201) }],
   },
   'a key': {
-    schema: addKeySchema,
+    schema: addDeviceKeySchema,
     taken: [[{ key_id: '1', public_key: 'p' }], [{ key_id: '1', public_key: 'p', overlap_s: 31_622_400 }]],
     refused: [
       { key_id: '1' },
@@ -146,7 +151,7 @@ testSchemas({
     ],
   },
   'an API key': {
-    schema: renewApiKeySchema,
+    schema: rotateApiKeySchema,
     taken: [[{}, { overlap_s: 3600 }]],
     refused: [{ overlap_s: -1 }, { more: 1 }],
   },
@@ -189,7 +194,7 @@ testSchemas({
     refused: [{ state: 'gone' }, { text: 'x'.repeat(101) }, { silent_since: 'noon' }],
   },
   activity: {
-    schema: activityQuerySchema,
+    schema: deviceActivityQuerySchema,
     taken: [[{ device: 'a' }, { device: ['a'] }], [{ device: ['a', 'b:c.d_e-f'] }]],
     refused: [{}, { device: '-a' }, { device: 'a b' }, { device: Array.from({ length: 101 }, () => 'a') }],
   },
@@ -223,12 +228,12 @@ testSchemas({
     ],
   },
   'a change of a device': {
-    schema: changeDeviceSchema,
+    schema: updateDeviceSchema,
     taken: [[{}], [{ name: null, status: 'Exercise', tags: [], disabled: false, retired: false }]],
     refused: [{ retired: true }, { status: 'Draft' }, { id: 'a' }],
   },
   'an answer to a drill': {
-    schema: answerDrillSchema,
+    schema: acknowledgeDrillSchema,
     taken: [[{ receipt: 'r' }]],
     refused: [{}, { receipt: 'r', more: 1 }],
   },
@@ -248,7 +253,7 @@ testSchemas({
     refused: [{ alert: 'a' }, { state: 'lost' }, { channel: 'c'.repeat(65) }],
   },
   'a recovery': {
-    schema: recoverySchema,
+    schema: accountRecoveryRequestSchema,
     taken: [[{ email: ' Ana@Example.org ' }, { email: 'ana@example.org' }]],
     refused: [{}, { email: 'ana' }, { email: 'a@b', more: 1 }],
   },
@@ -258,7 +263,7 @@ testSchemas({
     refused: [{ overlap_s: -1 }, { overlap_s: 2_592_001 }, { more: 1 }],
   },
   'a change of a route': {
-    schema: changeRouteSchema,
+    schema: updateRouteSchema,
     taken: [[{}], [{ disabled: true }]],
     refused: [{ route: {} }, { more: 1 }],
   },
@@ -275,7 +280,7 @@ testSchemas({
     refused: [{}, { token: 't', more: 1 }],
   },
   requests: {
-    schema: requestQuerySchema,
+    schema: requestLogQuerySchema,
     taken: [
       [
         { address: '::1', who: 'token:a', route: 'none', country: 'MX', only: 'refused', from: AT, to: AT },
@@ -285,7 +290,7 @@ testSchemas({
     refused: [{ country: 'mx' }, { country: 'MEX' }, { country: 'M' }, { only: 'all' }, { from: 'noon' }],
   },
   'an export of requests': {
-    schema: requestExportQuerySchema,
+    schema: requestLogExportQuerySchema,
     taken: [[{ limit: 5, after: 'x', country: 'MX' }, { country: 'MX' }]],
     refused: [{ country: 'mx' }],
   },
@@ -336,12 +341,12 @@ testSchemas({
     ],
   },
   'going on with a session': {
-    schema: refreshSchema,
+    schema: refreshSessionSchema,
     taken: [[{ secret: 's' }], [{ refresh_token: 'r' }]],
     refused: [{}, { secret: '' }, { refresh_token: '' }, { secret: 's', refresh_token: 'r' }],
   },
   'a change of oneself': {
-    schema: changeMeSchema,
+    schema: updateProfileSchema,
     taken: [[{}], [{ name: 'Ana', language: null }]],
     refused: [{ name: '' }, { language: 'de' }, { role: 'admin' }],
   },
@@ -356,7 +361,7 @@ testSchemas({
     refused: [{ role: 'owner' }, { zones: 'all' }, { more: 1 }],
   },
   joining: {
-    schema: joinSchema,
+    schema: signUpSchema,
     taken: [
       [
         { handle: 'ana', password },
@@ -414,7 +419,7 @@ testSchemas({
     refused: [{}, { enabled: true, more: 1 }],
   },
   'a position': {
-    schema: pointSchema,
+    schema: geoJsonPointSchema,
     taken: [[point], [{ type: 'Point', coordinates: [-180, 90] }]],
     refused: [[180.1, 0], [-180.1, 0], [0, 90.1], [0, -90.1], [0], [0, 0, 0]].map((coordinates) => ({
       ...{ type: 'Point', coordinates },
@@ -434,7 +439,7 @@ test('a line has neither breaks nor spaces around it, and a member may be given 
 test('requests are taken with values as long as real ones', () => {
   for (const [schema, request] of [
     [signInSchema, { method: 'code', challenge: 'c'.repeat(80), code: '123456' }],
-    [joinSchema, { code: 'c'.repeat(43), handle: 'ana', password: 'correct horse battery' }],
+    [signUpSchema, { code: 'c'.repeat(43), handle: 'ana', password: 'correct horse battery' }],
     [addInvitationSchema, { zones: ['harbour'] }],
     [addEnrolmentTokenSchema, { class: 'fixed' }],
     [sendPackSchema, { api_key: 'key', envelope: 'header.payload.signature' }],

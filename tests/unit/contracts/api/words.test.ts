@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { z } from 'zod';
-import { alertStateSchema, noVoteReasonSchema } from '../../../../contracts/api/alerts.ts';
-import { DEVICE_COLUMNS, exportQuerySchema } from '../../../../contracts/api/device-files.ts';
-import { deviceStateSchema, listedDeviceSchema, readingsSchema } from '../../../../contracts/api/devices.ts';
+import { alertStateSchema, noTriggerReasonSchema } from '../../../../contracts/api/alerts.ts';
+import { DEVICE_CSV_COLUMNS, exportQuerySchema } from '../../../../contracts/api/device-files.ts';
+import { deviceStateSchema, deviceListItemSchema, readingsResponseSchema } from '../../../../contracts/api/devices.ts';
 import { drillSchema, drillParticipantSchema } from '../../../../contracts/api/drills.ts';
 import { backtestPeriodSchema, jobKindSchema, jobStateSchema } from '../../../../contracts/api/jobs.ts';
 import {
@@ -13,13 +13,17 @@ import {
   deliveryStateSchema,
 } from '../../../../contracts/api/notifications.ts';
 import { pipelineStageSchema } from '../../../../contracts/api/probe.ts';
-import { anomalySchema, openSessionSchema, requestQuerySchema } from '../../../../contracts/api/security.ts';
-import { meSchema, roleSchema } from '../../../../contracts/api/sessions.ts';
-import { statisticsSchema } from '../../../../contracts/api/statistics.ts';
-import { accountChangeSchema } from '../../../../contracts/operations/account.ts';
+import {
+  securityAnomalySchema,
+  activeSessionSchema,
+  requestLogQuerySchema,
+} from '../../../../contracts/api/security.ts';
+import { currentUserSchema, roleSchema } from '../../../../contracts/api/sessions.ts';
+import { statisticsResponseSchema } from '../../../../contracts/api/statistics.ts';
+import { accountUpdateSchema } from '../../../../contracts/operations/account.ts';
 import { deviceClassSchema, statusSchema } from '../../../../contracts/operations/fields.ts';
-import { audienceSchema, routeSchema } from '../../../../contracts/operations/routes.ts';
-import { TOKEN_SCOPES } from '../../../../contracts/operations/tokens.ts';
+import { routeRecipientsSchema, notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
+import { API_TOKEN_SCOPES } from '../../../../contracts/operations/tokens.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../../../core/alerts/alert.ts';
 
 const { settings, state: channelState } = channelSchema.shape;
@@ -32,14 +36,14 @@ const WORDS: readonly (readonly [string, z.ZodType, string])[] = [
   ['states of alerts', alertStateSchema, 'active cleared cancelled'],
   [
     'reasons for no vote',
-    noVoteReasonSchema,
+    noTriggerReasonSchema,
     'silent disabled late clock too-far not-felt quarantined same-site same-owner no-position',
   ],
   ['states of devices', deviceStateSchema, 'online late silent disabled'],
-  ['classes of devices', listedDeviceSchema.shape.class, 'fixed mobile'],
+  ['classes of devices', deviceListItemSchema.shape.class, 'fixed mobile'],
   ['classes of new devices', deviceClassSchema, 'fixed mobile'],
   ['statuses of devices', statusSchema, 'Actual Exercise Test'],
-  ['resolutions', readingsSchema.shape.resolution, 'raw step minute hour'],
+  ['resolutions', readingsResponseSchema.shape.resolution, 'raw step minute hour'],
   ['formats of exports', exportQuerySchema.shape.format, 'csv ndjson'],
   ['states of drills', drillSchema.shape.state, 'planned running over'],
   ['states of participants', drillParticipantSchema.shape.state, 'answered reached unreached waiting'],
@@ -57,18 +61,18 @@ const WORDS: readonly (readonly [string, z.ZodType, string])[] = [
     'alert escalation reminder summary test drill proof account subscription',
   ],
   ['parts of the way to people', pipelineStageSchema, 'ingest worker broadcaster notifier channels'],
-  ['choices of requests', requestQuerySchema.shape.only, 'refused failed-sign-ins'],
-  ['clients', openSessionSchema.shape.client, 'browser script'],
+  ['choices of requests', requestLogQuerySchema.shape.only, 'refused failed-sign-ins'],
+  ['clients', activeSessionSchema.shape.client, 'browser script'],
   [
     'anomalies',
-    anomalySchema.shape.kind,
+    securityAnomalySchema.shape.kind,
     'new-country refused-often wrong-passwords many-accounts weak-spots unknown-pages session-stolen',
   ],
   ['roles', roleSchema, 'viewer operator admin'],
-  ['roles of accounts', accountChangeSchema.shape.role, 'viewer operator admin'],
-  ['languages', meSchema.shape.language, 'en es'],
-  ['languages of accounts', accountChangeSchema.shape.language, 'en es'],
-  ['lengths of steps', statisticsSchema.shape.step, 'hour day'],
+  ['roles of accounts', accountUpdateSchema.shape.role, 'viewer operator admin'],
+  ['languages', currentUserSchema.shape.language, 'en es'],
+  ['languages of accounts', accountUpdateSchema.shape.language, 'en es'],
+  ['lengths of steps', statisticsResponseSchema.shape.step, 'hour day'],
 ];
 
 for (const [what, schema, words] of WORDS) {
@@ -81,12 +85,12 @@ for (const [what, schema, words] of WORDS) {
 test('lists of words are taken in any number, and others refuse all of them', () => {
   const kinds = ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'];
   const roles = ['viewer', 'operator', 'admin'];
-  assert.equal(routeSchema.shape.kinds.safeParse(kinds).success, true);
-  assert.equal(routeSchema.shape.kinds.safeParse([...kinds, 'other']).success, false);
-  assert.deepEqual(audienceSchema.parse({ roles }), { people: [], roles });
+  assert.equal(notificationRouteSchema.shape.kinds.safeParse(kinds).success, true);
+  assert.equal(notificationRouteSchema.shape.kinds.safeParse([...kinds, 'other']).success, false);
+  assert.deepEqual(routeRecipientsSchema.parse({ roles }), { people: [], roles });
 });
 
 test('columns of a table of devices have names that files of others have, and scopes grow', () => {
-  assert.equal(DEVICE_COLUMNS.join(), 'id,name,class,status,site,owner,tags,lat,lon,altitude_m');
-  assert.deepEqual(TOKEN_SCOPES, ['read', 'operate', 'administer']);
+  assert.equal(DEVICE_CSV_COLUMNS.join(), 'id,name,class,status,site,owner,tags,lat,lon,altitude_m');
+  assert.deepEqual(API_TOKEN_SCOPES, ['read', 'operate', 'administer']);
 });

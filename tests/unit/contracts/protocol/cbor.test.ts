@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Tagged } from 'cborg';
-import { parseCbor, type CborStrictness } from '../../../../contracts/protocol/cbor.ts';
+import { parseCbor, type CborParseOptions } from '../../../../contracts/protocol/cbor.ts';
 
-const LOOSE: CborStrictness = { floats: true, loose: true };
-const STRICT: CborStrictness = { floats: false, loose: false };
+const LOOSE: CborParseOptions = { floats: true, loose: true };
+const STRICT: CborParseOptions = { floats: false, loose: false };
 
 const read = (hex: string, strictness = LOOSE): unknown => parseCbor(Buffer.from(hex, 'hex'), strictness)?.value;
 

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import {
   coseSigStructure,
   formatCoseEnvelope,
-  formatCoseProtected,
+  encodeCoseProtectedHeader,
   parseCoseEnvelope,
 } from '../../../../contracts/protocol/cose-envelope.ts';
 import { coseVector, envelopeVector } from '../../../support/vectors.ts';
@@ -70,7 +70,7 @@ for (const [name, hex] of [
 }
 
 test('what our own signer writes is the vector', () => {
-  const protectedBytes = formatCoseProtected({
+  const protectedBytes = encodeCoseProtectedHeader({
     createdS: 1734567891,
     keyId: 'urn:dev:mac:0024befffe804ff1/1',
     nonce: 1818826260873217,

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   formatSignatureParams,
-  parseGeneralClaim,
-  parseSignatureClaim,
+  parseStructuredSignatureHeaders,
+  parseSignatureHeaders,
   signatureBase,
 } from '../../../../contracts/protocol/http-signature.ts';
 import { envelopeVector } from '../../../support/vectors.ts';
@@ -13,7 +13,7 @@ const { http } = envelopeVector;
 const good = { signatureInput: http.signatureInput, signature: http.signature, contentDigest: http.contentDigest };
 
 function reasonFor(changes: Partial<typeof good>): string {
-  const claim = parseSignatureClaim({ ...good, ...changes });
+  const claim = parseSignatureHeaders({ ...good, ...changes });
   assert.equal(claim.ok, false, `accepted ${JSON.stringify(changes)}`);
   return claim.error;
 }
@@ -21,7 +21,7 @@ function reasonFor(changes: Partial<typeof good>): string {
 const input = (change: (text: string) => string): string => reasonFor({ signatureInput: change(good.signatureInput) });
 
 test('the envelope vector parses to its claim, and its signature base is rebuilt byte for byte', () => {
-  const claim = parseSignatureClaim(good);
+  const claim = parseSignatureHeaders(good);
   assert.ok(claim.ok);
   assert.deepEqual(claim.value.keyName, { deviceId: 'urn:dev:mac:0024befffe804ff1', keyId: '1' });
   assert.equal(claim.value.createdS, 1734567891);
@@ -76,7 +76,7 @@ test('the short way for the usual request reads what the grammar reads, and noth
       damaged(digest),
       (signatureInput, signature, contentDigest) => {
         const fields = { signatureInput, signature, contentDigest };
-        assert.deepEqual(parseSignatureClaim(fields), parseGeneralClaim(fields));
+        assert.deepEqual(parseSignatureHeaders(fields), parseStructuredSignatureHeaders(fields));
       },
     ),
     { numRuns: 1000 },
@@ -96,7 +96,7 @@ test('parameters may come in any order, with expires, under any label, beside si
   const params = /\(.*/.exec(good.signatureInput)?.[0] ?? '';
   const [components = '', ...rest] = params.split(';');
   const reordered = [components, ...rest.reverse(), 'expires=1734567999'].join(';');
-  const claim = parseSignatureClaim({
+  const claim = parseSignatureHeaders({
     ...good,
     signatureInput: `proxy=("@method");created=1;tag="proxy", dev=${reordered}`,
     signature: `proxy=:AAAA:, ${good.signature.replace('sig1', 'dev')}`,
@@ -225,7 +225,7 @@ test('a signature without created is refused', () => {
 
 test('a device whose clock is not set states the time 0, which is read', () => {
   const signatureInput = good.signatureInput.replace(/created=\d+/, 'created=0');
-  assert.ok(parseGeneralClaim({ ...good, signatureInput }).ok);
+  assert.ok(parseStructuredSignatureHeaders({ ...good, signatureInput }).ok);
 });
 
 test('components that are no list are refused, with the list that is due', () => {
@@ -244,7 +244,7 @@ test('a keyid that fits the template but is too long is refused', () => {
 
 test('the signature of a proxy is passed over, even when its key is named telemetry', () => {
   const signatureInput = `proxy=("@method");keyid="telemetry", ${good.signatureInput}`;
-  assert.ok(parseSignatureClaim({ ...good, signatureInput }).ok);
+  assert.ok(parseSignatureHeaders({ ...good, signatureInput }).ok);
 });
 
 test('a signature or a digest that is too long is refused, and so is anything before a label', () => {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { enrolmentRequestSchema, keyRequestSchema } from '../../../../contracts/protocol/enrolment.ts';
-import { enrolmentChallenge, keyChallenge } from '../../../../contracts/protocol/possession.ts';
+import { enrolmentRequestSchema, keyRotationRequestSchema } from '../../../../contracts/protocol/enrolment.ts';
+import { formatEnrolmentChallenge, formatKeyPossessionChallenge } from '../../../../contracts/protocol/possession.ts';
 import { createEnrolmentToken, parseEnrolmentToken } from '../../../../core/identity/enrolment-token.ts';
 import { parseDeviceId, parseDeviceKeyId, type DeviceId, type DeviceKeyId } from '../../../../core/identity/ids.ts';
-import { createVerifier } from '../../../../platform/crypto/create-verifier.ts';
+import { createSignatureVerifier } from '../../../../platform/crypto/create-verifier.ts';
 import { possessionVector } from '../../../support/vectors.ts';
 
 function deviceIdOf(text: string): DeviceId {
@@ -23,14 +23,14 @@ function keyIdOf(text: string): DeviceKeyId {
 
 describe('the vector of docs/protocol.md:', () => {
   for (const name of ['node', 'noble'] as const) {
-    const verifier = createVerifier(name, 1);
+    const verifier = createSignatureVerifier(name, 1);
 
     test(`an enrolment has its challenge and its signature, by ${name}`, () => {
       const { token, tokenHash, challenge, body } = possessionVector.enrolment;
       const request = enrolmentRequestSchema.parse(JSON.parse(body));
       assert.equal(request.token, token);
       assert.equal(createHash('sha256').update(token).digest('base64url'), tokenHash);
-      const text = enrolmentChallenge({
+      const text = formatEnrolmentChallenge({
         tokenHash,
         deviceId: request.device_id,
         keyId: request.key_id,
@@ -44,8 +44,8 @@ describe('the vector of docs/protocol.md:', () => {
 
     test(`a new key has its challenge and its signature, by ${name}`, () => {
       const { challenge, body, created, nonce } = possessionVector.key;
-      const request = keyRequestSchema.parse(JSON.parse(body));
-      const text = keyChallenge({
+      const request = keyRotationRequestSchema.parse(JSON.parse(body));
+      const text = formatKeyPossessionChallenge({
         deviceId: deviceIdOf('dev-101'),
         keyId: request.key_id,
         publicKey: request.public_key,
@@ -83,8 +83,8 @@ test('two different enrolments have two different challenges', () => {
   fc.assert(
     fc.property(enrolments, enrolments, (one, other) => {
       const same = JSON.stringify(one) === JSON.stringify(other);
-      assert.equal(enrolmentChallenge(one) === enrolmentChallenge(other), same);
-      assert.equal(enrolmentChallenge(one).split('\n').length, 8);
+      assert.equal(formatEnrolmentChallenge(one) === formatEnrolmentChallenge(other), same);
+      assert.equal(formatEnrolmentChallenge(one).split('\n').length, 8);
     }),
   );
 });
@@ -92,9 +92,12 @@ test('two different enrolments have two different challenges', () => {
 test('two different new keys have two different challenges, and none is that of an enrolment', () => {
   fc.assert(
     fc.property(keys, keys, enrolments, (one, other, enrolment) => {
-      assert.equal(keyChallenge(one) === keyChallenge(other), JSON.stringify(one) === JSON.stringify(other));
-      assert.notEqual(keyChallenge(one), enrolmentChallenge(enrolment));
-      assert.equal(keyChallenge(one).split('\n').length, 10);
+      assert.equal(
+        formatKeyPossessionChallenge(one) === formatKeyPossessionChallenge(other),
+        JSON.stringify(one) === JSON.stringify(other),
+      );
+      assert.notEqual(formatKeyPossessionChallenge(one), formatEnrolmentChallenge(enrolment));
+      assert.equal(formatKeyPossessionChallenge(one).split('\n').length, 10);
     }),
   );
 });
@@ -128,7 +131,7 @@ test('whatever a request holds, reading it is an answer and never an exception',
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.equal(enrolmentRequestSchema.safeParse(value).success, false);
-      assert.equal(keyRequestSchema.safeParse(value).success, false);
+      assert.equal(keyRotationRequestSchema.safeParse(value).success, false);
     }),
   );
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { parseDictionary } from '../../../../contracts/protocol/structured-fields.ts';
+import { parseStructuredDictionary } from '../../../../contracts/protocol/structured-fields.ts';
 import { oracleAnswer, plainOurs } from '../../../support/dictionary-oracle.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
@@ -45,7 +45,7 @@ test('a dictionary parses to what an independent implementation makes of it', ()
     fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 14 }), (parts) => {
       const text = parts.join('');
       fc.pre(!hasNewerType(text));
-      const ours = parseDictionary(text);
+      const ours = parseStructuredDictionary(text);
       const theirs = oracleAnswer(text);
       // The oracle decodes base64 loosely, so only ours may refuse a byte sequence.
       if (ours === undefined && text.includes(':')) return;
@@ -75,7 +75,7 @@ test('well-formed dictionaries of every type parse to what an independent implem
   fc.assert(
     fc.property(fc.array(member, { maxLength: 4 }), (members) => {
       const text = members.join(', ');
-      const ours = parseDictionary(text);
+      const ours = parseStructuredDictionary(text);
       assert.ok(ours !== undefined, text);
       assert.deepEqual(plainOurs(ours), oracleAnswer(text), text);
     }),
@@ -86,14 +86,14 @@ test('well-formed dictionaries of every type parse to what an independent implem
 test('any text is answered without an exception', () => {
   fc.assert(
     fc.property(anyText({ maxLength: 200 }), (text) => {
-      parseDictionary(text);
+      parseStructuredDictionary(text);
     }),
     { numRuns: 1000 },
   );
 });
 
 test('duplicates are kept, for the caller to refuse, and each member keeps its text as received', () => {
-  const members = parseDictionary('a=1;x;x=2, b=("@method"  "@path");p="q", a=:AA==:');
+  const members = parseStructuredDictionary('a=1;x;x=2, b=("@method"  "@path");p="q", a=:AA==:');
   assert.deepEqual(
     members?.map(({ key, text }) => [key, text]),
     [
@@ -106,7 +106,7 @@ test('duplicates are kept, for the caller to refuse, and each member keeps its t
     ['x', { type: 'boolean', value: true }],
     ['x', { type: 'integer', value: 2 }],
   ]);
-  const values = parseDictionary('a="x\\"y\\\\", b=token/x')?.map(({ value }) => value);
+  const values = parseStructuredDictionary('a="x\\"y\\\\", b=token/x')?.map(({ value }) => value);
   assert.deepEqual(values, [
     { kind: 'item', bare: { type: 'string', value: 'x"y\\' } },
     { kind: 'item', bare: { type: 'token', value: 'token/x' } },
@@ -125,20 +125,20 @@ test('numbers have as many digits as the standard gives them, and nothing ends w
     ['a=1, ', false],
     ['a=1 b', false],
   ] as const) {
-    assert.equal(parseDictionary(text) !== undefined, isOne, text);
+    assert.equal(parseStructuredDictionary(text) !== undefined, isOne, text);
   }
 });
 
 test('bytes are base64 of a length that base64 has, padded or not', () => {
   for (const base64 of ['', 'YQ', 'YQ==', 'YWI', 'YWI=', 'YWJj']) {
-    assert.equal(parseDictionary(`a=:${base64}:`)?.length, 1, base64);
+    assert.equal(parseStructuredDictionary(`a=:${base64}:`)?.length, 1, base64);
     assert.ok(oracleAnswer(`a=:${base64}:`), base64);
   }
   for (const base64 of ['=', '==', 'Y', 'YQ=', 'YWI==', 'YWJj=', 'YWJjZ', 'YQ===', 'Y=Q=']) {
-    assert.equal(parseDictionary(`a=:${base64}:`), undefined, base64);
+    assert.equal(parseStructuredDictionary(`a=:${base64}:`), undefined, base64);
   }
 });
 
 test('members need a comma between them, and the items of a list a space', () => {
-  for (const text of ['a=1 bc=2', 'a=("x""y")']) assert.equal(parseDictionary(text), undefined, text);
+  for (const text of ['a=1 bc=2', 'a=("x""y")']) assert.equal(parseStructuredDictionary(text), undefined, text);
 });

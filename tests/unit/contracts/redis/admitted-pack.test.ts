@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
-  encodeAdmittedPack,
+  formatReadingsAsPack,
   parseAdmittedPack,
-  parseLogEntry,
+  parsePackLogEntry,
 } from '../../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName, type Reading } from '../../../../core/telemetry/reading.ts';
 
@@ -28,7 +28,7 @@ test('readings survive the log unchanged', () => {
   );
   fc.assert(
     fc.property(fc.array(reading, { minLength: 1, maxLength: 20 }), (readings: Reading[]) => {
-      const pack = parseAdmittedPack(encodeAdmittedPack(origin, readings));
+      const pack = parseAdmittedPack(formatReadingsAsPack(origin, readings));
       assert.ok(pack !== undefined);
       const back = pack.metric.map((metric, index) => ({
         metric: pack.metrics[metric],
@@ -43,7 +43,7 @@ test('readings survive the log unchanged', () => {
 });
 
 test('an entry that is not one of ours is told apart, not thrown', () => {
-  const good = encodeAdmittedPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
+  const good = formatReadingsAsPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
   for (const bad of [
     '',
     '{}',
@@ -57,9 +57,9 @@ test('an entry that is not one of ours is told apart, not thrown', () => {
 });
 
 test('an entry of the log without a pack is none, and who sent a pack is always known', () => {
-  const good = encodeAdmittedPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
-  assert.deepEqual(parseLogEntry(['other', '1', ADMITTED_PACK_FIELD, good]), parseAdmittedPack(good));
-  assert.equal(parseLogEntry(['other', good]), undefined);
+  const good = formatReadingsAsPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
+  assert.deepEqual(parsePackLogEntry(['other', '1', ADMITTED_PACK_FIELD, good]), parseAdmittedPack(good));
+  assert.equal(parsePackLogEntry(['other', good]), undefined);
   for (const member of ['device', 'key', 'nonce', 'created_us', 'received_us']) {
     const damaged = { ...(JSON.parse(good) as object), [member]: null };
     assert.equal(parseAdmittedPack(JSON.stringify(damaged)), undefined, member);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../contracts/redis/detect-checkpoint.ts';
 import { RuleIndex } from '../../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../../core/detection/engine/rule-states.ts';
+import { DeviceRuleEngine } from '../../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
 import { columnsOf } from '../../../support/reading-columns.ts';
 
@@ -13,8 +13,8 @@ const RULES = new RuleIndex([
   }),
 ]);
 
-function fieldsAfter(value: number): { readonly fields: Record<string, string>; readonly states: RuleStates } {
-  const states = new RuleStates();
+function fieldsAfter(value: number): { readonly fields: Record<string, string>; readonly states: DeviceRuleEngine } {
+  const states = new DeviceRuleEngine();
   states.applyRules(RULES, 0);
   const reading = { device: 'dev-1', metric: 'x', timeUs: 1000, value };
   states.evaluate({ device: 'dev-1', zones: [], tags: [] }, RULES, columnsOf([reading]), 5000);

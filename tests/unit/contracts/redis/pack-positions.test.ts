@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { encodeAdmittedPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
-import { positionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
+import { formatReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { reportedPositionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import type { Reading } from '../../../../core/telemetry/reading.ts';
 import { parsePack } from '../../../support/parse-pack.ts';
@@ -13,9 +13,9 @@ const CREATED_US = CREATED_S * 1e6;
 const origin = { device: 'dev-1', key: 'thumbprint', nonce: 1, createdUs: CREATED_US, receivedUs: CREATED_US };
 
 function positionsOfReadings(readings: readonly Reading[]): readonly ReportedPosition[] {
-  const pack = parseAdmittedPack(encodeAdmittedPack(origin, readings));
+  const pack = parseAdmittedPack(formatReadingsAsPack(origin, readings));
   assert.ok(pack !== undefined);
-  return positionsOf(pack);
+  return reportedPositionsOf(pack);
 }
 
 function positionsOfRecords(records: unknown): readonly ReportedPosition[] {

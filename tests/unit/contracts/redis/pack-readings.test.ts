@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeAdmittedPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { formatReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { pickReadings } from '../../../../core/telemetry/chunk/pack-columns.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { ruleReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
@@ -16,7 +16,7 @@ const READINGS = [
   { metric: metric('y'), timeUs: 12, unit: 'lat', value: 47.5 },
   { metric: metric('x'), timeUs: 12, unit: 'lon', value: 19.25 },
 ];
-const TEXT = encodeAdmittedPack(ORIGIN, READINGS);
+const TEXT = formatReadingsAsPack(ORIGIN, READINGS);
 const PACK = parseAdmittedPack(TEXT) ?? assert.fail(TEXT);
 const numericOf = (pack: typeof PACK) => ruleReadingsOf(pack).filter(({ position }) => position === undefined);
 
@@ -34,7 +34,7 @@ test('a pack lies in the log as columns', () => {
     value: [4.5, true, 'ajar', false, null, 47.5, 19.25],
     sum: [null, null, null, null, 3, null, null],
   });
-  assert.equal('sum' in JSON.parse(encodeAdmittedPack(ORIGIN, READINGS.slice(0, 2))), false);
+  assert.equal('sum' in JSON.parse(formatReadingsAsPack(ORIGIN, READINGS.slice(0, 2))), false);
 });
 
 test('rules see numbers, and true and false as 1 and 0; texts and sums are nothing to compare', () => {

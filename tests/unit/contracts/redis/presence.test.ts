@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   formatPresence,
-  presenceField,
-  PresenceReader,
+  presenceHashField,
+  PresenceHashParser,
   ruleOfPresenceField,
 } from '../../../../contracts/redis/presence.ts';
 
@@ -17,18 +17,18 @@ const ONCE = {
 };
 
 test('who was heard is read as it was written, with its period once there is one', () => {
-  const field = presenceField('shaking', 'dev|1');
+  const field = presenceHashField('shaking', 'dev|1');
   assert.equal(field, 'shaking|dev|1');
   assert.equal(ruleOfPresenceField(field), 'shaking');
   assert.equal(formatPresence(ONCE), '["school",null,47.5,19.25,1795252273000000,1795252273000001,null]');
   for (const heard of [ONCE, { ...ONCE, periodUs: 1_000_000 }]) {
-    const read = new PresenceReader().read({ [field]: formatPresence(heard) });
+    const read = new PresenceHashParser().read({ [field]: formatPresence(heard) });
     assert.deepEqual(read, { heard: new Map([[field, heard]]), unreadable: [] });
   }
 });
 
 test('a record that has not changed is the same object again; one that is damaged is named, and the others are read', () => {
-  const reader = new PresenceReader();
+  const reader = new PresenceHashParser();
   const json = formatPresence(ONCE);
   const first = reader.read({ 'r|a': json, 'r|b': json }).heard;
   const second = reader.read({ 'r|a': json, 'r|b': formatPresence({ ...ONCE, untilUs: 5 }), 'r|c': '[' });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deviceIdSchema } from '../../../../contracts/protocol/enrolment.ts';
-import { deviceSchema } from '../../../../contracts/operations/fields.ts';
+import { deviceIdInputSchema } from '../../../../contracts/operations/fields.ts';
 import { PROBE_DEVICE_ID } from '../../../../contracts/redis/probe-device.ts';
 
 test('no device enrols under the name of the platform', () => {
@@ -10,6 +10,6 @@ test('no device enrols under the name of the platform', () => {
 });
 
 test('an operator is told whether an id is that of the platform or none at all', () => {
-  assert.throws(() => deviceSchema.parse(PROBE_DEVICE_ID), /is reserved for the platform/);
-  assert.throws(() => deviceSchema.parse('gauge 1'), /is not a device id/);
+  assert.throws(() => deviceIdInputSchema.parse(PROBE_DEVICE_ID), /is reserved for the platform/);
+  assert.throws(() => deviceIdInputSchema.parse('gauge 1'), /is not a device id/);
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findAnomaly, type ClientRejections } from '../../../../core/access/client-anomalies.ts';
+import { detectClientAnomaly, type ClientRejections } from '../../../../core/access/client-anomalies.ts';
 
 const LIMITS = { refused: 100, missing: 30, probes: 5, wrongPasswords: 10, accounts: 5 };
 const QUIET: ClientRejections = {
   ...{ who: undefined, isShared: false, refused: 0, missing: 0, probes: 0, wrongPasswords: 0, accounts: 0 },
 };
-const judge = (record: Partial<ClientRejections>) => findAnomaly({ ...QUIET, ...record }, LIMITS);
+const judge = (record: Partial<ClientRejections>) => detectClientAnomaly({ ...QUIET, ...record }, LIMITS);
 
 test('a visitor is told by what tells most, once it is more than the limit', () => {
   assert.equal(judge({ refused: 100, missing: 30, probes: 5, wrongPasswords: 10, accounts: 5 }), undefined);

@@ -5,18 +5,18 @@ import {
   alertFiltersSchema,
   filterBoundingBoxes,
   canonicalFilterKey,
-  decideMatchChange,
+  decideFilterMatchChange,
   matchesFilters,
-  limitToZones,
+  restrictFiltersToZones,
   type AlertFilters,
-  type FilteredAlert,
+  type FilterableAlert,
 } from '../../../../core/alerts/alert-filter.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
 import { alerts, filterSets, limitedSets, ownZones } from '../../../support/alert-filters.ts';
 
 const parse = (...filters: unknown[]): AlertFilters => alertFiltersSchema.parse(filters);
 
-const quake: FilteredAlert = {
+const quake: FilterableAlert = {
   severity: 'Severe',
   status: 'Actual',
   rule_kind: 'quorum',
@@ -59,15 +59,15 @@ test('an exercise, and what happens at no place, is told only to who asks for it
 
 test('an alert that changes comes into filters, stays in them or goes out; one that is over comes in nowhere', () => {
   const severe = parse({ min_severity: 'Severe' });
-  const minor: FilteredAlert = { ...quake, severity: 'Minor' };
-  assert.equal(decideMatchChange(severe, undefined, quake, false), 'within');
-  assert.equal(decideMatchChange(severe, undefined, minor, false), undefined);
-  assert.equal(decideMatchChange(severe, minor, quake, false), 'enter');
-  assert.equal(decideMatchChange(severe, quake, quake, false), 'within');
-  assert.equal(decideMatchChange(severe, quake, minor, false), 'leave');
-  assert.equal(decideMatchChange(severe, minor, minor, false), undefined);
-  assert.equal(decideMatchChange(severe, minor, quake, true), undefined);
-  assert.equal(decideMatchChange(severe, quake, quake, true), 'within');
+  const minor: FilterableAlert = { ...quake, severity: 'Minor' };
+  assert.equal(decideFilterMatchChange(severe, undefined, quake, false), 'within');
+  assert.equal(decideFilterMatchChange(severe, undefined, minor, false), undefined);
+  assert.equal(decideFilterMatchChange(severe, minor, quake, false), 'enter');
+  assert.equal(decideFilterMatchChange(severe, quake, quake, false), 'within');
+  assert.equal(decideFilterMatchChange(severe, quake, minor, false), 'leave');
+  assert.equal(decideFilterMatchChange(severe, minor, minor, false), undefined);
+  assert.equal(decideFilterMatchChange(severe, minor, quake, true), undefined);
+  assert.equal(decideFilterMatchChange(severe, quake, quake, true), 'within');
 });
 
 for (const [what, filters] of [
@@ -228,7 +228,10 @@ test('whoever may hear of some zones hears what filters let through and what lie
   fc.assert(
     fc.property(filterSets, ownZones, alerts, (filters, zones, alert) => {
       const mayHear = zones === undefined || alert.zones.some((zone) => zones.has(zone));
-      assert.equal(matchesFilters(limitToZones(filters, zones), alert), mayHear && matchesFilters(filters, alert));
+      assert.equal(
+        matchesFilters(restrictFiltersToZones(filters, zones), alert),
+        mayHear && matchesFilters(filters, alert),
+      );
     }),
     { numRuns: 1000 },
   );
@@ -236,29 +239,29 @@ test('whoever may hear of some zones hears what filters let through and what lie
 
 test('an alert in two zones is heard by whoever may hear of one and asks for the other', () => {
   const asked = parse({ zones: ['hungary'] });
-  assert.equal(matchesFilters(limitToZones(asked, new Set(['budapest'])), quake), true);
-  assert.equal(matchesFilters(limitToZones(asked, new Set(['hungary', 'vienna'])), quake), true);
-  assert.equal(matchesFilters(limitToZones(asked, new Set(['vienna'])), quake), false);
-  assert.deepEqual(limitToZones(asked, new Set()), [], 'who may hear of no zone asks for nothing');
-  assert.equal(matchesFilters(limitToZones(parse({}), new Set(['vienna'])), { ...quake, zones: [] }), false);
+  assert.equal(matchesFilters(restrictFiltersToZones(asked, new Set(['budapest'])), quake), true);
+  assert.equal(matchesFilters(restrictFiltersToZones(asked, new Set(['hungary', 'vienna'])), quake), true);
+  assert.equal(matchesFilters(restrictFiltersToZones(asked, new Set(['vienna'])), quake), false);
+  assert.deepEqual(restrictFiltersToZones(asked, new Set()), [], 'who may hear of no zone asks for nothing');
+  assert.equal(matchesFilters(restrictFiltersToZones(parse({}), new Set(['vienna'])), { ...quake, zones: [] }), false);
 });
 
 test('an alert that goes where one may hear nothing of it vanishes; one that only fits no longer leaves', () => {
-  const filters = limitToZones(parse({ min_severity: 'Severe' }), new Set(['budapest']));
+  const filters = restrictFiltersToZones(parse({ min_severity: 'Severe' }), new Set(['budapest']));
   const elsewhere = { ...quake, zones: ['vienna'] };
-  assert.equal(decideMatchChange(filters, quake, elsewhere, false), 'vanish');
-  assert.equal(decideMatchChange(filters, quake, elsewhere, true), 'vanish');
-  assert.equal(decideMatchChange(filters, quake, { ...quake, severity: 'Minor' }, false), 'leave');
-  assert.equal(decideMatchChange(filters, elsewhere, quake, false), 'enter');
-  assert.equal(decideMatchChange(filters, elsewhere, elsewhere, false), undefined);
+  assert.equal(decideFilterMatchChange(filters, quake, elsewhere, false), 'vanish');
+  assert.equal(decideFilterMatchChange(filters, quake, elsewhere, true), 'vanish');
+  assert.equal(decideFilterMatchChange(filters, quake, { ...quake, severity: 'Minor' }, false), 'leave');
+  assert.equal(decideFilterMatchChange(filters, elsewhere, quake, false), 'enter');
+  assert.equal(decideFilterMatchChange(filters, elsewhere, elsewhere, false), undefined);
 });
 
 test('zones of whoever asks make other filters, and nobody can ask for them', () => {
   const texts = [undefined, ['a'], ['a', 'b'], []].map((zones) =>
-    canonicalFilterKey(limitToZones(parse({}), zones && new Set(zones))),
+    canonicalFilterKey(restrictFiltersToZones(parse({}), zones && new Set(zones))),
   );
   assert.equal(new Set(texts).size, texts.length);
-  assert.equal(canonicalFilterKey(limitToZones(parse({}), new Set(['b', 'a']))), texts[2]);
+  assert.equal(canonicalFilterKey(restrictFiltersToZones(parse({}), new Set(['b', 'a']))), texts[2]);
   assert.notEqual(canonicalFilterKey(parse({ zones: ['a'] })), texts[1]);
   for (const name of ['ownZones', 'own_zones']) {
     assert.equal(alertFiltersSchema.safeParse([{ [name]: ['a'] }]).success, false);

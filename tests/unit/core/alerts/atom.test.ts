@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeAtom } from '../../../../core/alerts/atom.ts';
+import { renderAtomFeed } from '../../../../core/alerts/atom.ts';
 
 test('a feed names itself, and each alert with its times, its categories and its message', () => {
-  const feed = writeAtom({
+  const feed = renderAtomFeed({
     url: 'https://alerts.example/feed?a=1&b=2',
     title: 'Alerts',
     author: 'Harbour "office"',

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildAlertCapXml, type CapAlertTransition } from '../../../../control/alerting/alerts/alert-cap.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
-import { destination } from '../../../../core/geo/position.ts';
-import { areaCovers } from '../../../../core/geo/zone-area.ts';
-import { radiusOfClassM, type Shaking } from '../../../../core/seismology/shaking.ts';
+import { pointAtBearing } from '../../../../core/geo/position.ts';
+import { areaContainsPoint } from '../../../../core/geo/zone-area.ts';
+import { intensityClassRadiusM, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { QUORUM_RULES } from '../../../support/earthquakes.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
 
 const EPICENTRE = { lat: 60, lon: -150 };
 
-function capOf(shaking: Shaking, changes: Partial<CapAlertTransition> = {}, cap?: object): string {
+function capOf(shaking: ShakingEstimate, changes: Partial<CapAlertTransition> = {}, cap?: object): string {
   const origin = shaking.source && { ...shaking.source, depth_m: 20_000, time_us: 1e15, error_m: 5000 };
   const transition: CapAlertTransition = {
     ...{ alert_id: 'a', version: 1, kind: 'raised', rule: 'earthquake', rule_kind: 'quorum', subject: '1-0' },
@@ -30,10 +30,13 @@ test('the area is the warned area, also after the estimate has fallen', () => {
   const [polygon, ...others] = textsOf(xml, 'polygon');
   assert.deepEqual(others, []);
   const ring = polygon!.split(' ').map((corner) => corner.split(',').map(Number).reverse() as [number, number]);
-  const radiusM = radiusOfClassM(largest.source!, 3)!;
+  const radiusM = intensityClassRadiusM(largest.source!, 3)!;
   for (let bearing = 0; bearing < 360; bearing += 7) {
     const isCovered = (share: number) =>
-      areaCovers({ type: 'MultiPolygon', coordinates: [[ring]] }, destination(EPICENTRE, bearing, radiusM * share));
+      areaContainsPoint(
+        { type: 'MultiPolygon', coordinates: [[ring]] },
+        pointAtBearing(EPICENTRE, bearing, radiusM * share),
+      );
     assert.deepEqual([isCovered(0.995), isCovered(1.02)], [true, false]);
   }
   assert.match(xml, /<valueName>magnitude<\/valueName><value>6\.5</);

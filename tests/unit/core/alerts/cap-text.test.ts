@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  circleAround,
-  isCapSender,
-  writeCap,
-  type CapSource,
+  circleAsPolygon,
+  isValidCapSender,
+  renderCapXml,
+  type CapSenderInfo,
   type CapTransition,
 } from '../../../../core/alerts/cap.ts';
 
@@ -17,7 +17,7 @@ const AREA = {
     { lat: 1.123456, lon: 2 },
   ],
 };
-const SOURCE: CapSource = {
+const SOURCE: CapSenderInfo = {
   sender: 'alerts.example',
   category: 'Met',
   event: 'Flood',
@@ -41,7 +41,7 @@ const RAISED: CapTransition = {
 
 test('a message of a source that says no more than it has to', () => {
   assert.equal(
-    writeCap({ transition: RAISED, earlier: [] }, SOURCE, [AREA]),
+    renderCapXml({ transition: RAISED, earlier: [] }, SOURCE, [AREA]),
     `<?xml version="1.0" encoding="UTF-8"?>
 <alert xmlns="urn:oasis:names:tc:emergency:cap:1.2">
 <identifier>${ID}.1</identifier>
@@ -72,7 +72,12 @@ test('a message of a source that says no more than it has to', () => {
   );
 });
 
-const FULL: CapSource = { ...SOURCE, senderName: 'Harbour office', language: 'es', instruction: 'Go to high ground.' };
+const FULL: CapSenderInfo = {
+  ...SOURCE,
+  senderName: 'Harbour office',
+  language: 'es',
+  instruction: 'Go to high ground.',
+};
 const EVIDENCE = {
   rule_version: 3,
   measure: 4.5,
@@ -83,7 +88,7 @@ const EVIDENCE = {
 /** Between `<info>` and `</info>`, without the elements that the first test has. */
 function linesOf(changes: Partial<CapTransition>, names: readonly string[]): readonly string[] {
   const transition = { ...RAISED, evidence: EVIDENCE, ...changes };
-  const lines = writeCap({ transition, earlier: [] }, FULL, []).split('\n');
+  const lines = renderCapXml({ transition, earlier: [] }, FULL, []).split('\n');
   return lines.filter((line) => names.some((name) => line.startsWith(`<${name}>`)));
 }
 
@@ -118,7 +123,7 @@ test('when it is over nobody is told what to do; only what was taken back was un
 
 test('references are separated by a space, each with its version and time', () => {
   const earlier = [RAISED, { version: 2, decided_us: RAISED.decided_us + 60e6 }];
-  const xml = writeCap({ transition: { ...RAISED, version: 3, kind: 'updated' }, earlier }, SOURCE, [AREA]);
+  const xml = renderCapXml({ transition: { ...RAISED, version: 3, kind: 'updated' }, earlier }, SOURCE, [AREA]);
   assert.ok(
     xml.includes(
       `<references>alerts.example,${ID}.1,2026-11-21T09:11:14-00:00 alerts.example,${ID}.2,2026-11-21T09:12:14-00:00</references>`,
@@ -128,13 +133,13 @@ test('references are separated by a space, each with its version and time', () =
 });
 
 test('a triangle is an area, and a name with a dot and a colon a sender; a blank at either end is none', () => {
-  assert.equal(isCapSender('urn:alerts.example'), true);
-  assert.equal(isCapSender(' alerts.example'), false);
-  assert.equal(isCapSender('alerts.example '), false);
+  assert.equal(isValidCapSender('urn:alerts.example'), true);
+  assert.equal(isValidCapSender(' alerts.example'), false);
+  assert.equal(isValidCapSender('alerts.example '), false);
 });
 
 test('a circle has 24 corners and begins in the east', () => {
-  const corners = circleAround({ lat: 0, lon: 0 }, 111_195);
+  const corners = circleAsPolygon({ lat: 0, lon: 0 }, 111_195);
   assert.equal(corners.length, 24);
   const places = [0, 6, 12, 18].map((index) => {
     const { lat = NaN, lon = NaN } = corners[index] ?? {};

@@ -4,9 +4,9 @@ import { DOMParser, type Document, type Element } from '@xmldom/xmldom';
 import fc from 'fast-check';
 import {
   formatCapTime,
-  circleAround,
-  writeCap,
-  type CapSource,
+  circleAsPolygon,
+  renderCapXml,
+  type CapSenderInfo,
   type CapTransition,
 } from '../../../../core/alerts/cap.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
@@ -27,7 +27,7 @@ const ORDER = {
 };
 const TIME = /^\d\d\d\d-\d\d-\d\dT\d\d:\d\d:\d\d[-,+]\d\d:\d\d$/;
 
-const SOURCE: CapSource = {
+const SOURCE: CapSenderInfo = {
   sender: 'alerts.example',
   senderName: 'Example network',
   category: 'Geo',
@@ -65,10 +65,10 @@ function transition(version: number, changes: Partial<CapTransition> = {}): CapT
 function messageOf(history: readonly CapTransition[]): string {
   const [last, ...before] = [...history].reverse();
   assert.ok(last !== undefined);
-  return writeCap({ transition: last, earlier: before.reverse() }, SOURCE, [AREA]);
+  return renderCapXml({ transition: last, earlier: before.reverse() }, SOURCE, [AREA]);
 }
 
-const AREA = { description: 'Within 30 km of 47.0, 19.0', polygon: circleAround({ lat: 47, lon: 19 }, 30_000) };
+const AREA = { description: 'Within 30 km of 47.0, 19.0', polygon: circleAsPolygon({ lat: 47, lon: 19 }, 30_000) };
 
 function parse(xml: string): Document {
   return new DOMParser({
@@ -173,7 +173,7 @@ test('whatever people write comes out of a parser as it went in, but for what XM
   });
   fc.assert(
     fc.property(text, text, (headline, description) => {
-      const xml = writeCap({ transition: transition(1, { headline }), earlier: [] }, { ...SOURCE, description }, [
+      const xml = renderCapXml({ transition: transition(1, { headline }), earlier: [] }, { ...SOURCE, description }, [
         AREA,
       ]);
       const document = parse(xml);
@@ -193,11 +193,11 @@ test('whatever people write comes out of a parser as it went in, but for what XM
 
 test('a sender that would break the references and no area are refused', () => {
   for (const sender of ['', 'a b', 'a,b', 'a<b', 'a&b', 'a\nb']) {
-    assert.throws(() => writeCap({ transition: RAISED, earlier: [] }, { ...SOURCE, sender }, [AREA]), /sender/);
+    assert.throws(() => renderCapXml({ transition: RAISED, earlier: [] }, { ...SOURCE, sender }, [AREA]), /sender/);
   }
   assert.throws(
     () =>
-      writeCap({ transition: RAISED, earlier: [] }, SOURCE, [
+      renderCapXml({ transition: RAISED, earlier: [] }, SOURCE, [
         { description: 'line', polygon: AREA.polygon.slice(0, 2) },
       ]),
     /three vertices/,
@@ -210,7 +210,7 @@ test('a circle at the pole or at the line of dates has corners that exist', () =
     { lat: 0, lon: 180 },
     { lat: -45, lon: -179.99 },
   ]) {
-    for (const { lat, lon } of circleAround(centre, 50_000)) {
+    for (const { lat, lon } of circleAsPolygon(centre, 50_000)) {
       assert.ok(Math.abs(lat) <= 90 && Math.abs(lon) <= 180, `${lat},${lon}`);
     }
   }

@@ -4,8 +4,8 @@ import {
   alertFiltersSchema,
   canonicalFilterKey,
   matchesFilters,
-  limitToZones,
-  type FilteredAlert,
+  restrictFiltersToZones,
+  type FilterableAlert,
 } from '../../../../core/alerts/alert-filter.ts';
 import { matchZones } from '../../../../core/alerts/warned-area.ts';
 import { shakingOfMagnitude } from '../../../support/shaking.ts';
@@ -13,7 +13,7 @@ import { shakingOfMagnitude } from '../../../support/shaking.ts';
 const parse = (filter: unknown) => alertFiltersSchema.parse([filter]);
 
 /** III reaches 79 km at M5, 202 km at M6 and 521 km at M7; a degree is 111 km. */
-function earthquake(magnitude: number, position = { lat: 0, lon: 0 }): FilteredAlert {
+function earthquake(magnitude: number, position = { lat: 0, lon: 0 }): FilterableAlert {
   const warnedZones = [
     { zone: 'coast', intensity: 6.2 },
     { zone: 'city', intensity: 3.4 },
@@ -65,7 +65,7 @@ test('min_intensity hides no alert that has no estimate of shaking', () => {
 
 test("without an area of its own, min_intensity applies to the token's zones", () => {
   const matches = (filter: unknown, zone: string) =>
-    matchesFilters(limitToZones(parse(filter), new Set([zone])), earthquake(7));
+    matchesFilters(restrictFiltersToZones(parse(filter), new Set([zone])), earthquake(7));
   assert.deepEqual([matches({}, 'city'), matches({}, 'island')], [true, false]);
   assert.deepEqual([matches({ min_intensity: 5 }, 'city'), matches({ min_intensity: 5 }, 'coast')], [false, true]);
 });

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { computeEnvelope, computeTraces, computeBaselines, type MetricStep } from '../../../../core/alerts/waveform.ts';
+import {
+  computeMinMaxEnvelope,
+  computeTraces,
+  computeBaselines,
+  type MetricBucket,
+} from '../../../../core/alerts/waveform.ts';
 
-const step = (metric: string, index: number, min: number, max: number): MetricStep => {
+const step = (metric: string, index: number, min: number, max: number): MetricBucket => {
   return { metric, step: index, min, max, sum: min + max, count: 2 };
 };
 
@@ -14,17 +19,17 @@ test('an envelope leaves out what was constant before, such as gravity, and join
   ];
   const levels = computeBaselines(steps, 2);
   assert.ok(Math.abs((levels.get('acc_z') ?? 0) - 9.8) < 1e-9);
-  assert.deepEqual(computeEnvelope(steps, levels, { length: 4, stepMs: 250 }), {
+  assert.deepEqual(computeMinMaxEnvelope(steps, levels, { length: 4, stepMs: 250 }), {
     stepMs: 250,
     min: [-0.01, -0.01, -1, null],
     max: [0.01, 0.01, 0.7, null],
   });
-  assert.equal(computeEnvelope([], levels, { length: 4, stepMs: 250 }), undefined);
+  assert.equal(computeMinMaxEnvelope([], levels, { length: 4, stepMs: 250 }), undefined);
 });
 
 test('of a device that sends once a second an envelope has a value in each step, and a gap where it was silent', () => {
   const at = [0, 4, 8, 12, 16, 20, 40, 44, 48, 52, 56];
-  const drawn = computeEnvelope(
+  const drawn = computeMinMaxEnvelope(
     at.map((index) => step('t', index, 1, 2)),
     new Map(),
     { length: 60, stepMs: 250 },
@@ -49,7 +54,7 @@ test('the level is the mean of all readings before a step, and of all where ther
 
 test('steps that are joined have the smallest and the largest value of all of them', () => {
   const steps = [step('t', 0, 3, 4), step('t', 2, 2, 9), step('t', 4, 5, 6), step('u', 4, 7, 8)];
-  const drawn = computeEnvelope(steps, new Map([['t', 1]]), { length: 6, stepMs: 100 });
+  const drawn = computeMinMaxEnvelope(steps, new Map([['t', 1]]), { length: 6, stepMs: 100 });
   assert.deepEqual(drawn, { stepMs: 300, min: [1, 4], max: [8, 8] });
 });
 

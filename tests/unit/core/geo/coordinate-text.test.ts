@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainCoordinate } from '../../../../core/geo/coordinate-text.ts';
-import { explainCoordinateSystem } from '../../../../core/geo/coordinate-system.ts';
+import { suggestDecimalCoordinate } from '../../../../core/geo/coordinate-text.ts';
+import { explainUnsupportedCrs } from '../../../../core/geo/coordinate-system.ts';
 
 test('coordinates are understood as maps, phones and other countries write them', () => {
   for (const [text, degrees] of [
@@ -19,20 +19,20 @@ test('coordinates are understood as maps, phones and other countries write them'
     ['+19.5 S', '-19.5'],
     ["0° 0' 36″", '0.01'],
   ] as const) {
-    assert.equal(explainCoordinate(text), `write ${degrees}`, text);
+    assert.equal(suggestDecimalCoordinate(text), `write ${degrees}`, text);
   }
   for (const text of ['', 'north', '19.43.1', '19° 30', '19 N 43']) {
-    assert.equal(explainCoordinate(text), 'write it like 19.43, and -19.43 for south or west', text);
+    assert.equal(suggestDecimalCoordinate(text), 'write it like 19.43, and -19.43 for south or west', text);
   }
 });
 
 test('a coordinate system is taken for degrees when it is WGS 84 or next to it', () => {
-  const explain = (properties: unknown) => explainCoordinateSystem({ crs: { type: 'name', properties } });
+  const explain = (properties: unknown) => explainUnsupportedCrs({ crs: { type: 'name', properties } });
   for (const name of ['EPSG:4326', 'urn:ogc:def:crs:EPSG:6.9:4258', 'OGC:CRS84', 'crs84h', 'EPSG::4979', 'EPSG:4269']) {
     assert.equal(explain({ name }), undefined, name);
   }
-  assert.equal(explainCoordinateSystem({}), undefined);
-  assert.equal(explainCoordinateSystem({ crs: null }), undefined);
+  assert.equal(explainUnsupportedCrs({}), undefined);
+  assert.equal(explainUnsupportedCrs({ crs: null }), undefined);
   assert.match(
     explain({ name: 'urn:ogc:def:crs:EPSG::23700' }) ?? '',
     /another system, EPSG:23700: export it as WGS 84/,
@@ -45,6 +45,6 @@ test('a coordinate system is taken for degrees when it is WGS 84 or next to it',
 
 test('minutes and seconds may have decimals, and a space before their signs', () => {
   for (const text of ["47° 29.85' N", "47° 29,85 ' N", '47°29\'51.00"N', '47° 29\' 51,00 " N']) {
-    assert.equal(explainCoordinate(text), 'write 47.4975', text);
+    assert.equal(suggestDecimalCoordinate(text), 'write 47.4975', text);
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LocalPlane } from '../../../../core/geo/local-plane.ts';
+import { LocalPlaneProjection } from '../../../../core/geo/local-plane.ts';
 import { distanceM, wrapLongitude } from '../../../../core/geo/position.ts';
 
 const rounded = (value: number) => Math.round(value * 1000) / 1000 + 0;
@@ -19,7 +19,7 @@ test('longitudes go round from 180 to -180', () => {
 });
 
 test('a plane has metres east and north of its origin, also across the antimeridian, and gives the position back', () => {
-  const plane = new LocalPlane({ lat: 60, lon: 179.5 });
+  const plane = new LocalPlaneProjection({ lat: 60, lon: 179.5 });
   for (const [position, x, y] of [
     [{ lat: 60, lon: 179.5 }, 0, 0],
     [{ lat: 61, lon: 179.5 }, 0, 111_195],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { placeLabels, type PixelBox, type MapLabel } from '../../../../core/geo/place-labels.ts';
+import { layOutMapLabels, type PixelBox, type MapLabel } from '../../../../core/geo/place-labels.ts';
 
 const SIZE = { width: 400, height: 300 };
 const AT_100: MapLabel = { id: 'a', x: 100, y: 100, radius: 5, lines: ['abc'] };
@@ -8,7 +8,7 @@ const dot = (x: number, y: number): PixelBox => ({ x, y, w: 0.1, h: 0.1 });
 
 /** Ten pixels a letter: a label of three letters takes 34 by 16. */
 function place(labels: readonly MapLabel[], taken: readonly PixelBox[] = [], size: Partial<typeof SIZE> = {}) {
-  return placeLabels(labels, taken, { ...SIZE, ...size }, (text) => 10 * text.length).map(
+  return layOutMapLabels(labels, taken, { ...SIZE, ...size }, (text) => 10 * text.length).map(
     ({ label, lines, anchor, x, y }) => [label.id, lines.length, anchor, x, y],
   );
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { areaCovers, type ZoneArea } from '../../../../core/geo/zone-area.ts';
+import { areaContainsPoint, type ZoneArea } from '../../../../core/geo/zone-area.ts';
 
 const square = (west: number, south: number, size: number): [number, number][] => [
   [west, south],
@@ -31,11 +31,11 @@ for (const [name, lat, lon, expected] of [
   ['far outside', -45, -100, false],
 ] as const) {
   test(`a position ${name} is ${expected ? '' : 'not '}covered`, () =>
-    assert.equal(areaCovers(AREA, { lat, lon }), expected));
+    assert.equal(areaContainsPoint(AREA, { lat, lon }), expected));
 }
 
 test('an area without a ring covers nothing', () => {
-  assert.equal(areaCovers({ type: 'MultiPolygon', coordinates: [[]] }, { lat: 0, lon: 0 }), false);
+  assert.equal(areaContainsPoint({ type: 'MultiPolygon', coordinates: [[]] }, { lat: 0, lon: 0 }), false);
 });
 
 test('a polygon around a place covers what is nearer than its sides, and not what is farther than its corners', () => {
@@ -53,7 +53,7 @@ test('a polygon around a place covers what is nearer than its sides, and not wha
       });
       const closed = [...ring, ring[0] ?? [0, 0]] as [number, number][];
       const position = { lat: 47 + distance * Math.sin(angle), lon: 19 + distance * Math.cos(angle) };
-      const isCovered = areaCovers({ type: 'MultiPolygon', coordinates: [[closed]] }, position);
+      const isCovered = areaContainsPoint({ type: 'MultiPolygon', coordinates: [[closed]] }, position);
       if (distance < Math.cos(Math.PI / corners) - 1e-9) assert.ok(isCovered);
       if (distance > 1 + 1e-9) assert.ok(!isCovered);
     }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areaCovers, zoneAreaSchema, type ZoneArea } from '../../../../core/geo/zone-area.ts';
+import { areaContainsPoint, zoneAreaSchema, type ZoneArea } from '../../../../core/geo/zone-area.ts';
 import { parseZoneCollection } from '../../../../core/geo/zone-collection.ts';
 
 const TRIANGLE = [
@@ -22,7 +22,8 @@ test('a border that runs askew is part of the area; what is beside it in its box
     [3, 5.1, false],
     [0.9, 1, false],
   ] as const;
-  for (const [lat, lon, expected] of places) assert.equal(areaCovers(area, { lat, lon }), expected, `${lat}, ${lon}`);
+  for (const [lat, lon, expected] of places)
+    assert.equal(areaContainsPoint(area, { lat, lon }), expected, `${lat}, ${lon}`);
 });
 
 test('an area is a MultiPolygon of positions with two numbers or more', () => {

@@ -1,14 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Finding } from '../../../../core/health/finding.ts';
-import { INITIAL_NOTICE_STATE, problemsToReport, advanceNoticeState } from '../../../../core/health/notices.ts';
-import { writeHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
+import {
+  INITIAL_HEALTH_NOTICE_STATE,
+  problemsToReport,
+  advanceHealthNoticeState,
+} from '../../../../core/health/notices.ts';
+import { buildHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
 
 /** One character per check: `.` healthy, `?` unknown, a letter for a problem, its capital for the same about another rule. Returns each notice with its check. */
 function noticesOf(checks: string, reachableFrom = 0): string[] {
-  let state = INITIAL_NOTICE_STATE;
+  let state = INITIAL_HEALTH_NOTICE_STATE;
   return checks.split('').flatMap((check, index) => {
-    const step = advanceNoticeState(
+    const step = advanceHealthNoticeState(
       state,
       /[a-z]/i.test(check) ? [`${check.toLowerCase()}|${check}`] : [],
       check !== '?',
@@ -43,7 +47,7 @@ test('the subject names the new problem, and a cause instead of its backlog', ()
     { code: 'no-channel', level: 'problem', facts: {} },
   ];
   const subjectAfter = (...reported: string[]): string =>
-    writeHealthNotice(problemsToReport(findings, { ...INITIAL_NOTICE_STATE, reported }), 'en', '').title;
+    buildHealthNotice(problemsToReport(findings, { ...INITIAL_HEALTH_NOTICE_STATE, reported }), 'en', '').title;
   assert.match(subjectAfter(), /the database is down/);
   assert.match(subjectAfter('database-down'), /no notification channel/);
 });

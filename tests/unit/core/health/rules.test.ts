@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { routeSchema } from '../../../../contracts/operations/routes.ts';
+import { notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
 import { toRouting } from '../../../../control/system/health/read-routing.ts';
 import { serialiseRouteDefinition } from '../../../../control/notifications/routes/stored-route.ts';
 import { RULE_TEMPLATES } from '../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
-import { DeliveryCheck } from '../../../../core/health/delivery.ts';
+import { DeliverabilityChecker } from '../../../../core/health/delivery.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import type { DeviceStates } from '../../../../core/health/device-states.ts';
 import type { FleetDevice } from '../../../../core/health/finding.ts';
-import { findOfflineZones } from '../../../../core/health/offline-zones.ts';
-import { RuleModel } from '../../../../core/health/rule-model.ts';
+import { findZonesWithOfflineDevices } from '../../../../core/health/offline-zones.ts';
+import { RuleCoverageAnalyser } from '../../../../core/health/rule-coverage-analyser.ts';
 
 const rulesOf = (template: string): Rule[] =>
   (RULE_TEMPLATES.find(({ id }) => id === template)?.rules ?? []).map((rule) =>
@@ -36,13 +36,13 @@ const square = (lon: number) => ({
 });
 
 /** Ten sensors 2 km apart, a zone without sensors 100 km away, and one on another continent. */
-function townWith(rules: readonly Rule[]): RuleModel {
+function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
   const metrics = new Map(['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke'].map((name) => [name, null]));
   const devices = Array.from({ length: 10 }, (_, index): FleetDevice => ({
     ...{ id: String(index), site: null, owner: null, zones: [], tags: [], status: 'Actual', metrics },
     position: { lat: 0, lon: 0.018 * index },
   }));
-  return new RuleModel({
+  return new RuleCoverageAnalyser({
     rules,
     unreadableRules: [],
     devices,
@@ -66,7 +66,9 @@ function codesOf(changes: Partial<DeviceStates>): string[] {
 }
 
 function undelivered(rules: readonly Rule[], route: object): string[] {
-  const definition: unknown = JSON.parse(serialiseRouteDefinition(routeSchema.parse({ channels: ['hook'], ...route })));
+  const definition: unknown = JSON.parse(
+    serialiseRouteDefinition(notificationRouteSchema.parse({ channels: ['hook'], ...route })),
+  );
   const hook = { id: 'hook', kind: 'webhook', name: '', version: 1, disabled: false, zones: null, settings: {} };
   const routing = toRouting({
     routes: [
@@ -74,7 +76,7 @@ function undelivered(rules: readonly Rule[], route: object): string[] {
     ],
     ...{ channels: [{ ...hook, failing_since: null, failure: null }], accounts: [], stoppedMails: [] },
   });
-  const [model, check] = [townWith(rules), new DeliveryCheck(routing, [])];
+  const [model, check] = [townWith(rules), new DeliverabilityChecker(routing, [])];
   assert.ok(model.alerting.every((rule) => model.placesOf(rule).length > 0));
   return model.alerting.flatMap((rule) => check.checkRule(rule, model.placesOf(rule))?.code ?? []);
 }
@@ -120,7 +122,7 @@ test("the clocks that differ from the platform's are named, also if they are the
 test('offline devices are "outside all zones" only if there are zones', () => {
   const { devices } = townWith([]).registry;
   const titlesWith = (hasZones: boolean): string[] =>
-    findOfflineZones({
+    findZonesWithOfflineDevices({
       ...{ devices, zones: null, hasZones, nameOfZone: String, quorums: [] },
       states: { ...STATES, connection: () => 'offline' },
     }).map((finding) => describeFinding(finding).title);

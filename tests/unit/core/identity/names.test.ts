@@ -8,7 +8,7 @@ import {
   parseKeyThumbprint,
   parseSigningKeyName,
 } from '../../../../core/identity/ids.ts';
-import { isActiveOrPending } from '../../../../core/identity/key-validity.ts';
+import { isKeyActiveOrPending } from '../../../../core/identity/key-validity.ts';
 
 test('names are of their characters and lengths, from the first to the last', () => {
   for (const [parse, names, others] of [
@@ -34,10 +34,10 @@ test('the name of a signing key is split at its only slash', () => {
 
 test('a key has a future until its last millisecond, and none from the one in which it was revoked', () => {
   const key = { not_before_ms: 5000, not_after_ms: 1000, revoked_at_ms: null };
-  assert.deepEqual([isActiveOrPending(key, 1000), isActiveOrPending(key, 1001)], [true, false]);
+  assert.deepEqual([isKeyActiveOrPending(key, 1000), isKeyActiveOrPending(key, 1001)], [true, false]);
   const revoked = { ...key, not_after_ms: null, revoked_at_ms: 1000 };
-  assert.deepEqual([isActiveOrPending(revoked, 999), isActiveOrPending(revoked, 1000)], [true, false]);
-  assert.equal(isActiveOrPending({ ...revoked, revoked_at_ms: null }, 1e15), true);
+  assert.deepEqual([isKeyActiveOrPending(revoked, 999), isKeyActiveOrPending(revoked, 1000)], [true, false]);
+  assert.equal(isKeyActiveOrPending({ ...revoked, revoked_at_ms: null }, 1e15), true);
 });
 
 /** Bytes from 246 on, around from 255 to 0. */

@@ -3,20 +3,20 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   addFailurePoints,
-  isOverLimit,
+  hasReachedFailureLimit,
   failurePointsAt,
-  type FailurePolicy,
+  type FailureScorePolicy,
   type FailureScore,
 } from '../../../../core/limits/failure-score.ts';
 
-const POLICY: FailurePolicy = { limit: 20, forgetMs: 120_000 };
+const POLICY: FailureScorePolicy = { limit: 20, forgetMs: 120_000 };
 const PER_POINT_MS = POLICY.forgetMs / POLICY.limit;
 
 test('the failure that reaches the limit is one too many, and all are forgotten after the time for that', () => {
   let score: FailureScore | undefined;
   for (let failure = 1; failure <= POLICY.limit; failure += 1) {
     score = addFailurePoints(score, 1, POLICY, 1000);
-    assert.equal(isOverLimit(score, POLICY), failure === POLICY.limit);
+    assert.equal(hasReachedFailureLimit(score, POLICY), failure === POLICY.limit);
   }
   assert.ok(score !== undefined);
   assert.equal(failurePointsAt(score, POLICY, 1000 + POLICY.forgetMs / 2), POLICY.limit / 2);
@@ -31,7 +31,7 @@ test('who fails no faster than failures are forgotten is never over the limit, h
       for (const extra of extraMs) {
         nowMs += PER_POINT_MS + extra;
         score = addFailurePoints(score, 1, POLICY, nowMs);
-        assert.ok(!isOverLimit(score, POLICY));
+        assert.ok(!hasReachedFailureLimit(score, POLICY));
       }
     }),
   );

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { checkRateLimit, emissionIntervalUs, type LimitPolicy } from '../../../../core/limits/gcra.ts';
+import { checkRateLimit, emissionIntervalUs, type RateLimitPolicy } from '../../../../core/limits/gcra.ts';
 
-const policy: LimitPolicy = { name: 'burst', quota: 5, windowS: 1 };
+const policy: RateLimitPolicy = { name: 'burst', quota: 5, windowS: 1 };
 
-function passAll(limit: LimitPolicy, timesUs: readonly number[]): number[] {
+function passAll(limit: RateLimitPolicy, timesUs: readonly number[]): number[] {
   let arrivalUs = 0;
   return timesUs.filter((nowUs) => {
     const decision = checkRateLimit(limit, arrivalUs, nowUs);

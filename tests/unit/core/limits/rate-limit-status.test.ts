@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import {
   rateLimitStatusOf,
   formatRateLimitPolicy,
-  formatRateLimit,
+  formatRateLimitHeader,
 } from '../../../../core/limits/rate-limit-status.ts';
 
 test('a reply says what is left of a quota, and when it is whole again', () => {
@@ -11,7 +11,7 @@ test('a reply says what is left of a quota, and when it is whole again', () => {
   const status = rateLimitStatusOf({ allowed: true, scarcest: policy, remaining: 7 });
   assert.deepEqual(status, { policy, remaining: 7, resetS: 18 });
   assert.equal(formatRateLimitPolicy(policy), '"device";q=10;w=60');
-  assert.equal(formatRateLimit(status), '"device";r=7;t=18');
+  assert.equal(formatRateLimitHeader(status), '"device";r=7;t=18');
   const quick = { name: 'address', quota: 3, windowS: 1 };
   assert.equal(rateLimitStatusOf({ allowed: true, scarcest: quick, remaining: 2 }).resetS, 1, 'whole seconds');
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextAttemptMs } from '../../../../core/notifications/retries.ts';
+import { nextRetryAtMs } from '../../../../core/notifications/retries.ts';
 
 test('attempts are soon at first, then rare, and end after a day', () => {
   let nowMs = 0;
   const at: number[] = [];
   for (let attempts = 1; attempts < 1000; attempts += 1) {
-    const next = nextAttemptMs({ attempts, firstDueMs: 0, nowMs });
+    const next = nextRetryAtMs({ attempts, firstDueMs: 0, nowMs });
     if (next === undefined) break;
     at.push(next / 1000);
     nowMs = next;
@@ -17,11 +17,11 @@ test('attempts are soon at first, then rare, and end after a day', () => {
 
 test('the last attempt may be as much as a day after the first', () => {
   const dayMs = 24 * 3_600_000;
-  const next = (nowMs: number) => nextAttemptMs({ attempts: 1, firstDueMs: 500, nowMs });
+  const next = (nowMs: number) => nextRetryAtMs({ attempts: 1, firstDueMs: 500, nowMs });
   assert.deepEqual([next(dayMs - 500), next(dayMs - 499)], [dayMs + 500, undefined]);
 });
 
 test('a receiver that asks for time gets it', () => {
-  assert.equal(nextAttemptMs({ attempts: 1, firstDueMs: 0, nowMs: 0, retryAfterS: 90 }), 90_000);
-  assert.equal(nextAttemptMs({ attempts: 5, firstDueMs: 0, nowMs: 0, retryAfterS: 1 }), 60_000);
+  assert.equal(nextRetryAtMs({ attempts: 1, firstDueMs: 0, nowMs: 0, retryAfterS: 90 }), 90_000);
+  assert.equal(nextRetryAtMs({ attempts: 5, firstDueMs: 0, nowMs: 0, retryAfterS: 1 }), 60_000);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeNearbyPlace, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
-import type { Shaking } from '../../../../core/seismology/shaking.ts';
+import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
 
@@ -55,7 +55,7 @@ test('the title prefers a named place and does not follow a revised epicentre', 
     { lat: 42.76, lon: 12.95 },
     { lat: 42.83, lon: 13.4 },
   ];
-  const estimate = (position: typeof first, magnitude: number, earlier?: Shaking) =>
+  const estimate = (position: typeof first, magnitude: number, earlier?: ShakingEstimate) =>
     estimateShaking({ source: { position, magnitude }, measured: [], sWaveMS: 3700 }, earlier);
   // The larger estimate replaces the first one in `warned`.
   const before = estimate(first, 5);

@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { LocalPlane } from '../../../../core/geo/local-plane.ts';
+import { LocalPlaneProjection } from '../../../../core/geo/local-plane.ts';
 import {
   peakAccelerationMS2,
   pWaveDisplacementM,
   sWaveDisplacementM,
 } from '../../../../core/seismology/attenuation.ts';
 import { estimateMagnitude, type StationAmplitude } from '../../../../core/seismology/magnitude.ts';
-import { noPeaks } from '../../../../core/seismology/motion.ts';
-import { intensityAt, type Shaking } from '../../../../core/seismology/shaking.ts';
+import { zeroPeakMotion } from '../../../../core/seismology/motion.ts';
+import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 
 function station(magnitude: number, km: number, { wave = 'S', gain = 1 } = {}): StationAmplitude {
   const distanceM = km * 1000;
   const displacement = gain * (wave === 'S' ? sWaveDisplacementM : pWaveDisplacementM)(magnitude, distanceM);
   const peak = { acceleration: gain * peakAccelerationMS2(magnitude, distanceM), velocity: 0, displacement };
-  return { distanceM, peak, background: noPeaks(), afterPS: 5, afterSS: wave === 'S' ? 3 : -3 };
+  return { distanceM, peak, background: zeroPeakMotion(), afterPS: 5, afterSS: wave === 'S' ? 3 : -3 };
 }
 
 test('the magnitude is recovered from P and from S waves, and needs two stations', () => {
@@ -42,13 +42,17 @@ test('one station that is wrong by any factor adds at most 0.4', () => {
 test('displacement that is only sensor noise does not make a small earthquake large', () => {
   const noisy = (km: number): StationAmplitude => {
     const { peak, ...rest } = station(4, km);
-    return { ...rest, peak: { ...peak, displacement: 0.001 }, background: { ...noPeaks(), displacement: 0.0009 } };
+    return {
+      ...rest,
+      peak: { ...peak, displacement: 0.001 },
+      background: { ...zeroPeakMotion(), displacement: 0.0009 },
+    };
   };
   assert.ok((estimateMagnitude([noisy(20), noisy(40)]) ?? NaN) <= 4.55);
 });
 
 test('however the estimate moves, no place falls back to a lower class, and the alert stays small', () => {
-  const plane = new LocalPlane({ lat: 16, lon: -98 });
+  const plane = new LocalPlaneProjection({ lat: 16, lon: -98 });
   const place = (km: number) =>
     fc
       .tuple(fc.integer({ min: -km, max: km }), fc.integer({ min: -km, max: km }))
@@ -68,11 +72,11 @@ test('however the estimate moves, no place falls back to a lower class, and the 
       fc.array(version, { minLength: 15, maxLength: 25 }),
       fc.array(place(400), { minLength: 40, maxLength: 40 }),
       (versions, places) => {
-        let before: Shaking | undefined;
+        let before: ShakingEstimate | undefined;
         for (const input of versions) {
           const after = estimateShaking({ ...input, sWaveMS: 3700 }, before);
           for (const at of places) {
-            const classOf = (shaking?: Shaking): number => Math.floor(intensityAt(shaking?.warned ?? [], at));
+            const classOf = (shaking?: ShakingEstimate): number => Math.floor(intensityAt(shaking?.warned ?? [], at));
             assert.ok(classOf(after) >= classOf(before));
           }
           assert.ok(after.warned.length <= 24);

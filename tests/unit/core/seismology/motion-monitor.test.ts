@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { monitorSchema } from '../../../../contracts/redis/motion.ts';
-import { monitorSamples, startMonitor, type MonitorState } from '../../../../core/seismology/motion-monitor.ts';
+import { motionMonitorStateSchema } from '../../../../contracts/redis/motion.ts';
+import {
+  processMotionSamples,
+  initialMotionMonitorState,
+  type MotionMonitorState,
+} from '../../../../core/seismology/motion-monitor.ts';
 import type { MotionReport } from '../../../../core/seismology/motion.ts';
 import { gaussianAt } from '../../../../firmware-sim/random.ts';
 
@@ -34,11 +38,14 @@ function messagesOf(
   );
 }
 
-function reportsOf(messages: ReturnType<typeof messagesOf>, between = (state: MonitorState) => state): MotionReport[] {
-  let state = startMonitor();
+function reportsOf(
+  messages: ReturnType<typeof messagesOf>,
+  between = (state: MotionMonitorState) => state,
+): MotionReport[] {
+  let state = initialMotionMonitorState();
   return messages.flatMap((message) => {
     state = between(state);
-    return monitorSamples(state, message, SETTINGS) ?? [];
+    return processMotionSamples(state, message, SETTINGS) ?? [];
   });
 }
 
@@ -88,7 +95,7 @@ test('a checkpoint after each message, a repeated message and axes sent apart ch
   const messages = messagesOf(tone);
   const expected = JSON.stringify(reportsOf(messages));
   assert.ok(expected.includes('peakIntensity'));
-  const restored = (state: MonitorState) => monitorSchema.parse(JSON.parse(JSON.stringify(state)));
+  const restored = (state: MotionMonitorState) => motionMonitorStateSchema.parse(JSON.parse(JSON.stringify(state)));
   const same = (reports: readonly MotionReport[]) =>
     assert.deepEqual(JSON.parse(JSON.stringify(reports)), JSON.parse(expected));
   same(reportsOf(messages, restored));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LocalPlane } from '../../../../core/geo/local-plane.ts';
+import { LocalPlaneProjection } from '../../../../core/geo/local-plane.ts';
 import {
   peakAccelerationMS2,
   peakVelocityMS,
@@ -8,12 +8,12 @@ import {
   sWaveDisplacementM,
 } from '../../../../core/seismology/attenuation.ts';
 import { expectedIntensity, intensityRadiusM } from '../../../../core/seismology/intensity.ts';
-import { radiusOfClassM, shakingAt } from '../../../../core/seismology/shaking.ts';
+import { intensityClassRadiusM, shakingAt } from '../../../../core/seismology/shaking.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
 
 const EPICENTRE = { lat: 16, lon: -98 };
 const origin = { ...EPICENTRE, depth_m: 20_000, time_us: 1_700_000_000e6 };
-const north = (km: number) => new LocalPlane(EPICENTRE).toPosition({ x: 0, y: km * 1000 });
+const north = (km: number) => new LocalPlaneProjection(EPICENTRE).toPosition({ x: 0, y: km * 1000 });
 
 function assertWithin(actual: number | undefined, expected: number, tolerance: number): void {
   assert.ok(Math.abs((actual ?? NaN) - expected) <= tolerance, `${actual} is not ${expected} ± ${tolerance}`);
@@ -57,7 +57,7 @@ test('a place stays warned when the estimate falls, and knows when the S wave ar
   const local = shakingAt({ origin, shaking }, north(370));
   assert.ok(local !== undefined && local.intensity < 2 && local.warnedIntensity > 3);
   assertWithin(local.arrivalUs, origin.time_us + 100e6, 0.5e6);
-  assertWithin(shaking.source && radiusOfClassM(shaking.source, 3), 79_000, 3000);
+  assertWithin(shaking.source && intensityClassRadiusM(shaking.source, 3), 79_000, 3000);
 });
 
 test('without an origin, shaking is expected around the sites only, and at no particular time', () => {

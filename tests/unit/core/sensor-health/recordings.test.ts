@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { SensorMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
+import { SensorHealthMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
 import { readNetworkFolder } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
 import { columnsOf } from '../../../support/reading-columns.ts';
@@ -20,7 +20,7 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
     async () => {
       const flagged = new Set<string>();
       for (const { path, recording } of readNetworkFolder(folder).quakes) {
-        const monitors = new SensorMonitors();
+        const monitors = new SensorHealthMonitors();
         for await (const { device, arrivedUs, readings } of recordedPacks(path)) {
           const monitor = monitors.of(device);
           const sentUs = readings.at(-1)?.timeUs ?? 0;

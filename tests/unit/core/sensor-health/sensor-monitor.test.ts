@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatSensorState, parseSensorStates } from '../../../../contracts/redis/sensor-health.ts';
-import { explainProblem } from '../../../../core/sensor-health/explain-problem.ts';
-import { noiseOf } from '../../../../core/sensor-health/motion-health.ts';
-import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
+import { explainSensorProblem } from '../../../../core/sensor-health/explain-problem.ts';
+import { noiseFloorOf } from '../../../../core/sensor-health/accelerometer-health.ts';
+import { SensorHealthMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
 import { columnsOf } from '../../../support/reading-columns.ts';
 
 const START_S = 1_790_000_000;
@@ -34,11 +34,11 @@ interface Sending {
 /** Sends one message a second. Returns the second at which each kind of problem first appeared. */
 function send(signal: Signal, seconds: number, sending: Sending = {}) {
   const { rateHz = 50, aheadS = 0, delayS = 0.1, isLost, isMobile = false, restartAt } = sending;
-  let monitor = new SensorMonitor();
+  let monitor = new SensorHealthMonitor();
   const firstSeen: Record<string, number> = {};
   for (let second = 1; second <= seconds; second += 1) {
     if (second === restartAt) {
-      monitor = new SensorMonitor(parseSensorStates({ a: formatSensorState(monitor.state) }).get('a'));
+      monitor = new SensorHealthMonitor(parseSensorStates({ a: formatSensorState(monitor.state) }).get('a'));
     }
     if (isLost?.(second) === true) continue;
     const readings = Array.from({ length: rateHz }, (_, index) => second - 1 + (index + 1) / rateHz).flatMap((timeS) =>
@@ -80,7 +80,7 @@ for (const [name, kind, faultAtS, signal, sending] of FAULTS) {
     assert.ok((firstSeen[kind] ?? 0) > faultAtS);
     const [problem] = monitor.state.problems;
     assert.ok(problem);
-    assert.doesNotMatch(explainProblem(problem).cause, /NaN|undefined|Infinity/);
+    assert.doesNotMatch(explainSensorProblem(problem).cause, /NaN|undefined|Infinity/);
   });
 }
 
@@ -103,7 +103,7 @@ test('noise and sample rate are measured, and an earthquake does not change the 
   assert.ok(motion);
   assert.equal(motion.rateHz, 50);
   // Three axes, each uniform in ±0.005.
-  assert.ok(Math.abs(noiseOf(motion) - 0.005) < 0.0005);
+  assert.ok(Math.abs(noiseFloorOf(motion) - 0.005) < 0.0005);
 });
 
 test('a stuck sensor recovers with its first changed sample', () => {
@@ -120,7 +120,7 @@ test('absurd values leave a state that can be stored and read', () => {
 
 /** The interval learned from messages with these gaps, in seconds. */
 function learnedS(gapsS: readonly number[], hasSwitch = false): number {
-  const monitor = new SensorMonitor();
+  const monitor = new SensorHealthMonitor();
   let timeUs = START_S * 1e6;
   for (const gapS of [0, ...gapsS]) {
     timeUs += gapS * 1e6;
@@ -150,7 +150,7 @@ test('a device with an on/off metric is expected once a day unless it has a hear
 
 /** A battery reading each minute, with a reading of the probe where there is a value. Returns the overdue problems at the end. */
 function overdueAfter(values: readonly (number | undefined)[], isInterrupted = false): string[] {
-  const monitor = new SensorMonitor();
+  const monitor = new SensorHealthMonitor();
   for (const [minute, value] of values.entries()) {
     if (isInterrupted && minute === values.length - 2) monitor.interrupt();
     const timeUs = (START_S + 60 * minute + (isInterrupted && minute >= values.length - 2 ? 3600 : 0)) * 1e6;

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SensorMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
+import { SensorHealthMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
 import {
   connectionStatusOf,
   updateLastSeen as meetWith,
   type LastSeen,
   type ReceivedPack,
 } from '../../../../core/telemetry/last-seen.ts';
-import { Downtime } from '../../../../core/telemetry/downtime.ts';
+import { IngestDowntime } from '../../../../core/telemetry/downtime.ts';
 import { columnsOf } from '../../../support/reading-columns.ts';
 
 const SECOND_US = 1e6;
 const START_US = 1_790_000_000 * SECOND_US;
 
-const monitors = new WeakMap<LastSeen, SensorMonitor>();
+const monitors = new WeakMap<LastSeen, SensorHealthMonitor>();
 
 /** With the interval that detection learns. */
 function meet(before: LastSeen | undefined, pack: Omit<ReceivedPack, 'periodUs'>): LastSeen {
   const { receivedUs, newestUs: timeUs } = pack;
-  const monitor = (before && monitors.get(before)) ?? new SensorMonitor();
+  const monitor = (before && monitors.get(before)) ?? new SensorHealthMonitor();
   monitor.observe({ createdUs: receivedUs, receivedUs, readings: columnsOf([{ metric: 'x', timeUs, value: 1 }]) });
   const contact = meetWith(before, { ...pack, periodUs: monitor.intervalUs });
   monitors.set(contact, monitor);
@@ -88,7 +88,7 @@ test('an interval that an operator has set replaces the learned one', () => {
 
 test('platform downtime is not silence', () => {
   const contact = hearEvery(10, 10);
-  const downtime = new Downtime([[contact.atUs + 5 * SECOND_US, contact.atUs + 605 * SECOND_US]]);
+  const downtime = new IngestDowntime([[contact.atUs + 5 * SECOND_US, contact.atUs + 605 * SECOND_US]]);
   const after = (seconds: number) => connectionStatusOf(contact, contact.atUs + seconds * SECOND_US, { downtime });
   assert.deepEqual([after(630), after(631)], ['online', 'silent']);
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { MAX_READINGS_PER_PACK } from '../../../../core/telemetry/reading.ts';
-import type { PackError } from '../../../../core/telemetry/senml/resolver.ts';
+import type { PackValidationError } from '../../../../core/telemetry/senml/resolver.ts';
 import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
@@ -21,7 +21,7 @@ function readings(pack: unknown): readonly ResolvedReading[] {
   return parsed.value;
 }
 
-function errors(pack: unknown): readonly PackError[] {
+function errors(pack: unknown): readonly PackValidationError[] {
   const parsed = parsePack(pack, context);
   assert.equal(parsed.ok, false, `accepted ${JSON.stringify(pack)}`);
   return parsed.error;

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import {
   converterBetween,
   isKnownUnit,
-  meantUnit,
+  suggestUnit,
   compatibleUnits,
 } from '../../../../core/telemetry/unit-conversion.ts';
 import { explainUnknownUnit } from '../../../../core/telemetry/senml/errors/unit-errors.ts';
@@ -61,7 +61,7 @@ test('the largest number stays one', () => {
 });
 
 test('what people write for a unit is understood', () => {
-  const meant = ['°C', 'C', '℃', '°F', 'HPA', 'kmh', 'µg/m³', 'm³', 'Litres', 'PPM', 'furlong'].map(meantUnit);
+  const meant = ['°C', 'C', '℃', '°F', 'HPA', 'kmh', 'µg/m³', 'm³', 'Litres', 'PPM', 'furlong'].map(suggestUnit);
   assert.deepEqual(meant, ['Cel', 'Cel', 'Cel', 'degF', 'hPa', 'km/h', 'ug/m3', 'm3', 'l', 'ppm', undefined]);
   assert.equal(isKnownUnit('°C'), false);
 });
@@ -84,7 +84,7 @@ test('a unit is understood in rules and in packs however people write it', () =>
     'ug/m3': ['µg/m3', 'µg/m³', 'μg/m³', 'ug/m³'],
   })) {
     for (const spelling of spellings) {
-      assert.equal(meantUnit(spelling), unit, spelling);
+      assert.equal(suggestUnit(spelling), unit, spelling);
       // A pack may have per cent as a unit of its own.
       const written = unit === '/100' ? '%' : unit;
       assert.equal(explainUnknownUnit(spelling), `"${spelling}" is not a SenML unit: write ${written}`);

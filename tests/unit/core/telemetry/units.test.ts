@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isValidCoordinate, positionPartOf } from '../../../../core/telemetry/position-record.ts';
+import { isValidCoordinate, coordinateKindOf } from '../../../../core/telemetry/position-record.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../../core/telemetry/units.ts';
 
@@ -47,10 +47,15 @@ test('a metric has a name of up to 64 characters that begins with a letter or a 
 
 test('latitudes, longitudes and altitudes are told by their units, the last one by its name too', () => {
   assert.deepEqual(
-    [positionPartOf('x', 'lat'), positionPartOf('x', 'lon'), positionPartOf('alt', 'm'), positionPartOf('x', 'm')],
+    [
+      coordinateKindOf('x', 'lat'),
+      coordinateKindOf('x', 'lon'),
+      coordinateKindOf('alt', 'm'),
+      coordinateKindOf('x', 'm'),
+    ],
     ['lat', 'lon', 'altM', undefined],
   );
-  assert.deepEqual([positionPartOf('alt', null), positionPartOf('alt', 'km')], [undefined, undefined]);
+  assert.deepEqual([coordinateKindOf('alt', null), coordinateKindOf('alt', 'km')], [undefined, undefined]);
   assert.deepEqual(
     [
       isValidCoordinate('lat', -90),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TableNumberParser } from '../../../../core/text/decimal-comma.ts';
+import { CsvNumberParser } from '../../../../core/text/decimal-comma.ts';
 import { formatCsv, unescapeCsvCell } from '../../../../core/text/format-csv.ts';
-import { parseTable } from '../../../../core/text/parse-table.ts';
+import { parseCsv } from '../../../../core/text/parse-csv.ts';
 
-const cellsOf = (text: string): readonly (readonly string[])[] => parseTable(text).map(({ cells }) => cells);
+const cellsOf = (text: string): readonly (readonly string[])[] => parseCsv(text).map(({ cells }) => cells);
 
 test('cells stand between commas, semicolons or tabs, whichever the first line has most of', () => {
   assert.deepEqual(cellsOf('a,b\n1;2,3'), [
@@ -28,14 +28,14 @@ test('a file may say what stands between its cells', () => {
     ['"SEP=|"\r\na|b,c', 2],
     ['"sep=|"\ra|b,c', 2],
   ] as const) {
-    assert.deepEqual(parseTable(text), [{ line, cells: ['a', 'b,c'] }]);
+    assert.deepEqual(parseCsv(text), [{ line, cells: ['a', 'b,c'] }]);
   }
   assert.deepEqual(cellsOf('x sep=|\na|b'), [['x sep=|'], ['a|b']]);
 });
 
 test('a cell in quotes has separators, quotes and line ends, and rows know their lines', () => {
   const text = 'id;"na""me\r\nx" ;c\r\n\r\n;;\r1;"2;3";4\n';
-  assert.deepEqual(parseTable(text), [
+  assert.deepEqual(parseCsv(text), [
     { line: 1, cells: ['id', 'na"me\r\nx', 'c'] },
     { line: 5, cells: ['1', '2;3', '4'] },
   ]);
@@ -70,7 +70,7 @@ test('numbers are numbers, nothing is empty, and what separates cells stands in 
 
 test('a comma is the decimal point of a whole table or of none of it', () => {
   const read = (texts: readonly string[], text: string) => {
-    const number = new TableNumberParser(texts).parse(text);
+    const number = new CsvNumberParser(texts).parse(text);
     return number?.ok === false ? 'unclear' : number?.value;
   };
   assert.equal(read(['1,5', '2'], '-0,25'), -0.25);
@@ -105,6 +105,6 @@ test('numbers of a table may have several digits in each of their parts', () => 
     ['.25', 0.25],
     ['1.5E-10', 1.5e-10],
   ] as const) {
-    assert.deepEqual(new TableNumberParser([text]).parse(text), { ok: true, value }, text);
+    assert.deepEqual(new CsvNumberParser([text]).parse(text), { ok: true, value }, text);
   }
 });

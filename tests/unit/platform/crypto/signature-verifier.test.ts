@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createPrivateKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { createVerifier } from '../../../../platform/crypto/create-verifier.ts';
+import { createSignatureVerifier } from '../../../../platform/crypto/create-verifier.ts';
 import { parsePublicKey } from '../../../../platform/crypto/p256-key.ts';
 import { envelopeVector, rfcVector } from '../../../support/vectors.ts';
 
@@ -34,7 +34,7 @@ function keyPair(): { privateKey: KeyObject; point: string } {
 
 for (const name of ['node', 'noble'] as const) {
   describe(`the ${name} verifier`, () => {
-    const verifier = createVerifier(name, 4);
+    const verifier = createSignatureVerifier(name, 4);
     const vectorPoint = pointOf(envelopeVector.publicKeySpkiBase64);
     const vectorBase = Buffer.from(envelopeVector.http.signatureBase);
     const vectorSignature = signatureOf(envelopeVector.http.signature);
@@ -113,8 +113,8 @@ for (const name of ['node', 'noble'] as const) {
 }
 
 test('both verifiers give the same answer for signatures with one bit changed', () => {
-  const node = createVerifier('node', 10);
-  const noble = createVerifier('noble', 10);
+  const node = createSignatureVerifier('node', 10);
+  const noble = createSignatureVerifier('noble', 10);
   const { privateKey, point } = keyPair();
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.option(fc.integer({ min: 0, max: 511 })), (message, bit) => {

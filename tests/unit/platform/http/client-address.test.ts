@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   ClientAddressResolver,
-  parseAddress,
-  parseNetwork,
-  sourceOf,
+  parseIpAddress,
+  parseCidr,
+  rateLimitKeyOfAddress,
 } from '../../../../platform/http/client-address.ts';
 import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
-function network(text: string): NonNullable<ReturnType<typeof parseNetwork>> {
-  const parsed = parseNetwork(text);
+function network(text: string): NonNullable<ReturnType<typeof parseCidr>> {
+  const parsed = parseCidr(text);
   assert.ok(parsed);
   return parsed;
 }
@@ -19,8 +19,8 @@ const behindProxies = new ClientAddressResolver([network('10.0.0.0/8'), network(
 const find = (peer: string, forwardedFor = ''): string | undefined =>
   behindProxies.find(peer, forwardedFor)?.toString();
 const source = (text: string): string | undefined => {
-  const address = parseAddress(text);
-  return address === undefined ? undefined : sourceOf(address);
+  const address = parseIpAddress(text);
+  return address === undefined ? undefined : rateLimitKeyOfAddress(address);
 };
 
 test('a peer that is no proxy of ours is the client, whatever it claims', () => {
@@ -57,7 +57,7 @@ test('any text is an address or none, never an exception', () => {
   fc.assert(
     fc.property(anyText(), fc.ipV6(), fc.ipV4Extended(), (text, v6, v4) => {
       for (const peer of [text, v6, v4]) behindProxies.find(peer, text);
-      parseNetwork(text);
+      parseCidr(text);
     }),
   );
 });

@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { Redis } from 'ioredis';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { CallBatcher } from '../../../../platform/redis/call-batcher.ts';
+import { RedisCallBatcher } from '../../../../platform/redis/call-batcher.ts';
 
 /** Never connected: only what the batcher asks of it matters here. */
-function open(run: (items: readonly number[]) => Promise<readonly (number | Error)[]>): CallBatcher<number, number> {
+function open(
+  run: (items: readonly number[]) => Promise<readonly (number | Error)[]>,
+): RedisCallBatcher<number, number> {
   const redis = new Redis({ lazyConnect: true });
-  return new CallBatcher({ redis, maxBatch: 3, run });
+  return new RedisCallBatcher({ redis, maxBatch: 3, run });
 }
 
 test('what is asked for in one turn goes in one call, in order, and no more than fits', async () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RunDevice, RunTransition } from '../../../../core/detection/engine/detection-run.ts';
+import type { ReplayDevice, ReplayTransition } from '../../../../core/detection/engine/detection-replay.ts';
 import type { Position } from '../../../../core/geo/position.ts';
-import { ringsOfMagnitude, type Footprint } from '../../../../core/seismology/shaking.ts';
+import { intensityRingsForMagnitude, type ShakingFootprint } from '../../../../core/seismology/shaking.ts';
 import type { RecordedQuake } from '../../../../measure/bench/detection/network-folder.ts';
 import { reportRecordings } from '../../../../measure/bench/detection/recordings-report.ts';
 import { scoreRecording } from '../../../../measure/bench/detection/score-recording.ts';
@@ -16,7 +16,7 @@ const QUAKE: RecordedQuake = {
   ...{ expectsSilence: false, aftershocks: [], others: [], observed: undefined },
 };
 /** 33, 111 and 445 km east of the epicentre. */
-const DEVICES: readonly RunDevice[] = Object.entries({ near: 0.3, middle: 1, far: 4 }).map(([device, lon]) => ({
+const DEVICES: readonly ReplayDevice[] = Object.entries({ near: 0.3, middle: 1, far: 4 }).map(([device, lon]) => ({
   ...{ device, site: null, owner: null, position: { lat: 0, lon } },
   ...{ zones: [], tags: [], status: 'Actual' },
 }));
@@ -29,7 +29,7 @@ interface Version {
   readonly originS?: number | null;
   readonly position?: Position;
   readonly magnitude?: number;
-  readonly sites?: Footprint[];
+  readonly sites?: ShakingFootprint[];
 }
 
 function version({
@@ -39,8 +39,8 @@ function version({
   position = { lat: 0, lon: 0 },
   magnitude,
   sites = [],
-}: Version): RunTransition {
-  const source = magnitude === undefined ? undefined : { ...position, rings: ringsOfMagnitude(magnitude) };
+}: Version): ReplayTransition {
+  const source = magnitude === undefined ? undefined : { ...position, rings: intensityRingsForMagnitude(magnitude) };
   const evidence = {
     rule_version: 1,
     origin: originS === null ? undefined : { ...position, depth_m: 10_000, time_us: us(originS), error_m: 5000 },

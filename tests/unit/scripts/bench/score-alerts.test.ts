@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RunTransition } from '../../../../core/detection/engine/detection-run.ts';
+import type { ReplayTransition } from '../../../../core/detection/engine/detection-replay.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { quantileOf, scoreAlerts } from '../../../../measure/bench/detection/score-alerts.ts';
 
@@ -23,7 +23,7 @@ function told(
   kind: 'raised' | 'updated' | 'cleared' | 'cancelled',
   lat: number,
   subject = '1-0',
-): RunTransition {
+): ReplayTransition {
   return {
     of: 'quorum',
     nowUs: s * 1e6,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash, createPrivateKey, createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
-import { parseSignatureClaim, signatureBase } from '../../../../contracts/protocol/http-signature.ts';
+import { parseSignatureHeaders, signatureBase } from '../../../../contracts/protocol/http-signature.ts';
 import { createBenchFleet } from '../../../../measure/bench/load/bench-fleet.ts';
 import { signRequests } from '../../../../measure/bench/load/sign-requests.ts';
 
@@ -14,7 +14,7 @@ function parseRequest(request: Buffer) {
   const [head = '', content = ''] = request.toString('latin1').split('\r\n\r\n');
   const [line, ...fields] = head.split('\r\n');
   const headers = new Map(fields.map((field) => [field.split(': ')[0], field.slice(field.indexOf(': ') + 2)]));
-  const claim = parseSignatureClaim({
+  const claim = parseSignatureHeaders({
     signatureInput: headers.get('Signature-Input') ?? '',
     signature: headers.get('Signature') ?? '',
     contentDigest: headers.get('Content-Digest') ?? '',

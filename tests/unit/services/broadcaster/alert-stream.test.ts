@@ -3,16 +3,16 @@ import { EventEmitter } from 'node:events';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Registry } from 'prom-client';
-import type { AlertRecord } from '../../../../contracts/alerts/alert-record.ts';
+import type { LatestAlertRecord } from '../../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
-import { compareCursors, type Cursor } from '../../../../contracts/alerts/cursor.ts';
+import { compareCursors, type StreamCursor } from '../../../../contracts/alerts/cursor.ts';
 import { redisChannels } from '../../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../../platform/log/logger.ts';
 import type { RedisConnection } from '../../../../platform/redis/open-redis.ts';
 import { createBroadcasterMetrics } from '../../../../services/broadcaster/metrics.ts';
-import type { AlertEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
+import type { AlertStreamEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
 import { AlertStream } from '../../../../services/broadcaster/stream/alert-stream.ts';
-import type { RawStreamEntry, StreamEnd } from '../../../../services/broadcaster/stream/stream-reader.ts';
+import type { RawStreamEntry, StreamEndPosition } from '../../../../services/broadcaster/stream/stream-reader.ts';
 import { transitionRequest } from '../../../support/alert-requests.ts';
 import { eventually } from '../../../support/eventually.ts';
 
@@ -32,7 +32,7 @@ class BusyStream {
     this.#records.set(`${complete.rule}|${complete.subject}`, complete);
   }
 
-  end(): Promise<StreamEnd> {
+  end(): Promise<StreamEndPosition> {
     const { length } = this.entries;
     const added = this.#added;
     const end = { ms: added, seq: 0 };
@@ -41,7 +41,7 @@ class BusyStream {
     return Promise.resolve({ epoch: 'e', end, added, length });
   }
 
-  after(cursor: Cursor): Promise<readonly RawStreamEntry[]> {
+  after(cursor: StreamCursor): Promise<readonly RawStreamEntry[]> {
     return Promise.resolve(this.entries.filter(({ at }) => compareCursors(at, cursor) > 0));
   }
 
@@ -49,7 +49,7 @@ class BusyStream {
     return Promise.resolve(this.entries.slice(-count));
   }
 
-  records(): Promise<readonly AlertRecord[]> {
+  records(): Promise<readonly LatestAlertRecord[]> {
     return Promise.resolve([...this.#records.values()].map((transition) => ({ transition, earlier: [] })));
   }
 }
@@ -65,7 +65,7 @@ class Subscriber extends EventEmitter {
 function createStream(
   reader: BusyStream,
   { count, gatherMs = 0 }: { readonly count: number; readonly gatherMs?: number },
-  onEntry: (entry: AlertEntry) => void,
+  onEntry: (entry: AlertStreamEntry) => void,
 ): { readonly stream: AlertStream; readonly subscriber: Subscriber } {
   const subscriber = new Subscriber();
   const stream = new AlertStream({
@@ -82,8 +82,11 @@ function createStream(
   return { stream, subscriber };
 }
 
-async function open(reader: BusyStream, count: number): Promise<{ stream: AlertStream; told: readonly AlertEntry[] }> {
-  const told: AlertEntry[] = [];
+async function open(
+  reader: BusyStream,
+  count: number,
+): Promise<{ stream: AlertStream; told: readonly AlertStreamEntry[] }> {
+  const told: AlertStreamEntry[] = [];
   const { stream } = createStream(reader, { count }, (entry) => told.push(entry));
   await stream.start();
   await stream.refresh();

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   canonicalFilterKey,
-  decideMatchChange,
-  limitToZones,
+  decideFilterMatchChange,
+  restrictFiltersToZones,
   type AlertFilters,
 } from '../../../../core/alerts/alert-filter.ts';
-import { FilterSets, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
+import { FilterSetIndex, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
 import { alerts, earthquakes, limitedSets } from '../../../support/alert-filters.ts';
 import { EntryStream } from '../../../support/stream-entries.ts';
 
@@ -16,7 +16,7 @@ test('the index finds exactly the sets that a look at each of them finds, while 
   const anyAlert = fc.oneof(alerts, earthquakes);
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), anyAlert, fc.option(anyAlert), (steps, alert, later) => {
-      const sets = new FilterSets();
+      const sets = new FilterSetIndex();
       const held: FilterSet[] = [];
       for (const { filters, isGoing } of steps) {
         if (isGoing && held.length > 0) sets.release(held.shift()!);
@@ -34,7 +34,7 @@ test('the index finds exactly the sets that a look at each of them finds, while 
           ([{ filters }, matchChange]) => `${canonicalFilterKey(filters)} ${matchChange}`,
         );
         const expected = [...distinct].flatMap(([text, filters]) => {
-          const matchChange = decideMatchChange(filters, entry.before, entry.facts, entry.facts.isEnd);
+          const matchChange = decideFilterMatchChange(filters, entry.before, entry.facts, entry.facts.isEnd);
           return matchChange === undefined ? [] : [`${text} ${matchChange}`];
         });
         assert.deepEqual(found.sort(), expected.sort());
@@ -45,7 +45,7 @@ test('the index finds exactly the sets that a look at each of them finds, while 
 });
 
 test('those who ask for the same share a set, and have no part in it after they have gone', () => {
-  const sets = new FilterSets();
+  const sets = new FilterSetIndex();
   const one = sets.acquire([{ zones: ['a', 'b'], status: ['Actual'] }]);
   assert.equal(sets.acquire([{ zones: ['b', 'a'], status: ['Actual'] }]), one);
   sets.release(one);
@@ -57,13 +57,13 @@ test('those who ask for the same share a set, and have no part in it after they 
 });
 
 test('of a thousand sets for other places, and as many of those who may hear of other zones, none is looked at', () => {
-  const sets = new FilterSets();
+  const sets = new FilterSetIndex();
   for (let index = 0; index < 1000; index += 1) {
     const [lat, lon] = [(index % 60) - 30, Math.floor(index / 60) - 100];
     sets.acquire([{ near: { lat, lon, radius_m: 10_000 }, status: ['Actual'] }]);
-    sets.acquire(limitToZones([{ status: ['Actual'] }], new Set([`zone-${index}`, `zone-${index + 1}`])));
+    sets.acquire(restrictFiltersToZones([{ status: ['Actual'] }], new Set([`zone-${index}`, `zone-${index + 1}`])));
   }
-  sets.acquire(limitToZones([{ status: ['Actual'] }], new Set()));
+  sets.acquire(restrictFiltersToZones([{ status: ['Actual'] }], new Set()));
   let looked = 0;
   const position = { lat: 0, lon: 50 };
   const entry = new EntryStream().append({ position });

@@ -3,23 +3,26 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { Registry } from 'prom-client';
-import type { GapReason } from '../../../../contracts/alerts/alert-stream.ts';
-import type { Cursor } from '../../../../contracts/alerts/cursor.ts';
-import { alertFiltersSchema, DEFAULT_FILTERS, matchesFilters } from '../../../../core/alerts/alert-filter.ts';
-import { FilterSets, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
-import { Subscription, type SubscriberTransport } from '../../../../services/broadcaster/delivery/subscription.ts';
+import type { StreamGapReason } from '../../../../contracts/alerts/alert-stream.ts';
+import type { StreamCursor } from '../../../../contracts/alerts/cursor.ts';
+import { alertFiltersSchema, DEFAULT_ALERT_FILTERS, matchesFilters } from '../../../../core/alerts/alert-filter.ts';
+import { FilterSetIndex, type FilterSet } from '../../../../services/broadcaster/delivery/filter-sets.ts';
+import {
+  AlertStreamSubscription,
+  type SubscriberTransport,
+} from '../../../../services/broadcaster/delivery/subscription.ts';
 import { createBroadcasterMetrics } from '../../../../services/broadcaster/metrics.ts';
-import type { AlertEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
+import type { AlertStreamEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
 import { EntryStream } from '../../../support/stream-entries.ts';
 
 /** A connection that takes so many entries and then no more, until it is drained. */
 class FakeOutlet implements SubscriberTransport {
-  readonly got: AlertEntry[] = [];
+  readonly got: AlertStreamEntry[] = [];
   readonly told: string[] = [];
   readonly joined = new Set<FilterSet>();
   room = Infinity;
 
-  send(entry: AlertEntry): boolean {
+  send(entry: AlertStreamEntry): boolean {
     this.got.push(entry);
     this.room -= 1;
     return this.room > 0;
@@ -34,15 +37,15 @@ class FakeOutlet implements SubscriberTransport {
     assert.ok(this.joined.delete(set));
   }
 
-  onSubscribed(at: Cursor): void {
+  onSubscribed(at: StreamCursor): void {
     this.told.push(`subscribed ${at.ms}`);
   }
 
-  onLive(at: Cursor): void {
+  onLive(at: StreamCursor): void {
     this.told.push(`live ${at.ms}`);
   }
 
-  onGap(reason: GapReason, at: Cursor): void {
+  onGap(reason: StreamGapReason, at: StreamCursor): void {
     this.told.push(`gap ${reason} ${at.ms}`);
   }
 
@@ -57,14 +60,19 @@ class FakeOutlet implements SubscriberTransport {
 
 class World {
   readonly stream: EntryStream;
-  readonly sets = new FilterSets();
+  readonly sets = new FilterSetIndex();
   readonly outlet = new FakeOutlet();
-  readonly subscription: Subscription;
+  readonly subscription: AlertStreamSubscription;
 
   constructor(before = 0, count?: number) {
     this.stream = new EntryStream(count);
     for (let index = 0; index < before; index += 1) this.append();
-    this.subscription = new Subscription(this.stream, this.sets, this.outlet, createBroadcasterMetrics(new Registry()));
+    this.subscription = new AlertStreamSubscription(
+      this.stream,
+      this.sets,
+      this.outlet,
+      createBroadcasterMetrics(new Registry()),
+    );
   }
 
   /** As it happens: those who are live get it at once. */
@@ -83,7 +91,7 @@ const SEVERE = alertFiltersSchema.parse([{ min_severity: 'Severe' }]);
 test('a subscriber begins where the stream was when it came, whenever it says what it wants', async () => {
   const world = new World(3);
   world.append();
-  await world.subscription.subscribe(DEFAULT_FILTERS);
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS);
   world.append();
   assert.deepEqual(world.outlet.places, [4, 5]);
   assert.deepEqual(world.outlet.told, ['subscribed 3', 'live 4']);
@@ -91,7 +99,7 @@ test('a subscriber begins where the stream was when it came, whenever it says wh
 
 test('a subscriber that resumes gets what it missed before what happens', async () => {
   const world = new World(5);
-  await world.subscription.subscribe(DEFAULT_FILTERS, world.place(2));
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(2));
   world.append();
   assert.deepEqual(world.outlet.places, [3, 4, 5, 6]);
   assert.deepEqual(world.outlet.told, ['subscribed 2', 'live 5']);
@@ -99,7 +107,7 @@ test('a subscriber that resumes gets what it missed before what happens', async 
 
 test('one that resumes after it has subscribed gets the rest as well, and nothing twice', async () => {
   const world = new World(5);
-  await world.subscription.subscribe(DEFAULT_FILTERS);
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS);
   world.append();
   await world.subscription.resume(world.place(3));
   await world.subscription.resume(world.place(4));
@@ -116,7 +124,7 @@ for (const [what, resume, reason] of [
   test(`a place ${what} is a gap, and the subscriber goes on from where it came`, async () => {
     const world = new World(8, 4);
     world.append();
-    await world.subscription.subscribe(DEFAULT_FILTERS, resume.cursor === '9-0' ? world.place(10) : resume);
+    await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, resume.cursor === '9-0' ? world.place(10) : resume);
     world.append();
     assert.deepEqual(world.outlet.places, [9, 10]);
     assert.deepEqual(world.outlet.told, ['subscribed 8', `gap ${reason} 8`, 'live 9']);
@@ -125,10 +133,10 @@ for (const [what, resume, reason] of [
 
 test('a resume that cannot be done leaves a subscriber that is live where it is', async () => {
   const world = new World(3);
-  await world.subscription.subscribe(DEFAULT_FILTERS);
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS);
   for (let count = 0; count < 5; count += 1) world.append();
   await world.subscription.resume(world.place(4, 'another'));
-  await world.subscription.subscribe(DEFAULT_FILTERS, world.place(99));
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(99));
   assert.deepEqual(world.outlet.told.slice(2), [
     'subscribed 8',
     'gap other-epoch 8',
@@ -141,7 +149,7 @@ test('a resume that cannot be done leaves a subscriber that is live where it is'
 
 test('while a late resume is sent nothing new comes in between, so that the last message is the place', async () => {
   const world = new World(8);
-  await world.subscription.subscribe(DEFAULT_FILTERS);
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS);
   world.append();
   world.outlet.room = 2;
   await world.subscription.resume(world.place(2));
@@ -159,7 +167,7 @@ test('while a late resume is sent nothing new comes in between, so that the last
 test('a process that does not hear Redis knows no place behind its end, and says that another one may', async () => {
   const world = new World(3);
   world.stream.isHeard = false;
-  await world.subscription.subscribe(DEFAULT_FILTERS, world.place(5));
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(5));
   assert.deepEqual(world.outlet.told, ['behind']);
   assert.deepEqual(world.outlet.places, []);
 });
@@ -167,7 +175,7 @@ test('a process that does not hear Redis knows no place behind its end, and says
 test('of two subscriptions that wait for their place the later filters count', async () => {
   const world = new World(3);
   const both = [
-    world.subscription.subscribe(DEFAULT_FILTERS, world.place(9)),
+    world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(9)),
     world.subscription.subscribe(SEVERE, world.place(9)),
   ];
   await Promise.all(both);
@@ -178,14 +186,14 @@ test('of two subscriptions that wait for their place the later filters count', a
 
 test('the last place of which everything behind it is kept is none too old', async () => {
   const world = new World(8, 4);
-  await world.subscription.subscribe(DEFAULT_FILTERS, world.place(4));
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(4));
   assert.deepEqual(world.outlet.places, [5, 6, 7, 8]);
 });
 
 test('who takes so slowly that the window goes on without it is told of the gap', async () => {
   const world = new World(4, 4);
   world.outlet.room = 2;
-  await world.subscription.subscribe(DEFAULT_FILTERS, world.place(0));
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(0));
   for (let index = 0; index < 4; index += 1) world.append();
   world.outlet.room = Infinity;
   world.subscription.pump();
@@ -195,7 +203,7 @@ test('who takes so slowly that the window goes on without it is told of the gap'
 
 test('a stream that is another one is a gap for everybody, and what happens comes after it', async () => {
   const world = new World(3);
-  await world.subscription.subscribe(DEFAULT_FILTERS);
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS);
   world.stream.lose();
   world.subscription.reset();
   world.append();
@@ -208,7 +216,7 @@ test('new filters hold from then on', async () => {
   await world.subscription.subscribe(SEVERE);
   world.append('Minor');
   world.append('Severe');
-  await world.subscription.subscribe(DEFAULT_FILTERS);
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS);
   world.append('Minor');
   assert.deepEqual(world.outlet.places, [2, 3]);
   world.subscription.close();
@@ -258,7 +266,7 @@ test('other zones hold for what was missed and has not been sent yet', async () 
 
 test('a window that is gone through in several turns leaves room for others and loses nothing', async () => {
   const world = new World(9000, 10_000);
-  await world.subscription.subscribe(DEFAULT_FILTERS, world.place(0));
+  await world.subscription.subscribe(DEFAULT_ALERT_FILTERS, world.place(0));
   assert.ok(world.outlet.got.length < 9000);
   world.append();
   while (!world.subscription.isLive) await turn();

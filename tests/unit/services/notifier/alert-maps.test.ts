@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { AlertMaps } from '../../../../services/notifier/map/alert-maps.ts';
-import type { MapRequest } from '../../../../services/notifier/map/map-request.ts';
+import { AlertMapCache } from '../../../../services/notifier/map/alert-map-cache.ts';
+import type { MapRenderRequest } from '../../../../services/notifier/map/map-request.ts';
 
-const version = (lat: number): MapRequest => ({
+const version = (lat: number): MapRenderRequest => ({
   centre: { lat, lon: 0 },
   isEpicentre: true,
   footprints: [],
@@ -14,9 +14,9 @@ const version = (lat: number): MapRequest => ({
 
 function openMaps() {
   const started: { readonly lat: number; readonly finish: () => void }[] = [];
-  const render = async ({ centre: { lat } }: MapRequest) =>
+  const render = async ({ centre: { lat } }: MapRenderRequest) =>
     await new Promise<Buffer>((resolve) => started.push({ lat, finish: () => resolve(Buffer.of(lat)) }));
-  return { maps: new AlertMaps(render, 300), started };
+  return { maps: new AlertMapCache(render, 300), started };
 }
 
 test('emails go without a map that is over its budget, wait for it only once, and get it when it is ready', async (t) => {

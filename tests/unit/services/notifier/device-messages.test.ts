@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { endAsLost } from '../../../../core/notifications/tracked-alert.ts';
+import { endLostAlert } from '../../../../core/notifications/tracked-alert.ts';
 import { summaryTitle } from '../../../../services/notifier/messages/summary-title.ts';
 import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
@@ -126,7 +126,7 @@ test('a cancellation gives the reason of the operator', async () => {
 });
 
 test('a lost alert is not reported as resolved', async () => {
-  const alert = endAsLost(track(reading(205.2)), Date.now());
+  const alert = endLostAlert(track(reading(205.2)), Date.now());
   const { mail } = await assertSays(alert, { rule, reason: 'resolved' }, /^Status unknown: .+lost track/s, /perdió/);
   assert.doesNotMatch(mail.text, /Resolved|recovered|lasted/);
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
-import type { Shaking } from '../../../../core/seismology/shaking.ts';
+import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { standardPreset } from '../../../../services/notifier/channels/presets/standard.ts';
-import { writePushBody } from '../../../../services/notifier/channels/push-body.ts';
-import { writeSms } from '../../../../services/notifier/channels/twilio.ts';
-import { drawMap } from '../../../../services/notifier/map/draw-map.ts';
-import { toMapRequest } from '../../../../services/notifier/map/map-request.ts';
+import { buildWebPushPayload } from '../../../../services/notifier/channels/push-body.ts';
+import { renderSms } from '../../../../services/notifier/channels/twilio.ts';
+import { drawMapSvg } from '../../../../services/notifier/map/draw-map.ts';
+import { toMapRenderRequest } from '../../../../services/notifier/map/map-request.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
 import { DEVICE_DATA, EPICENTRE, QUORUM_RULES, quorumOf, SOUTH } from '../../../support/earthquakes.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
@@ -21,7 +21,7 @@ test.beforeEach(() => test.mock.timers.enable({ apis: ['Date'], now: Date.parse(
 test.afterEach(() => test.mock.timers.reset());
 
 /** An earthquake that began `beganS` ago. A number is its magnitude. */
-function quake(size: number | Shaking | undefined, beganS = 0, more = {}) {
+function quake(size: number | ShakingEstimate | undefined, beganS = 0, more = {}) {
   const { evidence, ...change } = quorumOf('earthquake', 'quake');
   assert.ok(evidence?.origin);
   const shaking = typeof size === 'number' ? shakingOfMagnitude(EPICENTRE, size) : size;
@@ -96,7 +96,7 @@ test('without an origin there is no epicentre, no countdown, and no promise of c
   assert.doesNotMatch(JSON.stringify(content), DEVICE_DATA);
   assert.match((await compose(alert, { rule, home: PUEBLA })).content.text, /Shaking is possible in Puebla\./);
   const [unlocated, located] = [alert, track(quake(6.8))].map(({ latest }) =>
-    drawMap(toMapRequest(latest.evidence, [], [])!),
+    drawMapSvg(toMapRenderRequest(latest.evidence, [], [])!),
   );
   const numerals = (svg = '') => [...svg.matchAll(/>([IVX]+)<\/text/g)].map(([, numeral]) => numeral);
   assert.deepEqual([numerals(unlocated), numerals(located)], [['V'], ['VII', 'VI', 'V', 'IV', 'III']]);
@@ -128,7 +128,7 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
     /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 39 s\./,
   );
   const body = standardPreset.write(message, new URL('https://example.org'));
-  for (const text of [body, mail.text, mail.html, JSON.stringify(writePushBody(message))]) {
+  for (const text of [body, mail.text, mail.html, JSON.stringify(buildWebPushPayload(message))]) {
     assert.doesNotMatch(text, DEVICE_DATA);
     assert.doesNotMatch(text, /Pier|secret|south|olga|fire station|#take/i);
   }
@@ -141,7 +141,7 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
 test('an SMS keeps whole sentences and the disclaimer', async () => {
   const long = { ...rule, cap: { instruction: 'Open the doors. '.repeat(30) } };
   for (const setting of [{ rule }, { rule: long }]) {
-    const [, , ...rest] = writeSms((await compose(track(quake(7)), setting)).message).split('\n');
+    const [, , ...rest] = renderSms((await compose(track(quake(7)), setting)).message).split('\n');
     assert.match(rest[0] ?? '', /^M7\.0 \(estimated\)\. .* in \d+ s\.$/);
     assert.doesNotMatch(rest.join('\n'), /\.\.\./);
     assert.match(rest.join('\n'), DISCLAIMER);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Severity } from '../../../../core/alerts/alert.ts';
-import { intensityAt, type Shaking } from '../../../../core/seismology/shaking.ts';
+import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
 import { shakingOfMagnitude } from '../../../support/shaking.ts';
 
@@ -13,7 +13,7 @@ function open(route?: object) {
   const world = new NotificationWorld();
   if (route !== undefined) world.setRoute('duty', route);
   const origin = { ...ORIGIN, depth_m: 10_000, time_us: (world.nowMs - 10_000) * 1000, error_m: 1000 };
-  let last: Shaking | undefined;
+  let last: ShakingEstimate | undefined;
   /** Publishes a version and returns what arrives within a second. Undefined is a version by release 38b2dba. */
   const estimate = (magnitude: number | undefined, severity: Severity = 'Severe'): readonly string[] => {
     const next = magnitude === undefined ? undefined : shakingOfMagnitude(ORIGIN, magnitude, last);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isScheduleOpen, mutesAt, scheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
+import { isScheduleOpen, mutesAt, weeklyScheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
 import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { NotificationWorld, ORIGIN, OUTAGE, type Attempted } from '../../../support/notification-world.ts';
@@ -10,7 +10,7 @@ import { shakingOfMagnitude } from '../../../support/shaking.ts';
 const MACHINES = ['siren', 'horn'];
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 /** Its edges lie around the hour that daylight saving skips or repeats. */
-const SCHEDULE = scheduleSchema.parse({
+const SCHEDULE = weeklyScheduleSchema.parse({
   time_zone: 'Europe/Rome',
   windows: [
     { days: EVERY_DAY, from: '02:30', to: '03:10' },

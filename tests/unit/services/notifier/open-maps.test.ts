@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MapRenderer } from '../../../../services/notifier/map/map-renderer.ts';
-import { openMaps } from '../../../../services/notifier/map/open-maps.ts';
+import { createAlertMapCache } from '../../../../services/notifier/map/create-map-cache.ts';
 import { QUORUM_RULES } from '../../../support/earthquakes.ts';
 
 test('the renderer is warmed up once, and only when an earthquake email is possible', async (t) => {
@@ -11,10 +11,10 @@ test('the renderer is warmed up once, and only when an earthquake email is possi
   const [earthquake, gunshot] = QUORUM_RULES;
   const channels = new Map([['a', { configuration: { kind: 'webhook' } }]]);
   const rules = new Map([['a', { rule: earthquake }]]);
-  openMaps({
+  createAlertMapCache({
     ...{ config: {}, resources: { defer: () => undefined } },
     ...{ directory: { channels }, registry: { rules, refresh: () => undefined } },
-  } as unknown as Parameters<typeof openMaps>[0]);
+  } as unknown as Parameters<typeof createAlertMapCache>[0]);
   const renderingsLater = async (): Promise<number> => {
     t.mock.timers.tick(5000);
     await nextTurn();

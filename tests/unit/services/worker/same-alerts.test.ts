@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ruleReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
-import { DetectionRun } from '../../../../core/detection/engine/detection-run.ts';
+import { DetectionReplay } from '../../../../core/detection/engine/detection-replay.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';
 import { HISTORY_START_S, packOfStep, tellHistory, type HistoryStep } from '../../../support/shard-history.ts';
@@ -107,7 +107,7 @@ function backtest(rule: Rule, steps: readonly HistoryStep[]): readonly string[] 
     ...{ device, site: null, owner: null, position: undefined, status: 'Actual' as const },
     ...{ tags: [], zones: ['budapest'] },
   }));
-  const run = new DetectionRun([rule], devices, AREAS);
+  const run = new DetectionReplay([rule], devices, AREAS);
   const found = steps.flatMap((step) => {
     const pack = packOfStep(step);
     const arrivedUs = Math.floor(pack.received_us / 1000) * 1000;

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeasureResult } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import type { LimitCheckResult } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
-import { clearAfterS, decideAlert, type AlertState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import {
+  effectiveClearDelayS,
+  advanceAlertLifecycle,
+  type AlertLifecycleState,
+} from '../../../../../core/detection/engine/alert-lifecycle.ts';
 import { replayHistory } from '../../../../support/rule-history.ts';
 
 type HoldingRule = Exclude<DeviceRule, { readonly kind: 'absence' }>;
@@ -17,10 +21,15 @@ function ruleWith(changes: Record<string, unknown> = {}): HoldingRule & { readon
 }
 
 /** A value at a second, of a condition that holds or not. */
-function tell(rule: HoldingRule, before: AlertState & { readonly raised: boolean }, timeS: number, raised = true) {
+function tell(
+  rule: HoldingRule,
+  before: AlertLifecycleState & { readonly raised: boolean },
+  timeS: number,
+  raised = true,
+) {
   const reading = { device: 'dev-1', metric: 'x', timeUs: timeS * 1e6, value: 11 };
-  const measured: MeasureResult = { measure: reading, names: ['x'], readings: () => [reading] };
-  return decideAlert(rule, 'dev-1', before, { raised }, measured);
+  const measured: LimitCheckResult = { measure: reading, names: ['x'], readings: () => [reading] };
+  return advanceAlertLifecycle(rule, 'dev-1', before, { raised }, measured);
 }
 
 const mute = (fromS: number, untilS: number) => ({
@@ -87,11 +96,11 @@ test('what nobody may be told is held, and told once somebody may; what was told
 
 test('an alert that comes and goes clears only after as long a quiet', () => {
   const rule = ruleWith({ clear_after_s: 20, flapping: { raises: 2, within_s: 100 } });
-  assert.equal(clearAfterS(rule, {}), 20);
-  assert.equal(clearAfterS(rule, { raises: [1] }), 20);
-  assert.equal(clearAfterS(rule, { raises: [1, 2] }), 100);
-  assert.equal(clearAfterS({ ...rule, clear_after_s: 300 }, { raises: [1, 2] }), 300);
-  assert.equal(clearAfterS(ruleWith({ clear_after_s: 20 }), { raises: [1, 2] }), 20);
+  assert.equal(effectiveClearDelayS(rule, {}), 20);
+  assert.equal(effectiveClearDelayS(rule, { raises: [1] }), 20);
+  assert.equal(effectiveClearDelayS(rule, { raises: [1, 2] }), 100);
+  assert.equal(effectiveClearDelayS({ ...rule, clear_after_s: 300 }, { raises: [1, 2] }), 300);
+  assert.equal(effectiveClearDelayS(ruleWith({ clear_after_s: 20 }), { raises: [1, 2] }), 20);
 });
 
 test('the times at which it came are kept as far as they count', () => {
@@ -109,9 +118,9 @@ test('the times at which it came are kept as far as they count', () => {
 
 test('evidence has the limit of a value, the zone of a fence, and what was made of readings', () => {
   const reading = { device: 'dev-1', metric: 'x', timeUs: 7, value: 11 };
-  const evidenceOf = (rule: HoldingRule, more: Partial<MeasureResult> = {}) => {
+  const evidenceOf = (rule: HoldingRule, more: Partial<LimitCheckResult> = {}) => {
     const measured = { measure: reading, names: ['x'], readings: () => [reading], ...more };
-    return decideAlert(rule, 'dev-1', { raised: false }, { raised: true }, measured).transition;
+    return advanceAlertLifecycle(rule, 'dev-1', { raised: false }, { raised: true }, measured).transition;
   };
   const readings = [{ device: 'dev-1', metric: 'x', time_us: 7, value: 11 }];
   assert.deepEqual(evidenceOf(ruleWith())?.evidence, { rule_version: 2, limit: 10, readings });
@@ -130,6 +139,12 @@ test('evidence has the limit of a value, the zone of a fence, and what was made 
 test('what has become stronger is told though its severity is the same', () => {
   const reading = { device: 'dev-1', metric: 'x', timeUs: 7, value: 11 };
   const measured = { measure: reading, names: ['x'], readings: () => [reading], isStronger: true };
-  const { transition } = decideAlert(ruleWith(), 'dev-1', { raised: true, toldUs: 5 }, { raised: true }, measured);
+  const { transition } = advanceAlertLifecycle(
+    ruleWith(),
+    'dev-1',
+    { raised: true, toldUs: 5 },
+    { raised: true },
+    measured,
+  );
   assert.equal(transition?.kind, 'updated');
 });

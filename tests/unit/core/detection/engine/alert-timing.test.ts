@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DetectionRun, type RunDevice } from '../../../../../core/detection/engine/detection-run.ts';
+import { DetectionReplay, type ReplayDevice } from '../../../../../core/detection/engine/detection-replay.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const us = (timeS: number): number => 1_700_000_000e6 + timeS * 1e6;
-const DEVICE: RunDevice = {
+const DEVICE: ReplayDevice = {
   device: 'dev-1',
   site: null,
   owner: null,
@@ -28,7 +28,7 @@ function told(changes: Record<string, unknown>, packs: readonly ReturnType<typeo
     ...{ when: 'above', limit: 10, clear_limit: 5 },
     ...changes,
   });
-  const run = new DetectionRun([rule], [DEVICE]);
+  const run = new DetectionReplay([rule], [DEVICE]);
   return [...packs.flatMap((pack) => run.receive(pack)), ...run.advanceTo(us(200))].map(
     ({ transition: { kind, severity, atUs } }) => `${kind} ${severity}@${(atUs - us(0)) / 1e6}`,
   );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DetectionRun } from '../../../../../core/detection/engine/detection-run.ts';
+import { DetectionReplay } from '../../../../../core/detection/engine/detection-replay.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const HIGH = ruleSchema.parse({
@@ -10,7 +10,7 @@ const HIGH = ruleSchema.parse({
 const DEVICE = { device: 'dev-1', site: null, owner: null, position: undefined, status: 'Actual', zones: [], tags: [] };
 
 test('an envelope that was overtaken makes nothing news that a later one has made old', () => {
-  const run = new DetectionRun([HIGH], [{ ...DEVICE, status: 'Actual' }]);
+  const run = new DetectionReplay([HIGH], [{ ...DEVICE, status: 'Actual' }]);
   const us = (timeS: number): number => 1_700_000_000e6 + timeS * 1e6;
   const receive = (arrivedS: number, createdS: number, timeS: number, value: number): readonly string[] =>
     run

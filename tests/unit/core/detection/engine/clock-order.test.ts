@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ConditionState } from '../../../../../core/detection/kinds/condition-state.ts';
 import {
   clampNewestTimes,
-  resetOrdering,
+  resetReadingOrder,
   withoutRetainedReadings,
 } from '../../../../../core/detection/engine/clock-correction.ts';
 import { trackSenderClock, type SenderClock } from '../../../../../core/detection/engine/sender-clock.ts';
@@ -46,7 +46,7 @@ test('readings after what an envelope has reached are news again, and what was o
 });
 
 test('when a clock was set back nothing is old, and what holds began just then', () => {
-  const begun = resetOrdering<ConditionState & { readonly toldUs?: number | undefined }>(
+  const begun = resetReadingOrder<ConditionState & { readonly toldUs?: number | undefined }>(
     { ...STATE, toldUs: 500 },
     30,
     2000,
@@ -61,17 +61,17 @@ test('when a clock was set back nothing is old, and what holds began just then',
 test('when a clock was set back what was told is in the past, and nothing waits', () => {
   const told = { toldUs: 20, untoldUs: 40, raises: [10, 50], levels: [{ raised: true, metrics }] };
   const waiting = { waiting: [{ metric: 'x', timeUs: 100, value: 1 }], watermarkUs: 90, arrivedUs: 1, reachedUs: 95 };
-  const begun = resetOrdering({ ...STATE, ...told, ...waiting }, 30, 2000);
+  const begun = resetReadingOrder({ ...STATE, ...told, ...waiting }, 30, 2000);
   assert.deepEqual([begun.toldUs, begun.untoldUs, begun.raises], [20, 30, [10, 30]]);
   assert.equal(begun.levels[0]?.metrics.x.beyondSinceUs, 30);
   assert.deepEqual([begun.waiting, begun.watermarkUs, begun.arrivedUs, begun.reachedUs], Array(4).fill(undefined));
-  const nothing = resetOrdering<ConditionState & { readonly untoldUs?: number | undefined }>(STATE, 30, 2000);
+  const nothing = resetReadingOrder<ConditionState & { readonly untoldUs?: number | undefined }>(STATE, 30, 2000);
   assert.deepEqual([nothing.untoldUs, 'levels' in nothing && nothing.levels], [undefined, undefined]);
 });
 
 test('when a clock was set back a rate has no earlier readings, and a sample is gathered anew', () => {
   const rate = { kind: 'rate', raised: false, metrics, samples: { x: [[1, 2]] }, newest: { x: [1, 2] } } as const;
-  const begun = resetOrdering<ConditionState>(rate, 30, 2000);
+  const begun = resetReadingOrder<ConditionState>(rate, 30, 2000);
   assert.ok(begun.kind === 'rate');
   assert.deepEqual([begun.samples, begun.newest], [{}, undefined]);
   const gathering = {
@@ -81,7 +81,7 @@ test('when a clock was set back a rate has no earlier readings, and a sample is 
     inputs: {},
     gathered: { timeUs: 1, values: {} },
   } as const;
-  const anew = resetOrdering<ConditionState>(gathering, 30, 2000);
+  const anew = resetReadingOrder<ConditionState>(gathering, 30, 2000);
   assert.ok(anew.kind === 'deviation' && anew.gathered === undefined);
 });
 

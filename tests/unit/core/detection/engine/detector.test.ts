@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Detector, triggerActivityOf, type ArrivedPack } from '../../../../../core/detection/engine/detector.ts';
+import { Detector, triggerActivityOf, type IncomingPack } from '../../../../../core/detection/engine/detector.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';
 
@@ -19,7 +19,7 @@ const index = (...changes: readonly Record<string, unknown>[]) => new RuleIndex(
 
 type Sent = readonly [timeS: number, value: number, metric?: string];
 
-function packAt(timeS: number, readings: readonly Sent[], changes: Partial<ArrivedPack> = {}): ArrivedPack {
+function packAt(timeS: number, readings: readonly Sent[], changes: Partial<IncomingPack> = {}): IncomingPack {
   const times = { arrivedUs: us(timeS), receivedUs: us(timeS), seenUs: us(timeS), createdUs: us(timeS) };
   return {
     ...times,
@@ -31,7 +31,7 @@ function packAt(timeS: number, readings: readonly Sent[], changes: Partial<Arriv
 const clock = (nonce: number, createdS: number) => ({ key: 'k', nonce, createdUs: us(createdS) });
 
 test('what a reading has caused is told with its place in the pack', () => {
-  const detector = new Detector(new RuleStates());
+  const detector = new Detector(new DeviceRuleEngine());
   const { timed, caused } = detector.receive(
     TARGET,
     index({}),
@@ -52,13 +52,13 @@ test('what a reading has caused is told with its place in the pack', () => {
 });
 
 test('what is late changes nothing', () => {
-  const detector = new Detector(new RuleStates());
+  const detector = new Detector(new DeviceRuleEngine());
   assert.equal(detector.receive(TARGET, index({}), packAt(100, [[39.9, 11]])).caused.length, 0);
   assert.equal(detector.receive(TARGET, index({}), packAt(100, [[40, 11]])).caused.length, 1);
 });
 
 test('an alert about a device that the rule is not for any more is taken back with its next pack', () => {
-  const detector = new Detector(new RuleStates());
+  const detector = new Detector(new DeviceRuleEngine());
   const rules = index({ scope: { metrics: ['x'], zones: ['hill'] } });
   detector.receive(TARGET, rules, packAt(0, [[0, 11]]));
   const { timed, caused } = detector.receive({ ...TARGET, zones: [] }, rules, packAt(5, [[5, 11]]));
@@ -66,7 +66,7 @@ test('an alert about a device that the rule is not for any more is taken back wi
 });
 
 test('the clocks of devices are kept as they change, and given away once', () => {
-  const detector = new Detector(new RuleStates(), [['dev-1', clock(5, 100)]]);
+  const detector = new Detector(new DeviceRuleEngine(), [['dev-1', clock(5, 100)]]);
   const send = (nonce: number, createdS: number) =>
     detector.receive(TARGET, index({}), packAt(200, [], { clock: clock(nonce, createdS), createdUs: us(createdS) }));
   send(4, 99);
@@ -78,7 +78,7 @@ test('the clocks of devices are kept as they change, and given away once', () =>
 
 test('when a clock was set back, readings that seem to be old are news', () => {
   const told = (createdS: number): readonly string[] => {
-    const detector = new Detector(new RuleStates());
+    const detector = new Detector(new DeviceRuleEngine());
     const rules = index({});
     detector.receive(TARGET, rules, packAt(100, [[100, 1]], { clock: clock(1, 100) }));
     const later = packAt(101, [[80, 11]], { clock: clock(2, createdS), createdUs: us(createdS) });
@@ -107,7 +107,7 @@ test('a device is heard by the rules that emit triggers, until its newest readin
 });
 
 test('a pack from before the clock was set back hides no reading after that', () => {
-  const [detector, rules] = [new Detector(new RuleStates()), index({})];
+  const [detector, rules] = [new Detector(new DeviceRuleEngine()), index({})];
   detector.receive(TARGET, rules, packAt(0, [[0, 1]], { clock: clock(2, 0) }));
   detector.receive(TARGET, rules, packAt(1, [[20, 1]], { clock: clock(1, 20), createdUs: us(20) }));
   assert.equal(detector.receive(TARGET, rules, packAt(5, [[5, 11]], { clock: clock(3, 5) })).caused.length, 1);
@@ -115,5 +115,5 @@ test('a pack from before the clock was set back hides no reading after that', ()
 
 test('readings of a clock that is two minutes behind count', () => {
   const pack = packAt(120, [[-1, 11]], { createdUs: us(0) });
-  assert.equal(new Detector(new RuleStates()).receive(TARGET, index({}), pack).caused.length, 1);
+  assert.equal(new Detector(new DeviceRuleEngine()).receive(TARGET, index({}), pack).caused.length, 1);
 });

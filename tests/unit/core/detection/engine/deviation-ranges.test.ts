@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
 import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
-import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
+import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import { columnsOf, firstRangeLength } from '../../../../support/reading-columns.ts';
 
-const TARGET: RuleTarget = { device: 'dev-1', zones: [], tags: [] };
+const TARGET: RuleTargetDevice = { device: 'dev-1', zones: [], tags: [] };
 const SECOND_US = 1e6;
 
 function shakingRule(changes: Record<string, unknown>): DeviceRule {
@@ -74,7 +74,7 @@ test('samples that are evaluated in ranges give the same result as single readin
       // Ends with a complete sample: an incomplete one waits in `axes` for messages, and in `gathered` for readings.
       const readings = readingsOf([...measured, { waitMs: 32, values: [0, 0], strength: 0.01, axes: ['x', 'y'] }]);
       const index = new RuleIndex([rule]);
-      const states = new RuleStates();
+      const states = new DeviceRuleEngine();
       const found: unknown[] = [];
       let expectedState: RuleState = initialState(rule, false);
       const expected: unknown[] = [];
@@ -114,7 +114,7 @@ function measure(fromS: number, untilS: number, amplitude = 0.01, unit = 'm/s'):
 
 test('a range takes a whole message, at rest and during shaking, and ends only for a transition', () => {
   const rule = shakingRule({ spike_s: 0, clear_after_s: 60, emits: 'trigger' });
-  const [states, rules] = [new RuleStates(), new RuleIndex([rule])];
+  const [states, rules] = [new DeviceRuleEngine(), new RuleIndex([rule])];
   const send = (readings: readonly NumericReading[]): RuleState => {
     states.evaluate(TARGET, rules, columnsOf(readings), 0);
     return states.takeChanged().get('shaking|dev-1') ?? assert.fail('no state');
@@ -161,7 +161,7 @@ const afterQuiet: readonly {
 
 for (const { name, packs, before = {}, after = before } of afterQuiet) {
   test(`a pack of a quiet device comes to the same as its single readings when ${name}`, () => {
-    const states = new RuleStates();
+    const states = new DeviceRuleEngine();
     let expected = initialState(shakingRule(before), false);
     for (const [index, pack] of [measure(0, 4), ...packs].entries()) {
       const rule = shakingRule(index === 0 ? before : after);

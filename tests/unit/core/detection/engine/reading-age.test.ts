@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readingAgeOf, acceptsAge, type ReadingAge } from '../../../../../core/detection/engine/reading-age.ts';
+import { readingAgeOf, acceptsReadingAge, type ReadingAge } from '../../../../../core/detection/engine/reading-age.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 
 const NOW_US = 1_700_000_000e6;
@@ -45,26 +45,32 @@ test('what an envelope was held on its way counts as age', () => {
 test('each rule takes readings as old as it has use for', () => {
   const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const late = { ...young, isLate: true, ageUs: 3600e6 };
-  assert.deepEqual([acceptsAge(absence, late), acceptsAge(absence, { ...young, isHeld: true })], [true, false]);
-  assert.deepEqual([acceptsAge(ruleWith(), young), acceptsAge(ruleWith(), late)], [true, true]);
-  assert.equal(acceptsAge(ruleWith({ emits: 'trigger' }), late), false);
+  assert.deepEqual(
+    [acceptsReadingAge(absence, late), acceptsReadingAge(absence, { ...young, isHeld: true })],
+    [true, false],
+  );
+  assert.deepEqual([acceptsReadingAge(ruleWith(), young), acceptsReadingAge(ruleWith(), late)], [true, true]);
+  assert.equal(acceptsReadingAge(ruleWith({ emits: 'trigger' }), late), false);
   const rate = { kind: 'rate', over_s: 60 };
-  assert.deepEqual([acceptsAge(ruleWith(rate), young), acceptsAge(ruleWith(rate), late)], [true, false]);
-  assert.equal(acceptsAge(ruleWith({ ...rate, lateness_s: 60 }), late), false);
+  assert.deepEqual([acceptsReadingAge(ruleWith(rate), young), acceptsReadingAge(ruleWith(rate), late)], [true, false]);
+  assert.equal(acceptsReadingAge(ruleWith({ ...rate, lateness_s: 60 }), late), false);
   const patient = ruleWith({ ...rate, lateness_s: 3600 });
-  assert.deepEqual([acceptsAge(patient, late), acceptsAge(patient, { ...late, ageUs: 3600e6 + 1 })], [true, false]);
+  assert.deepEqual(
+    [acceptsReadingAge(patient, late), acceptsReadingAge(patient, { ...late, ageUs: 3600e6 + 1 })],
+    [true, false],
+  );
 });
 
 test('a vote is for now: what was old when it came is none, nor what is evaluated too late, unless it has waited', () => {
   const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const trigger = ruleWith({ emits: 'trigger' });
-  assert.equal(acceptsAge(trigger, young), true);
-  assert.equal(acceptsAge(trigger, { ...young, wasOld: true }), false);
-  assert.equal(acceptsAge(trigger, { ...young, isOld: true }), false);
-  assert.equal(acceptsAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, isOld: true }), true);
-  assert.equal(acceptsAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, wasOld: true }), false);
+  assert.equal(acceptsReadingAge(trigger, young), true);
+  assert.equal(acceptsReadingAge(trigger, { ...young, wasOld: true }), false);
+  assert.equal(acceptsReadingAge(trigger, { ...young, isOld: true }), false);
+  assert.equal(acceptsReadingAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, isOld: true }), true);
+  assert.equal(acceptsReadingAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, wasOld: true }), false);
   assert.equal(
-    acceptsAge(ruleWith(), { ...young, wasOld: true, isOld: true }),
+    acceptsReadingAge(ruleWith(), { ...young, wasOld: true, isOld: true }),
     true,
     'alerts are late rather than lost',
   );

@@ -6,8 +6,8 @@ import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
 import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import {
   bufferReading,
-  flushBuffer,
-  flushDueUs,
+  flushReorderBuffer,
+  reorderFlushDueUs,
   type ReorderBuffer,
 } from '../../../../../core/detection/engine/reorder-buffer.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
@@ -145,14 +145,18 @@ test('a reading waits for one that is so much newer, and what comes at the water
 test('one that is ahead of its envelope makes nothing late that comes behind that', () => {
   const ahead = bufferReading({}, at(200), 10e6, { arrivedUs: 101e6, reachedUs: 105e6 });
   assert.deepEqual([waiting(ahead), ahead.buffer?.reachedUs], [['', 'x200', 95e6], 105e6]);
-  const gone = flushBuffer(ahead.buffer ?? {}, 'dev-1');
+  const gone = flushReorderBuffer(ahead.buffer ?? {}, 'dev-1');
   assert.deepEqual(gone, { readings: [at(200)], buffer: { watermarkUs: 105e6 }, delayUs: -99e6 });
 });
 
 test('what waits is let go when nothing has come for as long', () => {
   const { buffer: left = {} } = take({}, at(100));
-  assert.equal(flushDueUs(left, 10e6), 111e6);
-  assert.equal(flushDueUs({}, 10e6), undefined);
-  assert.deepEqual(flushBuffer(left, 'dev-1'), { readings: [at(100)], buffer: { watermarkUs: 100e6 }, delayUs: 1e6 });
-  assert.deepEqual(flushBuffer({}, 'dev-1'), { readings: [], buffer: undefined, delayUs: 0 });
+  assert.equal(reorderFlushDueUs(left, 10e6), 111e6);
+  assert.equal(reorderFlushDueUs({}, 10e6), undefined);
+  assert.deepEqual(flushReorderBuffer(left, 'dev-1'), {
+    readings: [at(100)],
+    buffer: { watermarkUs: 100e6 },
+    delayUs: 1e6,
+  });
+  assert.deepEqual(flushReorderBuffer({}, 'dev-1'), { readings: [], buffer: undefined, delayUs: 0 });
 });

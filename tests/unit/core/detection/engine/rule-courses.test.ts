@@ -7,8 +7,8 @@ import {
   type NumericReading,
   type RuleTransition,
 } from '../../../../../core/detection/engine/reading-evaluation.ts';
-import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
+import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';
@@ -36,8 +36,8 @@ function indexOf(rule: Members): RuleIndex {
 
 class Course {
   readonly transitions: RuleTransition[] = [];
-  target: RuleTarget = { device: 'dev-1', zones: [], tags: [] };
-  readonly #detector = new Detector(new RuleStates());
+  target: RuleTargetDevice = { device: 'dev-1', zones: [], tags: [] };
+  readonly #detector = new Detector(new DeviceRuleEngine());
   #rules: RuleIndex;
 
   constructor(rule: Members) {

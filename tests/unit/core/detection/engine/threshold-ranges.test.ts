@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
 import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
-import { RuleIndex, type RuleTarget } from '../../../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
+import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { columnsOf, firstRangeLength } from '../../../../support/reading-columns.ts';
 
-const TARGET: RuleTarget = { device: 'dev-1', zones: [], tags: [] };
+const TARGET: RuleTargetDevice = { device: 'dev-1', zones: [], tags: [] };
 
 const rules = fc
   .record(
@@ -63,7 +63,7 @@ test('values that are evaluated in ranges give the same result as single reading
         return { device: TARGET.device, metric, timeUs, value, unit: 'Cel' };
       });
       const index = new RuleIndex([rule]);
-      const states = new RuleStates();
+      const states = new DeviceRuleEngine();
       const found: unknown[] = [];
       let state: RuleState = initialState(rule, false);
       const expected: unknown[] = [];

@@ -8,7 +8,7 @@ import {
   type TimerRule,
 } from '../../../../../core/detection/engine/timers.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
 
 /** By the clock of the log everything is an hour later. */
 const HOUR_US = 3600e6;
@@ -47,7 +47,7 @@ const within = (timeS: number, sinceS = timeS) => ({
 });
 
 /** Seconds by the device's clock. */
-function next(rule: TimerRule, state: HysteresisState & AlertState, reachedS?: number): number | undefined {
+function next(rule: TimerRule, state: HysteresisState & AlertLifecycleState, reachedS?: number): number | undefined {
   const moment = nextRuleTimer(rule, 'dev-1', state, reachedS === undefined ? undefined : () => reachedS * 1e6);
   if (moment === undefined) return undefined;
   assert.equal(moment.dueUs - moment.atUs, HOUR_US, 'due when its reading would be as old by the log');

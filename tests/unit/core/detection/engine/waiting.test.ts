@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  flushBuffer,
-  flushDueUs,
+  flushReorderBuffer,
+  reorderFlushDueUs,
   bufferReading,
   type ReorderBuffer,
 } from '../../../../../core/detection/engine/reorder-buffer.ts';
@@ -55,24 +55,24 @@ test('of one time the order is that of metrics and values, whichever came first'
 test('a reading ahead of its envelope makes nothing late that comes after what the envelope has reached', () => {
   const ahead = take({}, reading(500), 1000, 105);
   assert.deepEqual(ahead.buffer, { waiting: [waiting(500)], watermarkUs: 95, arrivedUs: 1000, reachedUs: 105 });
-  assert.deepEqual(flushBuffer(ahead.buffer, 'dev-1').buffer, { watermarkUs: 105 });
+  assert.deepEqual(flushReorderBuffer(ahead.buffer, 'dev-1').buffer, { watermarkUs: 105 });
 });
 
 test('what waits is let go in order when nothing has come for as long', () => {
   const before: ReorderBuffer = { waiting: [waiting(109), waiting(110)], watermarkUs: 100, arrivedUs: 1000 };
-  assert.equal(flushDueUs(before, LATENESS_US + 0.4), 1010);
-  assert.deepEqual(flushBuffer(before, 'dev-1'), {
+  assert.equal(reorderFlushDueUs(before, LATENESS_US + 0.4), 1010);
+  assert.deepEqual(flushReorderBuffer(before, 'dev-1'), {
     readings: [reading(109), reading(110)],
     buffer: { watermarkUs: 110 },
     delayUs: 890,
   });
-  assert.equal(flushDueUs({ watermarkUs: 100 }, LATENESS_US), undefined);
-  assert.deepEqual(flushBuffer({ watermarkUs: 100 }, 'dev-1'), { readings: [], buffer: undefined, delayUs: 0 });
+  assert.equal(reorderFlushDueUs({ watermarkUs: 100 }, LATENESS_US), undefined);
+  assert.deepEqual(flushReorderBuffer({ watermarkUs: 100 }, 'dev-1'), { readings: [], buffer: undefined, delayUs: 0 });
 });
 
 test('a reading that waits keeps its unit and its position', () => {
   const whole = { ...reading(100), unit: 'm', position: { lat: 47, lon: 19 } };
   const { buffer } = bufferReading({}, whole, LATENESS_US, { arrivedUs: 1000 });
   assert.ok(buffer !== undefined);
-  assert.deepEqual(flushBuffer(buffer, 'dev-1').readings, [whole]);
+  assert.deepEqual(flushReorderBuffer(buffer, 'dev-1').readings, [whole]);
 });

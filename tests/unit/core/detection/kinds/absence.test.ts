@@ -7,7 +7,7 @@ import {
   type AbsenceState,
 } from '../../../../../core/detection/kinds/absence.ts';
 import { deviceRuleSchema, type AbsenceRule } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
 
 const START_US = 1_700_000_000e6;
 const us = (timeS: number): number => START_US + timeS * 1e6;
@@ -34,7 +34,7 @@ const HEARD: AbsenceState = {
   heardUs: us(1),
   last: { metric: 'x', timeUs: us(0), value: 7 },
 };
-const MISSED: AbsenceState & AlertState = { ...HEARD, raised: true, toldUs: us(61) };
+const MISSED: AbsenceState & AlertLifecycleState = { ...HEARD, raised: true, toldUs: us(61) };
 
 test('a device counts as heard when its reading came, and the last reading is the newest of those that came last', () => {
   const hear = (before: AbsenceState, timeS: number, arrivedS: number) =>
@@ -50,7 +50,8 @@ test('a device counts as heard when its reading came, and the last reading is th
 });
 
 test('the next reading clears the alert, with how long there was none; what nobody was told of ends in silence', () => {
-  const clear = (before: AbsenceState & AlertState) => evaluateAbsence(ruleWith(), before, reading(100, 9), us(101));
+  const clear = (before: AbsenceState & AlertLifecycleState) =>
+    evaluateAbsence(ruleWith(), before, reading(100, 9), us(101));
   assert.deepEqual(clear(MISSED).transition, {
     kind: 'cleared',
     atUs: us(101),
@@ -67,7 +68,7 @@ test('the next reading clears the alert, with how long there was none; what nobo
 });
 
 test('a device is due when it has been silent for long enough, then when people are to be told again', () => {
-  const due = (changes: Record<string, unknown>, state: AbsenceState & AlertState) =>
+  const due = (changes: Record<string, unknown>, state: AbsenceState & AlertLifecycleState) =>
     absenceDueUs(ruleWith(changes), 'dev-1', state);
   assert.equal(due({}, { kind: 'absence', raised: false }), undefined, 'nobody has heard it');
   assert.equal(due({}, HEARD), us(61));
@@ -85,7 +86,12 @@ test('a device is due when it has been silent for long enough, then when people 
 });
 
 test('who is missed is told, told again, or kept until somebody may be told', () => {
-  const pass = (changes: Record<string, unknown>, before: AbsenceState & AlertState, dueS: number, nowS: number) => {
+  const pass = (
+    changes: Record<string, unknown>,
+    before: AbsenceState & AlertLifecycleState,
+    dueS: number,
+    nowS: number,
+  ) => {
     const { state, transition } = fireAbsenceTimer(ruleWith(changes), 'dev-1', before, us(dueS), us(nowS));
     return [transition?.kind, (transition?.atUs ?? state.toldUs ?? 0) - START_US, state.held];
   };

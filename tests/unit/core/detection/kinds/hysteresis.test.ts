@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   isNewerReading,
-  applyMeasure,
+  advanceHysteresis,
   limitSideOf,
   type HysteresisState,
   type HysteresisLimits,
@@ -19,7 +19,7 @@ function follow(
   let state = QUIET;
   return measures
     .map(([timeS, value, metric = 'a']) => {
-      state = applyMeasure(limits, state, { metric, timeUs: timeS * 1e6, value }, ['a', 'b', 'constructor']);
+      state = advanceHysteresis(limits, state, { metric, timeUs: timeS * 1e6, value }, ['a', 'b', 'constructor']);
       return state.raised ? '!' : '.';
     })
     .join('');
@@ -142,7 +142,7 @@ test('another metric that was beyond the limit must be quiet too; one that never
 });
 
 test('a reading is news when it is newer than all of its metric, whatever that is called', () => {
-  const state = applyMeasure(LIMITS, QUIET, { metric: 'constructor', timeUs: 5, value: 1 }, ['constructor']);
+  const state = advanceHysteresis(LIMITS, QUIET, { metric: 'constructor', timeUs: 5, value: 1 }, ['constructor']);
   assert.deepEqual(
     [4, 5, 6].map((timeUs) => isNewerReading(state, { metric: 'constructor', timeUs })),
     [false, false, true],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
-import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
+import { EMPTY_QUORUM_STATE, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { StationNetwork, TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
@@ -38,7 +38,7 @@ function run(
   steps: readonly Step[],
   { devices = DEVICES, untilUs = 0, keep = (state: QuorumState) => state } = {},
 ): Course {
-  let state = EMPTY_QUORUM;
+  let state = EMPTY_QUORUM_STATE;
   let tickUs = steps[0]?.nowUs ?? START_US;
   const transitions: QuorumTransition[] = [];
   const networkAt = (nowUs: number): StationNetwork => networkOf(devices, nowUs - 0.5e6);
@@ -105,7 +105,7 @@ test('the whole quake is one alert that is updated as more devices feel it, and 
     kinds(course).join(),
   );
   assert.equal(new Set(course.transitions.map(({ subject }) => subject)).size, 1);
-  assert.deepEqual(course.state, EMPTY_QUORUM);
+  assert.deepEqual(course.state, EMPTY_QUORUM_STATE);
 });
 
 test('one site and one owner have one vote, however many devices they have', () => {

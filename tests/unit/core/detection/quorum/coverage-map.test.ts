@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { warningBands } from '../../../../../core/places/warning-times.ts';
+import { warningTimesByDistance } from '../../../../../core/places/warning-times.ts';
 import { CoverageMap } from '../../../../../core/detection/quorum/coverage-map.ts';
 import { detectionTimeS, type EligibleStation } from '../../../../../core/detection/quorum/detection-time.ts';
 
@@ -84,7 +84,7 @@ test('times and gains equal those of counting the votes of all devices', () => {
 test('a place gets no warning of an earthquake beneath it, and more the farther away a detected one is', () => {
   const { sources } = new CoverageMap(RULE, cells, [device(0), device(20), device(290), device(311)], 10);
   // At 60 km: S after 20 s, detected after 12 s. At 300 km: S after 100 s, detected after 2.2 s. Both less 2 s of latency.
-  assert.deepEqual(warningBands(at(0), sources, { slowMS: 2990, depthM: 0 }), [
+  assert.deepEqual(warningTimesByDistance(at(0), sources, { slowMS: 2990, depthM: 0 }), [
     { from_km: 0, to_km: 25, min_s: 0, max_s: 0 },
     { from_km: 50, to_km: 100, min_s: 6, max_s: 6 },
     { from_km: 200, to_km: 400, min_s: 96, max_s: 96 },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
-import { EMPTY_QUORUM, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
+import { EMPTY_QUORUM_STATE, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
 import type { QuorumRule } from '../../../../../core/detection/rules/rule.ts';
@@ -29,7 +29,7 @@ const gauge = (km: number, changes: Partial<TestDevice> = {}): TestDevice => ({
 type Vote = readonly [km: number, timeS: number, peak?: number, kind?: TriggerMessage['kind']];
 
 /** What is told of votes, as `kind votes`, and what is known then. */
-function follow(rule: QuorumRule, votes: readonly Vote[], known: QuorumState = EMPTY_QUORUM) {
+function follow(rule: QuorumRule, votes: readonly Vote[], known: QuorumState = EMPTY_QUORUM_STATE) {
   let state = known;
   const transitions: QuorumTransition[] = [];
   for (const [km, timeS, peak = 1, kind = 'raised'] of votes) {
@@ -176,7 +176,7 @@ test('a vote that fits two alerts joins the one that is nearer in time', () => {
 test('a vote finds the nearest others, however many wait that have one vote together', () => {
   const rule = flood({ k: 4 });
   const many = Array.from({ length: 24 }, (_, index) => gauge(index / 10, { owner: `owner-${index % 3}` }));
-  let state = EMPTY_QUORUM;
+  let state = EMPTY_QUORUM_STATE;
   const told = [...many, gauge(5)].map((device, index) => {
     const nowUs = START_US + index;
     const after = associateTrigger(rule, state, raised(device, nowUs), networkOf([], nowUs), nowUs);
@@ -215,10 +215,15 @@ test('the end of a trigger takes no vote back, and the same again changes nothin
 test('what comes a minute after the longest window is past', () => {
   const rule = flood();
   const late = (afterS: number) =>
-    associateTrigger(rule, EMPTY_QUORUM, raised(gauge(0), START_US), networkOf([], START_US), START_US + afterS * 1e6)
-      .state;
+    associateTrigger(
+      rule,
+      EMPTY_QUORUM_STATE,
+      raised(gauge(0), START_US),
+      networkOf([], START_US),
+      START_US + afterS * 1e6,
+    ).state;
   assert.equal(late(70).open.length, 1);
-  assert.equal(late(70.1), EMPTY_QUORUM);
+  assert.equal(late(70.1), EMPTY_QUORUM_STATE);
 });
 
 test('beyond the distance from an alert that goes on there is another one, which takes half as many votes again', () => {
@@ -262,7 +267,7 @@ test('an alert is taken back when too few of those around have heard it, and its
 });
 
 test('of one owner no more than eight votes wait, the newest', () => {
-  let state = EMPTY_QUORUM;
+  let state = EMPTY_QUORUM_STATE;
   for (let km = 0; km < 20; km += 1) {
     const news = raised(gauge(km * 100, { owner: km < 10 ? 'many' : null }), START_US + km);
     state = associateTrigger(flood(), state, news, networkOf([], START_US), START_US + km).state;
@@ -292,8 +297,8 @@ test('a vote of an alert that comes again changes nothing', () => {
 });
 
 test('time forgets false triggers also while nothing else happens', () => {
-  const state = { ...EMPTY_QUORUM, falseTriggers: { 'at-0': [START_US] } };
-  assert.deepEqual(advanceQuorum(flood(), state, networkOf([], 0), START_US + 601e6).state, EMPTY_QUORUM);
+  const state = { ...EMPTY_QUORUM_STATE, falseTriggers: { 'at-0': [START_US] } };
+  assert.deepEqual(advanceQuorum(flood(), state, networkOf([], 0), START_US + 601e6).state, EMPTY_QUORUM_STATE);
   assert.equal(advanceQuorum(flood(), state, networkOf([], 0), START_US + 1e6).state, state);
 });
 
@@ -304,7 +309,7 @@ test('many devices with one vote together do not hide the votes behind them', ()
     [school, 3],
     [owned, 5],
   ] as const) {
-    let state = EMPTY_QUORUM;
+    let state = EMPTY_QUORUM_STATE;
     for (const [index, device] of [...crowd, gauge(5), gauge(-5)].entries()) {
       assert.equal(state.events.length, 0);
       const nowUs = START_US + index * 1000;
@@ -321,7 +326,7 @@ test('an earlier trigger that is alone keeps no quorum from alerting', () => {
 
 test('nor does one that is near enough, but among silent devices', () => {
   const silent = [-10, -11, -12, -13, -14].map((km) => gauge(km));
-  let state = EMPTY_QUORUM;
+  let state = EMPTY_QUORUM_STATE;
   for (const [second, km] of [-9, 0, 0.5].entries()) {
     const nowUs = START_US + second * 1e6;
     const network = networkOf(silent, nowUs + 60e6);

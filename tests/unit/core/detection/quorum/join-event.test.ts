@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { joinEvents } from '../../../../../core/detection/quorum/join-event.ts';
+import { attachTriggersToEvents } from '../../../../../core/detection/quorum/join-event.ts';
 import type { QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
@@ -40,7 +40,7 @@ function eventOf(voters: number, changes: Partial<QuorumEvent> = {}, lateS = 0):
 }
 
 const joined = (trigger: Trigger, ...events: readonly QuorumEvent[]) =>
-  joinEvents(quakeRule(), { open: [trigger], events, falseTriggers: {} }, networkOf([], START_US));
+  attachTriggersToEvents(quakeRule(), { open: [trigger], events, falseTriggers: {} }, networkOf([], START_US));
 
 test('shaking belongs to a quake for 15 s behind its slow wave, and of its voters until it clears', () => {
   const belongs = (nth: number, lateS: number) => joined(vote(nth, lateS, SLOW_M_S), eventOf(4)) !== undefined;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateOfflineDelay } from '../../../../../core/detection/quorum/offline-delay.ts';
+import { estimateOfflineStationDelay } from '../../../../../core/detection/quorum/offline-delay.ts';
 
 const DEGREE_M = 111_195;
 /** North of where it began. */
@@ -20,22 +20,25 @@ const quorum = {
 };
 
 test('devices that were silent near the origin have delayed the alert by what the next vote took longer', () => {
-  assert.deepEqual(estimateOfflineDelay(quorum, [device('d', 20), device('e', 200)]), { devices: ['d'], s: 8 });
-  assert.deepEqual(estimateOfflineDelay(quorum, [device('d', 20), device('e', 30)]), { devices: ['d', 'e'], s: 14 });
+  assert.deepEqual(estimateOfflineStationDelay(quorum, [device('d', 20), device('e', 200)]), { devices: ['d'], s: 8 });
+  assert.deepEqual(estimateOfflineStationDelay(quorum, [device('d', 20), device('e', 30)]), {
+    devices: ['d', 'e'],
+    s: 14,
+  });
 });
 
 test('those that would have come later, or whose owner has voted, have delayed nothing', () => {
-  assert.equal(estimateOfflineDelay(quorum, [device('e', 200)]), undefined);
-  assert.equal(estimateOfflineDelay(quorum, []), undefined);
+  assert.equal(estimateOfflineStationDelay(quorum, [device('e', 200)]), undefined);
+  assert.equal(estimateOfflineStationDelay(quorum, []), undefined);
   const votes = [vote('a', 10, 'ana'), vote('b', 60), vote('c', 100)];
-  assert.equal(estimateOfflineDelay({ ...quorum, votes }, [device('d', 20, 'ana')]), undefined);
+  assert.equal(estimateOfflineStationDelay({ ...quorum, votes }, [device('d', 20, 'ana')]), undefined);
 });
 
 test('a silent device is thought to trigger as late as the median vote', () => {
   const votes = [vote('a', 10), { ...vote('b', 60), onsetUs: 12e6 }, vote('c', 100)];
-  assert.deepEqual(estimateOfflineDelay({ ...quorum, votes }, [device('d', 80)]), { devices: ['d'], s: 4 });
+  assert.deepEqual(estimateOfflineStationDelay({ ...quorum, votes }, [device('d', 80)]), { devices: ['d'], s: 4 });
 });
 
 test('nothing is estimated when fewer votes are known than were needed', () => {
-  assert.equal(estimateOfflineDelay({ ...quorum, needed: 4 }, [device('d', 20)]), undefined);
+  assert.equal(estimateOfflineStationDelay({ ...quorum, needed: 4 }, [device('d', 20)]), undefined);
 });

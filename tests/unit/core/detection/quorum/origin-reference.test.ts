@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateOrigin, type Arrival, type UntriggeredStation } from '../../../../../core/detection/quorum/origin.ts';
+import {
+  estimateOrigin,
+  type WaveArrival,
+  type UntriggeredStation,
+} from '../../../../../core/detection/quorum/origin.ts';
 import { START_US } from './wave-triggers.ts';
 
 const WAVE = { fast_m_s: 6000, slow_m_s: 3500, depths_m: [5000, 12_000] };
 
 /** Of a quake at 47.20 N, 19.30 E, in 10 km: the fourth is late by a third of a second, the fifth is the slow wave. */
-const ARRIVALS: readonly Arrival[] = (
+const ARRIVALS: readonly WaveArrival[] = (
   [
     [47.23, 19.34, 1.83],
     [47.11, 19.25, 2.44],
@@ -26,7 +30,7 @@ const SILENCES: readonly UntriggeredStation[] = (
 ).map(([lat, lon, timeS]) => ({ position: { lat, lon }, heardUntilUs: START_US + timeS * 1e6 }));
 
 /** Position in 0.001 degrees, time in ms, depth and error in m. */
-function estimate(arrivals: readonly Arrival[], silences: readonly UntriggeredStation[]): readonly number[] {
+function estimate(arrivals: readonly WaveArrival[], silences: readonly UntriggeredStation[]): readonly number[] {
   const options = { wave: WAVE, arrivalErrorS: 0.4, reachM: 60_000 };
   const { position, timeUs, depthM, errorM } = estimateOrigin(arrivals, silences, options);
   return [position.lat * 1000, position.lon * 1000, (timeUs - START_US) / 1000, depthM, errorM].map(Math.round);

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { updatePresence, PresenceIndex, type Presence } from '../../../../../core/detection/quorum/presence.ts';
+import { updatePresence, PresenceIndex, type DevicePresence } from '../../../../../core/detection/quorum/presence.ts';
 
 const VOICE = { device: 'dev-1', site: null, owner: null, position: { lat: 47, lon: 19 } };
 const START_US = 1_700_000_000e6;
 
 /** @param packs seconds of the newest reading and of the arrival */
-function heardFrom(packs: readonly (readonly [number, number])[]): ReadonlyMap<string, Presence> {
-  let heard: Presence | undefined;
+function heardFrom(packs: readonly (readonly [number, number])[]): ReadonlyMap<string, DevicePresence> {
+  let heard: DevicePresence | undefined;
   for (const [untilS, atS] of packs)
     heard = updatePresence(heard, VOICE, START_US + untilS * 1e6, START_US + atS * 1e6);
   return new Map(heard === undefined ? [] : [['dev-1', heard]]);
 }
 
-const isHeard = (heard: ReadonlyMap<string, Presence>, nowS: number): boolean =>
+const isHeard = (heard: ReadonlyMap<string, DevicePresence>, nowS: number): boolean =>
   [...new PresenceIndex([heard], 1000).at(START_US + nowS * 1e6).onlineStations(VOICE.position, 100)].length === 1;
 
 test('a device is online until it has missed three of its packs', () => {

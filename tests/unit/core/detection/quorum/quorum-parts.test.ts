@@ -1,22 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { updatePresence, type Presence } from '../../../../../core/detection/quorum/presence.ts';
+import { updatePresence, type DevicePresence } from '../../../../../core/detection/quorum/presence.ts';
 import {
   expireFalseTriggers,
   isQuarantined,
   withoutNewestFalseTrigger,
   withFalseTrigger,
-  type FalseTriggers,
+  type FalseTriggerTimesByDevice,
 } from '../../../../../core/detection/quorum/quarantine.ts';
 import {
-  phaseDelaysS,
+  phaseResidualsS,
   buildQuorumTransition,
   triggeredFraction,
   matchesArrival,
   severityOfPeaks,
   arrivalToleranceS,
 } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { messageKindOf, triggerOf as voteOf } from '../../../../../core/detection/quorum/trigger-messages.ts';
+import {
+  triggerMessageKindOf,
+  triggerFromTransition as voteOf,
+} from '../../../../../core/detection/quorum/trigger-messages.ts';
 import { sortedByOnset, independentVoters } from '../../../../../core/detection/quorum/trigger.ts';
 import { triggerRetentionS, coincidenceWindowS } from '../../../../../core/detection/quorum/window.ts';
 import { networkOf, quakeRule, START_US, triggerOf, type TestDevice } from './wave-triggers.ts';
@@ -31,7 +34,7 @@ const device = (name: string, lon = 19, changes: Partial<TestDevice> = {}): Test
 
 test('a device has one more false trigger than it may have before it is in quarantine, and only those of the last time count', () => {
   const rule = { triggers: 2, within_s: 10 };
-  let known: FalseTriggers = {};
+  let known: FalseTriggerTimesByDevice = {};
   const isOut: boolean[] = [];
   for (const timeS of [0, 1, 2, 3]) {
     known = withFalseTrigger(rule, known, 'constructor', timeS * 1e6);
@@ -60,7 +63,7 @@ test('what became part of an alert was not false, and devices are forgotten with
 
 test('the time between two packs is a mean in which a new gap counts an eighth', () => {
   const placed = device('a');
-  let heard: Presence | undefined;
+  let heard: DevicePresence | undefined;
   const periods = [0, 8, 8, 24, 20].map((untilS, index) => {
     heard = updatePresence(heard, placed, untilS * 1e6, index);
     return heard.periodUs;
@@ -101,7 +104,9 @@ test('the vote of a transition has its onset and its peak, as well as the rule c
   assert.deepEqual(voted({ evidence: { rule_version: 1, readings: [] } }), ['', 9, 0]);
   assert.deepEqual(voted({ burst: { onsetUs: 5, peak: 6 } }), ['y', 5, 6]);
   assert.deepEqual(
-    (['raised', 'updated', 'cleared', 'cancelled'] as const).map((kind) => messageKindOf({ ...transition, kind })),
+    (['raised', 'updated', 'cleared', 'cancelled'] as const).map((kind) =>
+      triggerMessageKindOf({ ...transition, kind }),
+    ),
     ['raised', 'updated', 'cleared', 'cleared'],
   );
 });
@@ -122,9 +127,9 @@ test('a trigger is on time with either wave, to its tolerance', () => {
   assert.equal(arrivalToleranceS(rule), 0.75);
   assert.equal(arrivalToleranceS(rule, ORIGIN), 0.85);
   // 6 km at 6 km/s and at 3.5 km/s.
-  const delays = phaseDelaysS(rule, above, at(3));
+  const delays = phaseResidualsS(rule, above, at(3));
   assert.deepEqual([delays.fastS, Math.round(delays.slowS * 1e6)], [2, 1_285_714]);
-  assert.deepEqual(phaseDelaysS({ ...rule, wave: undefined }, above, at(3)), { fastS: 3, slowS: 3 });
+  assert.deepEqual(phaseResidualsS({ ...rule, wave: undefined }, above, at(3)), { fastS: 3, slowS: 3 });
   const onTime = [0.24, 0.25, 1.75, 2.4, 2.47].map((seconds) => matchesArrival(rule, above, at(seconds)));
   assert.deepEqual(onTime, [false, true, true, true, false]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { triggeredFraction, type QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { raiseEvent } from '../../../../../core/detection/quorum/raise-event.ts';
+import { raiseEventIfQuorumMet } from '../../../../../core/detection/quorum/raise-event.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
 import { arrivalUs, DEPTH_M, networkOf, quakeRule, square, START_US, triggerOf } from './wave-triggers.ts';
@@ -18,7 +18,13 @@ const votes = (from: number, until: number, lateS = 0): readonly Trigger[] =>
 function raiseFrom(open: readonly Trigger[], rule = quakeRule(), events: readonly QuorumEvent[] = []) {
   const newest = open.at(-1);
   assert.ok(newest !== undefined);
-  return raiseEvent(rule, { open, events, falseTriggers: {} }, newest, networkOf([], START_US), newest.onsetUs);
+  return raiseEventIfQuorumMet(
+    rule,
+    { open, events, falseTriggers: {} },
+    newest,
+    networkOf([], START_US),
+    newest.onsetUs,
+  );
 }
 
 test('a muted quorum raises nothing', () => {

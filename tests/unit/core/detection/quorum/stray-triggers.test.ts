@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { EMPTY_QUORUM } from '../../../../../core/detection/quorum/quorum-state.ts';
+import { EMPTY_QUORUM_STATE } from '../../../../../core/detection/quorum/quorum-state.ts';
 import { networkOf, quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
 
 const gauge = (km: number): TestDevice => ({
@@ -21,7 +21,7 @@ function told(
   const rule = quakeRule({ wave: undefined, k: 2, fraction: 0, within_m: 10_000, window_s: 60, ...changes });
   const network = networkOf(SILENT, START_US + 60e6);
   const transitions: QuorumTransition[] = [];
-  let state = EMPTY_QUORUM;
+  let state = EMPTY_QUORUM_STATE;
   for (const [second, device] of gauges.entries()) {
     const nowUs = START_US + second * 1e6;
     const voted = associateTrigger(rule, state, raised(device, nowUs - (device.lateS ?? 0) * 1e6), network, nowUs);

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isRuleActive, muteSchema, scheduleSchema } from '../../../../../core/detection/rules/active-hours.ts';
+import {
+  isRuleActive,
+  muteWindowSchema,
+  weeklyScheduleSchema,
+} from '../../../../../core/detection/rules/active-hours.ts';
 
-const NIGHTS = scheduleSchema.parse({
+const NIGHTS = weeklyScheduleSchema.parse({
   time_zone: 'Europe/Budapest',
   windows: [{ days: ['fri', 'sat'], from: '22:00', to: '06:30' }],
 });
-const ALL_DAY = scheduleSchema.parse({
+const ALL_DAY = weeklyScheduleSchema.parse({
   time_zone: 'UTC',
   windows: [{ days: ['sun'], from: '00:00', to: '24:00' }],
 });
@@ -35,7 +39,9 @@ for (const [schedule, time, expected] of [
 }
 
 test('a mute begins and ends to the microsecond, of the devices that it names', () => {
-  const mutes = [muteSchema.parse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T11:00:00Z', devices: ['dev-1'] })];
+  const mutes = [
+    muteWindowSchema.parse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T11:00:00Z', devices: ['dev-1'] }),
+  ];
   const from = Date.parse('2026-11-22T10:00:00Z') * 1000;
   const told = (device: string | undefined, timeUs: number): boolean => isRuleActive({ mutes }, device, timeUs);
   assert.ok(told('dev-1', from - 1));
@@ -55,12 +61,12 @@ for (const [name, input] of [
   ['a time that no clock shows', { time_zone: 'UTC', windows: [{ days: ['fri'], from: '24:30', to: '01:00' }] }],
   ['a window of no length', { time_zone: 'UTC', windows: [{ days: ['fri'], from: '01:00', to: '01:00' }] }],
 ] as const) {
-  test(`${name} is no schedule`, () => assert.ok(!scheduleSchema.safeParse(input).success));
+  test(`${name} is no schedule`, () => assert.ok(!weeklyScheduleSchema.safeParse(input).success));
 }
 
 test('a mute that ends before it begins, or at a time of no zone, is none', () => {
-  assert.ok(!muteSchema.safeParse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T09:00:00Z' }).success);
-  assert.ok(!muteSchema.safeParse({ until: '2026-11-22T09:00:00' }).success);
+  assert.ok(!muteWindowSchema.safeParse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T09:00:00Z' }).success);
+  assert.ok(!muteWindowSchema.safeParse({ until: '2026-11-22T09:00:00' }).success);
 });
 
 test('each window of a schedule holds, until the minute at which it ends', () => {
@@ -68,20 +74,23 @@ test('each window of a schedule holds, until the minute at which it ends', () =>
     { days: ['sun'], from: '08:00', to: '12:00' },
     { days: ['sun'], from: '13:00', to: '17:00' },
   ];
-  const times = { schedule: scheduleSchema.parse({ time_zone: 'UTC', windows }), mutes: [] };
+  const times = { schedule: weeklyScheduleSchema.parse({ time_zone: 'UTC', windows }), mutes: [] };
   const holds = (time: string) => isRuleActive(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
   assert.deepEqual(['11:59', '12:00', '13:00', '18:00'].map(holds), [true, false, true, false]);
 });
 
 test('a window is refused that begins at 24:00, or at more than a time of day', () => {
   for (const from of ['24:00', '107:30', '07:30 pm', '124:00', '24:00:00']) {
-    const { error } = scheduleSchema.safeParse({ time_zone: 'UTC', windows: [{ days: ['sun'], from, to: '12:00' }] });
+    const { error } = weeklyScheduleSchema.safeParse({
+      time_zone: 'UTC',
+      windows: [{ days: ['sun'], from, to: '12:00' }],
+    });
     assert.deepEqual(error?.issues[0]?.path, ['windows', 0, 'from'], from);
   }
 });
 
 test('a mute may name several devices, and has to last some time', () => {
   const until = '2026-11-22T11:00:00Z';
-  assert.ok(muteSchema.safeParse({ until, devices: ['dev-1', 'dev-2'] }).success);
-  assert.deepEqual(muteSchema.safeParse({ from: until, until }).error?.issues[0]?.path, ['until']);
+  assert.ok(muteWindowSchema.safeParse({ until, devices: ['dev-1', 'dev-2'] }).success);
+  assert.deepEqual(muteWindowSchema.safeParse({ from: until, until }).error?.issues[0]?.path, ['until']);
 });

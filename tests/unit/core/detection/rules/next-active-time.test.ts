@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { isRuleActive, type NotificationTimes } from '../../../../../core/detection/rules/active-hours.ts';
-import { nextActiveUs } from '../../../../../core/detection/rules/next-active-time.ts';
+import { nextRuleActiveTimeUs } from '../../../../../core/detection/rules/next-active-time.ts';
 
 const us = (time: string): number => Date.parse(time) * 1000;
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
@@ -59,7 +59,7 @@ const cases: readonly { name: string; times: NotificationTimes; from: string; ex
 
 for (const { name, times, from, expected } of cases) {
   test(`a rule may tell people again: ${name}`, () => {
-    const found = nextActiveUs(times, 'dev-1', us(from));
+    const found = nextRuleActiveTimeUs(times, 'dev-1', us(from));
     assert.equal(new Date((found ?? NaN) / 1000).toISOString(), expected);
   });
 }
@@ -90,7 +90,7 @@ test('closed hours end at the first minute that is in force, wherever and whenev
         const startUs = us(`${day}T00:00:00Z`) + offsetMin * 60e6;
         let minuteUs = startUs;
         while (!isRuleActive(times, 'dev-1', minuteUs)) minuteUs += 60e6;
-        assert.equal(nextActiveUs(times, 'dev-1', startUs), minuteUs);
+        assert.equal(nextRuleActiveTimeUs(times, 'dev-1', startUs), minuteUs);
       },
     ),
     { numRuns: 60 },
@@ -98,12 +98,15 @@ test('closed hours end at the first minute that is in force, wherever and whenev
 });
 
 test('a window opens an hour sooner by UTC once summer time has begun', () => {
-  assert.equal(nextActiveUs(hours('08:00', '17:00'), 'dev-1', us('2026-03-28T20:00Z')), us('2026-03-29T06:00Z'));
+  assert.equal(
+    nextRuleActiveTimeUs(hours('08:00', '17:00'), 'dev-1', us('2026-03-28T20:00Z')),
+    us('2026-03-29T06:00Z'),
+  );
 });
 
 test('each night has its own end, in whichever order they are asked for', () => {
   const times = hours('08:00', '17:00', 'UTC');
   for (const day of ['2026-11-21', '2026-11-22', '2026-11-20']) {
-    assert.equal(nextActiveUs(times, 'dev-1', us(`${day}T03:00Z`)), us(`${day}T08:00Z`));
+    assert.equal(nextRuleActiveTimeUs(times, 'dev-1', us(`${day}T03:00Z`)), us(`${day}T08:00Z`));
   }
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatTrigger, parseTrigger } from '../../../../../contracts/redis/trigger.ts';
+import { formatTriggerLogEntry, parseTriggerLogEntry } from '../../../../../contracts/redis/trigger.ts';
 import type { RuleState } from '../../../../../core/detection/engine/state.ts';
 import { buildQuorumTransition, severityOfPeaks } from '../../../../../core/detection/quorum/quorum-event.ts';
-import { triggerOf } from '../../../../../core/detection/quorum/trigger-messages.ts';
+import { triggerFromTransition } from '../../../../../core/detection/quorum/trigger-messages.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import type { RuleTransition } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { deviceRuleSchema, quorumRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
@@ -172,9 +172,9 @@ const HERE = {
 function triggerFrom(members: Record<string, unknown>, steps: readonly Step[]): Trigger {
   const [raised] = run(ruleWith({ emits: 'trigger', ...members }), steps);
   assert.ok(raised !== undefined);
-  const trigger = triggerOf('1-0', 'rule', HERE, raised);
-  const text = formatTrigger({ news: { kind: 'raised', trigger }, receivedUs: 1 });
-  assert.deepEqual(parseTrigger('1-0', text)?.news.trigger, trigger);
+  const trigger = triggerFromTransition('1-0', 'rule', HERE, raised);
+  const text = formatTriggerLogEntry({ news: { kind: 'raised', trigger }, receivedUs: 1 });
+  assert.deepEqual(parseTriggerLogEntry('1-0', text)?.news.trigger, trigger);
   return trigger;
 }
 

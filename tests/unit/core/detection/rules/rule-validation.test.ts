@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  explainDeviceName,
+  explainInvalidDeviceName,
   explainTagName,
   explainZoneName,
   ruleValidationErrors,
@@ -46,12 +46,12 @@ test('a time zone that is another one than it reads is a mistake', () => {
 });
 
 test('several names in one text are taken apart, and a name that is nearly right is made right', () => {
-  assert.equal(explainDeviceName('dev-1'), undefined);
+  assert.equal(explainInvalidDeviceName('dev-1'), undefined);
   assert.equal(
-    explainDeviceName('dev-1, dev-2;dev-3'),
+    explainInvalidDeviceName('dev-1, dev-2;dev-3'),
     '"dev-1, dev-2;dev-3" is not a valid device id: write "dev-1", "dev-2", "dev-3"',
   );
-  assert.equal(explainDeviceName(' Dev-1 '), '" Dev-1 " is not a valid device id: write "Dev-1"');
+  assert.equal(explainInvalidDeviceName(' Dev-1 '), '" Dev-1 " is not a valid device id: write "Dev-1"');
   assert.equal(explainZoneName('Old_Town  Hall'), '"Old_Town  Hall" is not a valid zone id: write "old-town-hall"');
   assert.equal(explainTagName('roof, #'), '"roof, #" is not a valid tag: use letters, digits and _ . -');
 });

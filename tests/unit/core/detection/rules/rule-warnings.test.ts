@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   checkRuleAgainstRegistry,
-  type KnownNames,
+  type RegistryNames,
   type MetricInScope,
 } from '../../../../../core/detection/rules/rule-warnings.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
-const KNOWN: KnownNames = {
+const KNOWN: RegistryNames = {
   devices: new Set(['boiler-1', 'boiler-2']),
   zones: new Set(['harbour']),
   tags: new Set(['roof']),

@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
-import { DetectionRun, type RunPack } from '../../../../../core/detection/engine/detection-run.ts';
+import { DetectionReplay, type ReplayPack } from '../../../../../core/detection/engine/detection-replay.ts';
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
-import { RuleStates } from '../../../../../core/detection/engine/rule-states.ts';
+import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 import { readNetworkFolder } from '../../../../../measure/bench/detection/network-folder.ts';
@@ -48,7 +48,7 @@ function measure(second: number): readonly NumericReading[] {
 
 function trigger(layout: Layout, { rule = {}, restarts = false } = {}) {
   const rules = new RuleIndex(shippedRules(rule).filter(({ kind }) => kind === 'deviation'));
-  let detector = new Detector(new RuleStates());
+  let detector = new Detector(new DeviceRuleEngine());
   const found = [];
   const hash: Record<string, string> = {};
   for (let second = 0; second < 34; second += 1) {
@@ -59,7 +59,7 @@ function trigger(layout: Layout, { rule = {}, restarts = false } = {}) {
       found.push(...caused.map(({ transition: { kind, atUs: foundUs, burst } }) => ({ kind, foundUs, burst })));
       if (!restarts) continue;
       Object.assign(hash, formatDetectCheckpoint({ position: '0', states: detector.states.takeChanged() }));
-      detector = new Detector(new RuleStates(parseDetectCheckpoint(hash).states));
+      detector = new Detector(new DeviceRuleEngine(parseDetectCheckpoint(hash).states));
     }
   }
   return { found, health: detector.sensors.of(TARGET.device).state };
@@ -112,11 +112,11 @@ test(
   async () => {
     const { devices, quakes } = readNetworkFolder(OPENEEW);
     for (const { path, recording, originUs } of IS_FULL ? quakes : quakes.slice(0, 1)) {
-      const packs: RunPack[] = [];
+      const packs: ReplayPack[] = [];
       // Long enough for the rule to settle, and to detect.
       for await (const pack of recordedPacks(path)) if (Math.abs(pack.arrivedUs - originUs) < 40e6) packs.push(pack);
       const raisedAt = (layout: Layout, delayUs = 0): readonly number[] => {
-        const run = new DetectionRun(shippedRules(), devices);
+        const run = new DetectionReplay(shippedRules(), devices);
         return packs
           .flatMap(({ device, arrivedUs, readings }) =>
             layout(readings).flatMap((part) => run.receive({ device, arrivedUs: arrivedUs + delayUs, readings: part })),

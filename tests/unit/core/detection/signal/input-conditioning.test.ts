@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HighPass } from '../../../../../core/detection/signal/high-pass.ts';
-import { InputFilter, type InputState } from '../../../../../core/detection/signal/input-conditioning.ts';
+import { HighPassFilter } from '../../../../../core/detection/signal/high-pass.ts';
+import { InputFilter, type InputFilterState } from '../../../../../core/detection/signal/input-conditioning.ts';
 
 /** Restores a filter from its state for each sample. */
 function conditionInput(
   { largestStep, highpass_hz: cutOffHz }: { largestStep: number; highpass_hz?: number },
-  before: InputState | undefined,
+  before: InputFilterState | undefined,
   value: number,
   elapsedS: number,
 ) {
@@ -16,7 +16,7 @@ function conditionInput(
 }
 
 function outputsOf(largestStep: number, values: readonly number[]): readonly number[] {
-  let state: InputState | undefined;
+  let state: InputFilterState | undefined;
   return values.map((value) => {
     const next = conditionInput({ largestStep }, state, value, 0.01);
     state = next.state;
@@ -34,7 +34,7 @@ test('a step is believed at once up to the largest one, up and down, and beyond 
 
 test('a step dies away in a high-pass of second order, by its time constant', () => {
   const cutOffHz = 1 / (2 * Math.PI);
-  const filter = new HighPass(cutOffHz, [3, 0, 0]);
+  const filter = new HighPassFilter(cutOffHz, [3, 0, 0]);
   assert.deepEqual(filter.state, [3, 0, 0]);
   assert.equal(filter.add(4, 1), 0.25);
   assert.deepEqual(filter.state, [4, 0.5, 0.25]);

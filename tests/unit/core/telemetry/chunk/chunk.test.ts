@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isValidChunk, unpackTimes, unpackValues } from '../../../../../core/telemetry/chunk/chunk.ts';
-import { packChunk } from '../../../../../core/telemetry/chunk/pack-chunk.ts';
+import { isValidChunk, decodeChunkTimestamps, decodeChunkValues } from '../../../../../core/telemetry/chunk/chunk.ts';
+import { encodeChunk } from '../../../../../core/telemetry/chunk/encode-chunk.ts';
 
 const START_US = 1_797_000_000_000_000;
 const evenTimes = (count: number, stepUs = 10_000) => Array.from({ length: count }, (_, i) => START_US + i * stepUs);
 const hex = (bytes: Uint8Array | undefined) => bytes && Buffer.from(bytes).toString('hex');
 
 function assertRoundTrip(timesUs: number[], series: number[][]) {
-  const chunk = packChunk(timesUs, series);
+  const chunk = encodeChunk(timesUs, series);
   assert.ok(isValidChunk(chunk, series.length));
-  assert.deepEqual([...unpackTimes(chunk)], timesUs);
+  assert.deepEqual([...decodeChunkTimestamps(chunk)], timesUs);
   assert.deepEqual(
-    series.map((_, position) => [...unpackValues(chunk, position)]),
+    series.map((_, position) => [...decodeChunkValues(chunk, position)]),
     series,
   );
   return chunk;
@@ -80,7 +80,7 @@ test('any values at any ascending times are read back bit for bit', () => {
 });
 
 test('a damaged chunk is invalid', () => {
-  const chunk = packChunk(
+  const chunk = encodeChunk(
     [0, 9, 22, 30].map((us) => START_US + us),
     [[1, 2, 3, 1 / 3]],
   );

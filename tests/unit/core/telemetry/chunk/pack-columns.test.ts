@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseLogEntry } from '../../../../../contracts/redis/admitted-pack.ts';
+import { parsePackLogEntry } from '../../../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { countReadings, expandChunks, type PackColumns } from '../../../../../core/telemetry/chunk/pack-columns.ts';
-import { SENML_JSON } from '../../../../../contracts/protocol/envelope-claim.ts';
+import { SENML_JSON } from '../../../../../contracts/protocol/unverified-envelope.ts';
 import { verifyEnvelope } from '../../../../../services/ingest/verify/verify-envelope.ts';
 
 const CREATED_S = 1_734_567_891;
@@ -20,7 +20,7 @@ function admit(records: object[], chunksEnabled = true) {
   const result = verifyEnvelope({ ...envelope, mediaType: SENML_JSON }, { verify: () => true }, options);
   assert.ok(result.kind === 'verified', JSON.stringify(result));
   const ownTimes = result.relative === undefined ? [] : ['own_times', `17 ${result.relative}`];
-  return parseLogEntry(['pack', result.pack, ...ownTimes])!;
+  return parsePackLogEntry(['pack', result.pack, ...ownTimes])!;
 }
 
 const rowsOf = (pack: PackColumns) => {

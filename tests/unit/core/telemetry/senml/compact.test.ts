@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SENML_CBOR, SENML_JSON, type PackMediaType } from '../../../../../contracts/protocol/envelope-claim.ts';
+import { SENML_CBOR, SENML_JSON, type PackMediaType } from '../../../../../contracts/protocol/unverified-envelope.ts';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { toCompactRecords } from '../../../../../core/telemetry/senml/compact.ts';
 import { encodeSenml } from '../../../../../firmware-sim/envelope/encode-senml.ts';
 import { createAccelerationPack } from '../../../../../firmware-sim/pack.ts';
 import { assertScannerAgrees } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';
-import { readPack } from '../../../../../services/ingest/verify/read-pack.ts';
+import { parsePackContent } from '../../../../../services/ingest/verify/parse-pack-content.ts';
 import { readingsOf } from '../../../../support/parse-pack.ts';
 
 interface Vector {
@@ -32,7 +32,7 @@ const formsOf = ({ json, cborHex }: Vector): [Uint8Array, PackMediaType][] => [
 ];
 
 function read(content: Uint8Array, mediaType: PackMediaType = SENML_JSON) {
-  const pack = readPack(content, mediaType, context);
+  const pack = parsePackContent(content, mediaType, context);
   assert.ok(!('syntaxError' in pack), JSON.stringify(pack));
   if (!pack.ok) return { errors: pack.error };
   return { readings: readingsOf(pack.value).map(({ metric, timeUs, value }) => [metric, timeUs, value] as const) };

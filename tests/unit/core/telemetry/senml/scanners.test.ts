@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { SENML_CBOR, SENML_JSON } from '../../../../../contracts/protocol/envelope-claim.ts';
+import { SENML_CBOR, SENML_JSON } from '../../../../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor } from '../../../../../contracts/protocol/senml-cbor.ts';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { assertScannerAgrees } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';

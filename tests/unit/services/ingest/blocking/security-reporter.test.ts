@@ -4,11 +4,11 @@ import { Registry } from 'prom-client';
 import type { SecurityEvent } from '../../../../../contracts/redis/security-event.ts';
 import { createLogger } from '../../../../../platform/log/logger.ts';
 import { createBlockingMetrics } from '../../../../../services/ingest/blocking/blocking-metrics.ts';
-import { SecurityReporter } from '../../../../../services/ingest/blocking/security-reporter.ts';
+import { SecurityEventReporter } from '../../../../../services/ingest/blocking/security-reporter.ts';
 
 function openReporter(append: (events: readonly SecurityEvent[]) => Promise<void>) {
   const metrics = createBlockingMetrics(new Registry());
-  return { metrics, reporter: new SecurityReporter({ append, metrics, log: createLogger('test', 'silent') }) };
+  return { metrics, reporter: new SecurityEventReporter({ append, metrics, log: createLogger('test', 'silent') }) };
 }
 
 const incident = (address: string | null, device: string | null = 'dev-1') => {

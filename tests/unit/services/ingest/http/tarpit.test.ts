@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { MAX_HELD, MAX_HELD_PER_PROXY, Tarpit, type TarpitClient } from '../../../../../services/ingest/http/tarpit.ts';
-import { reducedCapacity, rejected, type Rejected } from '../../../../../services/ingest/outcome.ts';
+import {
+  MAX_TARPITTED_RESPONSES,
+  MAX_HELD_PER_PROXY,
+  Tarpit,
+  type TarpitClient,
+} from '../../../../../services/ingest/http/tarpit.ts';
+import { serviceUnavailable, rejectedOutcome, type Rejected } from '../../../../../services/ingest/outcome.ts';
 
 const ATTACKER: TarpitClient = { source: '192.0.2.1', proxy: undefined };
-const BLOCKED = rejected('blocked');
+const BLOCKED = rejectedOutcome('blocked');
 const RATE_LIMIT = { policy: { name: 'burst', quota: 100, windowS: 1 }, remaining: 0, resetS: 1 };
 
 /** A tarpit on a mock clock in which ATTACKER has just used up every budget. */
@@ -31,17 +36,17 @@ test('after the first two hundred rejections, a flood waits half a second to a s
 test('during a flood, other addresses and authenticated devices at its address are rejected without delay', (t) => {
   const { hold } = startFlood(t);
   assert.equal(hold({ source: '192.0.2.2', proxy: undefined }), undefined);
-  assert.equal(hold(ATTACKER, { ...rejected('timestamp-skew'), deviceId: 'neighbour' }), undefined);
+  assert.equal(hold(ATTACKER, { ...rejectedOutcome('timestamp-skew'), deviceId: 'neighbour' }), undefined);
   assert.ok(hold());
 });
 
 test('a device that ignores its rate limit is delayed; replays and overload never are', (t) => {
   const { hold } = startFlood(t);
   const isHeld = (outcome: Rejected) => Array.from({ length: 4 }, () => hold(ATTACKER, outcome) !== undefined);
-  const overQuota = { ...rejected('quota-exceeded'), rateLimit: RATE_LIMIT, deviceId: 'greedy' };
+  const overQuota = { ...rejectedOutcome('quota-exceeded'), rateLimit: RATE_LIMIT, deviceId: 'greedy' };
   assert.deepEqual(isHeld(overQuota), [false, false, true, true]);
-  assert.ok(!isHeld({ ...rejected('replay-detected'), rateLimit: RATE_LIMIT }).includes(true));
-  assert.ok(!isHeld(reducedCapacity('registry-unreadable')).includes(true));
+  assert.ok(!isHeld({ ...rejectedOutcome('replay-detected'), rateLimit: RATE_LIMIT }).includes(true));
+  assert.ok(!isHeld(serviceUnavailable('registry-unreadable')).includes(true));
 });
 
 test('a flood occupies a bounded number of connections of each proxy, and a disconnect frees one', (t) => {
@@ -58,14 +63,14 @@ test('a flood occupies a bounded number of connections of each proxy, and a disc
 
 test('held responses are bounded, wait longer when there are many, and are all sent once on shutdown', (t) => {
   const { tarpit, counts, hold } = startFlood(t);
-  for (let count = 0; count < MAX_HELD + 1; count += 1) hold();
-  assert.deepEqual(counts, { sent: 0, delayed: MAX_HELD, overflow: 1 });
+  for (let count = 0; count < MAX_TARPITTED_RESPONSES + 1; count += 1) hold();
+  assert.deepEqual(counts, { sent: 0, delayed: MAX_TARPITTED_RESPONSES, overflow: 1 });
   t.mock.timers.tick(1000);
   assert.ok(counts.sent <= 1001, `${counts.sent} were sent within a second`);
   tarpit.releaseAll();
-  assert.equal(counts.sent, MAX_HELD);
+  assert.equal(counts.sent, MAX_TARPITTED_RESPONSES);
   t.mock.timers.tick(5000);
-  assert.equal(counts.sent, MAX_HELD);
+  assert.equal(counts.sent, MAX_TARPITTED_RESPONSES);
 });
 
 test('a maximum delay of 0 disables the tarpit', (t) => {

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { Verification } from '../../../../../services/ingest/verify/envelope.ts';
-import { fromVerifiedBatch, toVerifiedBatch } from '../../../../../services/ingest/verify/verified-batch.ts';
+import type { VerificationResult } from '../../../../../services/ingest/verify/envelope.ts';
+import {
+  decodeVerificationResults,
+  encodeVerificationResults,
+} from '../../../../../services/ingest/verify/verified-batch.ts';
 
 test('what became of a batch survives its way as columns to another thread', () => {
   const verified = fc.record({
@@ -26,9 +29,9 @@ test('what became of a batch survives its way as columns to another thread', () 
     extras: fc.record({ detail: fc.string() }, { noNullPrototype: true }),
   });
   fc.assert(
-    fc.property(fc.array(fc.oneof(verified, refused)), (verifications: Verification[]) => {
+    fc.property(fc.array(fc.oneof(verified, refused)), (verifications: VerificationResult[]) => {
       const copies = verifications.map((each) => structuredClone(each));
-      assert.deepEqual(fromVerifiedBatch(structuredClone(toVerifiedBatch(verifications))), copies);
+      assert.deepEqual(decodeVerificationResults(structuredClone(encodeVerificationResults(verifications))), copies);
     }),
   );
 });

@@ -11,7 +11,7 @@ import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { expandChunks, extractChunks } from '../../../../../core/telemetry/chunk/pack-columns.ts';
 import { ShardDetector } from '../../../../../services/worker/detect/shard-detector.ts';
-import { ShardIntake } from '../../../../../services/worker/detect/shard-intake.ts';
+import { ShardIngestStats } from '../../../../../services/worker/detect/shard-ingest-stats.ts';
 import { waveformHistory, type WaveformStep } from '../../../../support/waveform-history.ts';
 
 const DEVICE: DeviceRecord = {
@@ -27,7 +27,7 @@ const asChunks = (pack: AdmittedPack): AdmittedPack =>
 async function evaluateAll(steps: readonly WaveformStep[], formOf: (pack: AdmittedPack) => AdmittedPack) {
   const takeover = { active: new Set<string>(), cancelled: new Set<string>(), emitsTriggers: () => true };
   const detector = new ShardDetector(parseDetectCheckpoint({}), { ...takeover, presence: new Map() });
-  const intake = new ShardIntake(new Map(), new Map());
+  const intake = new ShardIngestStats(new Map(), new Map());
   let rules = new RuleIndex([]);
   const results = [];
   for (const { id, pack: rows, nowUs, rules: changed } of steps) {

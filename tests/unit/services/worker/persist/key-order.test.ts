@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import {
-  daysOf,
+  utcDayStartsOf,
   groupByDevice,
-  sortByKey,
+  sortReadingsByPrimaryKey,
   packIndexOf,
   readingIndexOf,
-  type ResolvedPack,
+  type PackWithMetricIds,
 } from '../../../../../services/worker/persist/key-order.ts';
 import { numberReading, packOf } from '../../../../support/admitted-packs.ts';
 
@@ -28,14 +28,14 @@ const packs = fc.array(
 test('whatever devices send, their readings are ordered by day, device, metric and time, and each is there once', () => {
   fc.assert(
     fc.property(packs, (sent) => {
-      const numbered = sent.map(({ device, readings }, position): ResolvedPack => {
+      const numbered = sent.map(({ device, readings }, position): PackWithMetricIds => {
         const pack = packOf({
           device,
           readings: readings.map(({ metric, us }) => numberReading(metric, MIDNIGHT_US + us, 1)),
         });
         return { pack, position, metricIds: pack.metrics.map((name) => name.charCodeAt(0)) };
       });
-      const keysOf = ({ pack, position, metricIds }: ResolvedPack) =>
+      const keysOf = ({ pack, position, metricIds }: PackWithMetricIds) =>
         pack.time_us.map((timeUs, index) => ({
           day: Math.floor(timeUs / DAY_US),
           device: pack.device,
@@ -52,13 +52,13 @@ test('whatever devices send, their readings are ordered by day, device, metric a
             a.metric - b.metric ||
             a.timeUs - b.timeUs,
         );
-      const batch = sortByKey([...groupByDevice(numbered).values()].flat());
+      const batch = sortReadingsByPrimaryKey([...groupByDevice(numbered).values()].flat());
       assert.deepEqual(
         batch.refs.map((place) => [batch.packs[packIndexOf(place)]?.position, readingIndexOf(place)]),
         expected.map(({ place }) => place),
       );
       assert.deepEqual(
-        daysOf(numbered).map((us) => us / DAY_US),
+        utcDayStartsOf(numbered).map((us) => us / DAY_US),
         [...new Set(expected.map(({ day }) => day))],
       );
     }),

@@ -1,0 +1,132 @@
+import type { QuorumRule } from '../rules/rule.ts';
+import { advanceQuorum, associateTrigger } from './associate.ts';
+import { PresenceIndex, type DevicePresence } from './presence.ts';
+import { buildQuorumTransition, type QuorumTransition } from './quorum-event.ts';
+import { EMPTY_QUORUM_STATE, type AssociationResult, type QuorumState } from './quorum-state.ts';
+import { triggerFromMotionReport, markIfInCoda } from './trigger-messages.ts';
+import type { ShakingStation, StationNetwork, TriggerMessage } from './trigger.ts';
+
+export interface QuorumDecision {
+  readonly rule: QuorumRule;
+  readonly transition: QuorumTransition;
+}
+
+/** Presence records by trigger rule. The inner keys are arbitrary. */
+export type PresenceByRule = ReadonlyMap<string, ReadonlyMap<string, DevicePresence>>;
+
+const MIN_CELL_M = 1000;
+/** Number of spatial index cells across the diameter of a rule's `within_m` circle. */
+const CELLS = 4;
+/** A station without a motion report for this long is considered at rest. Older reports raise nothing. */
+const MOTION_TTL_US = 30e6;
+
+/** Holds the states of all quorum rules, and applies triggers and time to them. */
+export class QuorumEngine {
+  readonly #states: Map<string, QuorumState>;
+  readonly #changed = new Set<string>();
+  /** Moving stations by rule and device. Not checkpointed: `restoreMotion` rebuilds it from the trigger stream. */
+  readonly #moving = new Map<string, Map<string, ShakingStation>>();
+  #indexes = new Map<string, PresenceIndex>();
+  #presence: PresenceByRule = new Map();
+
+  /** @param states by rule id */
+  constructor(states: Iterable<readonly [string, QuorumState]> = []) {
+    this.#states = new Map(states);
+  }
+
+  /**
+   * Sets the presence records that decide which stations are online.
+   *
+   * @param isMoved false if the maps are the same as before, with the same devices at the same positions
+   */
+  setPresence(presence: PresenceByRule, isMoved = true): void {
+    if (!isMoved && presence === this.#presence) return;
+    this.#presence = presence;
+    this.#indexes = new Map();
+  }
+
+  /** Applies a trigger message to every quorum that its rule feeds. */
+  apply(rules: readonly QuorumRule[], message: TriggerMessage, nowUs: number): readonly QuorumDecision[] {
+    return rules
+      .filter(({ enabled, triggers }) => enabled && triggers.includes(message.trigger.rule))
+      .flatMap((rule) => {
+        const live = this.#recordMotion(rule, message, nowUs);
+        return this.#update(rule, (before) => associateTrigger(rule, before, live, this.#network(rule, nowUs), nowUs));
+      });
+  }
+
+  /** Restores the motion of a trigger message that was applied before the checkpoint. */
+  restoreMotion(rules: readonly QuorumRule[], message: TriggerMessage, nowUs: number): void {
+    for (const rule of rules)
+      if (rule.triggers.includes(message.trigger.rule)) this.#recordMotion(rule, message, nowUs);
+  }
+
+  /** Applies the passage of time, and cancels the alerts of disabled rules. */
+  advance(rules: readonly QuorumRule[], nowUs: number): readonly QuorumDecision[] {
+    for (const moving of this.#moving.values()) {
+      for (const [device, { untilUs }] of moving) if (nowUs - untilUs > MOTION_TTL_US) moving.delete(device);
+    }
+    return rules.flatMap((rule) =>
+      this.#update(rule, (before) =>
+        rule.enabled ? advanceQuorum(rule, before, this.#network(rule, nowUs), nowUs) : cancelAll(rule, before),
+      ),
+    );
+  }
+
+  /** Active alerts, as `<rule>|<subject>`. */
+  get active(): ReadonlySet<string> {
+    return new Set([...this.#states].flatMap(([id, { events }]) => events.map(({ subject }) => `${id}|${subject}`)));
+  }
+
+  /** Whether any open trigger or active event needs `advance` to be called. */
+  get isBusy(): boolean {
+    return [...this.#states.values()].some(({ open, events }) => open.length > 0 || events.length > 0);
+  }
+
+  /** Returns the states that have changed since the last call. */
+  takeChanged(): ReadonlyMap<string, QuorumState> {
+    const changed = new Map([...this.#changed].map((id) => [id, this.#states.get(id) ?? EMPTY_QUORUM_STATE] as const));
+    this.#changed.clear();
+    return changed;
+  }
+
+  #update(rule: QuorumRule, decide: (before: QuorumState) => AssociationResult): readonly QuorumDecision[] {
+    const before = this.#states.get(rule.id) ?? EMPTY_QUORUM_STATE;
+    const { state, transitions } = decide(before);
+    if (state !== before) {
+      this.#states.set(rule.id, state);
+      this.#changed.add(rule.id);
+    }
+    return transitions.map((transition) => ({ rule, transition }));
+  }
+
+  /** Records the station's motion. Returns the message without its motion if that is too old to act on. */
+  #recordMotion({ id }: QuorumRule, message: TriggerMessage, nowUs: number): TriggerMessage {
+    const { motion } = message;
+    const trigger = markIfInCoda(message.trigger, motion);
+    if (motion === undefined) return message;
+    if (nowUs - motion.untilUs > MOTION_TTL_US) return { ...message, motion: undefined };
+    const moving = this.#moving.get(id) ?? new Map<string, ShakingStation>();
+    this.#moving.set(id, moving.set(trigger.device, { ...motion, trigger: triggerFromMotionReport(trigger, motion) }));
+    return { ...message, trigger };
+  }
+
+  #network(rule: QuorumRule, nowUs: number): StationNetwork {
+    return { ...this.#index(rule).at(nowUs), moving: this.#moving.get(rule.id) };
+  }
+
+  #index(rule: QuorumRule): PresenceIndex {
+    const known = this.#indexes.get(rule.id);
+    if (known !== undefined) return known;
+    const presence = rule.triggers.flatMap((id) => this.#presence.get(id) ?? []);
+    const index = new PresenceIndex(presence, Math.max(MIN_CELL_M, (2 * rule.within_m) / CELLS));
+    this.#indexes.set(rule.id, index);
+    return index;
+  }
+}
+
+function cancelAll(rule: QuorumRule, before: QuorumState): AssociationResult {
+  if (before.events.length === 0 && before.open.length === 0) return { state: before, transitions: [] };
+  const transitions = before.events.map((event) => buildQuorumTransition(rule, event, 'cancelled', 0));
+  return { state: EMPTY_QUORUM_STATE, transitions };
+}

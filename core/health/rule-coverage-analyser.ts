@@ -1,0 +1,196 @@
+import type { CapStatus } from '../alerts/alert.ts';
+import { isEarthquakeRule } from '../alerts/earthquake.ts';
+import { mutesAt } from '../detection/rules/active-hours.ts';
+import type { DeviceRule, QuorumRule, Rule } from '../detection/rules/rule.ts';
+import type { Position } from '../geo/position.ts';
+import { zoneAreaSchema } from '../geo/zone-area.ts';
+import { ZoneOutline } from '../geo/zone-outline.ts';
+import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { intensityInArea, intensityRingsForMagnitude, type ShakingEstimate } from '../seismology/shaking.ts';
+import { RuleDeviceCoverage, type RuleDevices } from './coverage.ts';
+import type { AlertLocation } from './delivery.ts';
+import { canRaiseAlert, checkDeviceRuleHealth } from './device-rule.ts';
+import type { DeviceStates } from './device-states.ts';
+import type { Finding, FleetDevice } from './finding.ts';
+import { checkQuorumNetwork, checkStationAvailability, type QuorumNetwork } from './quorum-rule.ts';
+import { isThresholdUnreachableByBoolean, type UnmonitoredDevices } from './unmonitored-devices.ts';
+
+const MAGNITUDE = 7;
+const MAX_EPICENTRES = 16;
+
+type Zone = { readonly area: unknown };
+const outlines = new WeakMap<Zone, ZoneOutline | undefined>();
+
+function outlineOf(zone: Zone): ZoneOutline | undefined {
+  if (!outlines.has(zone)) {
+    const area = zoneAreaSchema.safeParse(zone.area).data;
+    outlines.set(zone, area && new ZoneOutline(area));
+  }
+  return outlines.get(zone);
+}
+
+/** Shaking of a hypothetical M7 anywhere in the network, to check routes for zones without sensors. */
+function strongEarthquakeShaking(
+  stations: readonly { readonly position: Position }[],
+  zones: ReadonlyMap<string, Zone>,
+): ShakingEstimate {
+  const rings = intensityRingsForMagnitude(MAGNITUDE);
+  const step = Math.ceil(stations.length / MAX_EPICENTRES);
+  const warned = stations
+    .filter((_, index) => index % step === 0)
+    .map(({ position: { lat, lon } }) => ({ lat, lon, rings }));
+  const reachM = rings.at(-1)?.radius_m;
+  const warnedZones = [...zones]
+    .map(([id, zone]) => ({
+      zone: id,
+      intensity: intensityInArea(warned, (centre) => outlineOf(zone)?.distanceM(centre, reachM) ?? Infinity),
+    }))
+    .filter(({ intensity }) => intensity >= MIN_WARNING_INTENSITY);
+  return { sites: [], warned, warned_zones: warnedZones, s_wave_m_s: 0 };
+}
+
+export interface RegistrySnapshot {
+  /** All rules, including disabled ones. */
+  readonly rules: readonly Rule[];
+  /** Ids of enabled rules that this release cannot parse. */
+  readonly unreadableRules: readonly string[];
+  /** Enabled devices. */
+  readonly devices: readonly FleetDevice[];
+  /** Disabled devices, excluding retired ones. */
+  readonly disabledDevices?: readonly FleetDevice[] | undefined;
+  readonly zones: ReadonlyMap<string, { readonly name: string; readonly area: unknown }>;
+}
+
+interface Input {
+  readonly eligible: readonly FleetDevice[];
+  readonly leftOut: UnmonitoredDevices;
+  readonly places: readonly AlertLocation[];
+}
+
+/** Bounds the sensor states that one check reads. */
+const MAX_POSSIBLE_SWITCHES = 250;
+
+/** Determines whether and where each rule can fire. Caches its results for one registry version. */
+export class RuleCoverageAnalyser {
+  readonly registry: RegistrySnapshot;
+  /** The enabled rules that raise alerts, by id. Trigger rules are checked through their quorums. */
+  readonly alerting: readonly Rule[];
+  readonly #coverage: RuleDeviceCoverage;
+  readonly #networks = new Map<QuorumRule, QuorumNetwork & Pick<Input, 'places'>>();
+  readonly #inputs = new Map<RuleDevices, Input>();
+  readonly #places = new Map<string, AlertLocation>();
+  readonly #isNew = new Map<CapStatus, boolean>();
+  #possibleSwitches: readonly string[] | undefined;
+
+  constructor(registry: RegistrySnapshot) {
+    this.registry = registry;
+    this.#coverage = new RuleDeviceCoverage(registry.rules, registry.devices, registry.disabledDevices);
+    this.alerting = registry.rules
+      .filter((rule) => rule.enabled && (rule.kind === 'quorum' || rule.emits === 'alert'))
+      .sort((a, b) => a.id.localeCompare(b.id));
+  }
+
+  /** @param states undefined to check only the configuration */
+  check(rule: Rule, states: DeviceStates | undefined, nowMs: number): readonly Finding[] {
+    const findings = rule.kind === 'quorum' ? this.#checkQuorum(rule, states) : this.#checkDevices(rule, states);
+    const [mute] = mutesAt(rule.mutes, undefined, nowMs);
+    return mute === undefined
+      ? findings
+      : [...findings, { code: 'rule-muted', level: 'warning', facts: { until: mute.until } }];
+  }
+
+  /** The distinct locations that the rule's alerts can have. Empty while no device feeds the rule. */
+  placesOf(rule: Rule): readonly AlertLocation[] {
+    return (rule.kind === 'quorum' ? this.networkOf(rule) : this.#inputOf(rule)).places;
+  }
+
+  hasDevices(rule: DeviceRule): boolean {
+    const { usable, wrongUnit } = this.#coverage.devicesOf(rule.id);
+    return usable.length + wrongUnit.length > 0;
+  }
+
+  /** Ids of devices that may send booleans to a rule whose threshold neither 0 nor 1 exceeds. */
+  get possibleSwitches(): readonly string[] {
+    if (this.#possibleSwitches !== undefined) return this.#possibleSwitches;
+    const found = new Set<string>();
+    const checked = new Set<Input>();
+    for (const rule of this.alerting) {
+      if (rule.kind === 'quorum' || !isThresholdUnreachableByBoolean(rule) || checked.has(this.#inputOf(rule)))
+        continue;
+      checked.add(this.#inputOf(rule));
+      for (const { id, metrics, numbers } of this.#inputOf(rule).eligible) {
+        if (rule.scope.metrics.some((name) => metrics.get(name) === null && numbers?.includes(name) !== true))
+          found.add(id);
+      }
+    }
+    return (this.#possibleSwitches = [...found].slice(0, MAX_POSSIBLE_SWITCHES));
+  }
+
+  networkOf(rule: QuorumRule): QuorumNetwork & Pick<Input, 'places'> {
+    let network = this.#networks.get(rule);
+    if (network === undefined) {
+      const checked = checkQuorumNetwork(rule, this.#coverage, this.#isNewFor(rule.status));
+      const zones = [...new Set(checked.stations.flatMap(({ record }) => record.zones))];
+      const shaking = isEarthquakeRule(rule)
+        ? strongEarthquakeShaking(checked.stations, this.registry.zones)
+        : undefined;
+      network = { ...checked, places: checked.stations.length === 0 ? [] : [{ zones, shaking }] };
+      this.#networks.set(rule, network);
+    }
+    return network;
+  }
+
+  #checkQuorum(rule: QuorumRule, states: DeviceStates | undefined): readonly Finding[] {
+    const { stations, findings, canReachQuorum: canAgree } = this.networkOf(rule);
+    if (!canAgree || states === undefined) return findings;
+    const isNew = this.#isNewFor(rule.status);
+    const live = checkStationAvailability(rule, stations, states).map((each): Finding =>
+      isNew ? { ...each, level: 'setup' } : each,
+    );
+    return [...live, ...findings];
+  }
+
+  #checkDevices(rule: DeviceRule, states: DeviceStates | undefined): readonly Finding[] {
+    return checkDeviceRuleHealth(rule, {
+      ...this.#coverage.devicesOf(rule.id),
+      eligible: this.#inputOf(rule).eligible,
+      leftOut: this.#inputOf(rule).leftOut,
+      states,
+      hasZone: (zone) => this.registry.zones.has(zone),
+      isNewInstallation: this.#isNewFor(rule.status),
+    });
+  }
+
+  #inputOf(rule: DeviceRule): Input {
+    const devices = this.#coverage.devicesOf(rule.id);
+    let input = this.#inputs.get(devices);
+    if (input === undefined) {
+      const eligible = devices.usable.filter((device) => canRaiseAlert(rule.status, device));
+      // Simulated devices (status Exercise) are not reported as unmonitored.
+      const isReal = ({ status }: FleetDevice): boolean => status === 'Actual';
+      const leftOut = {
+        lacking: devices.lacking.filter(isReal),
+        inTest: rule.status === 'Actual' ? devices.usable.filter(({ status }) => status === 'Test') : [],
+        disabled: devices.disabled.filter(isReal),
+      };
+      input = { eligible, leftOut, places: [...new Set(eligible.map(({ zones }) => this.#placeOf(zones)))] };
+      this.#inputs.set(devices, input);
+    }
+    return input;
+  }
+
+  #placeOf(zones: readonly string[]): AlertLocation {
+    const key = zones.join();
+    const place = this.#places.get(key) ?? { zones };
+    this.#places.set(key, place);
+    return place;
+  }
+
+  #isNewFor(status: CapStatus): boolean {
+    const isNew =
+      this.#isNew.get(status) ??
+      !this.registry.devices.some((device) => device.metrics.size > 0 && canRaiseAlert(status, device));
+    this.#isNew.set(status, isNew);
+    return isNew;
+  }
+}

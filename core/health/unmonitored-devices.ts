@@ -1,0 +1,79 @@
+/** Finds the devices for which a rule cannot fire, even if it can for others. */
+import { limitSideOf } from '../detection/kinds/hysteresis.ts';
+import type { DeviceRule, ThresholdRule } from '../detection/rules/rule.ts';
+import type { DeviceStates } from './device-states.ts';
+import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
+
+export const metricsOfRule = (rule: DeviceRule): readonly string[] =>
+  rule.kind === 'geofence' ? ['lat', 'lon'] : rule.scope.metrics;
+
+export interface UnmonitoredDevices {
+  readonly lacking: readonly FleetDevice[];
+  readonly inTest: readonly FleetDevice[];
+  readonly disabled: readonly FleetDevice[];
+}
+
+export function checkUnmonitoredDevices(
+  rule: DeviceRule,
+  { lacking, inTest, disabled }: UnmonitoredDevices,
+): readonly Finding[] {
+  const findings: Finding[] = [];
+  if (lacking.length > 0) {
+    // Otherwise only a warning: a tag may cover other kinds of device, and a device that has sent nothing may not be
+    // installed yet.
+    const isCertain = rule.scope.devices !== undefined && lacking.some(({ metrics }) => metrics.size > 0);
+    const facts = { ...truncateDeviceList(lacking), metrics: metricsOfRule(rule) };
+    findings.push({ code: 'metric-missing', level: isCertain ? 'problem' : 'warning', isTotal: false, facts });
+  }
+  if (inTest.length > 0) findings.push({ code: 'test-devices', level: 'warning', facts: truncateDeviceList(inTest) });
+  if (disabled.length > 0)
+    findings.push({ code: 'devices-disabled', level: 'warning', facts: truncateDeviceList(disabled) });
+  return findings;
+}
+
+export function checkOverdueMetrics(
+  rule: DeviceRule,
+  devices: readonly FleetDevice[],
+  states: DeviceStates,
+): readonly Finding[] {
+  if (states.overdue.size === 0) return [];
+  const metrics = metricsOfRule(rule);
+  const isSending = ({ id }: FleetDevice): boolean => states.connection(id) !== 'offline';
+  const overdueOf = ({ id }: FleetDevice) =>
+    states.overdue.get(id)?.filter(({ metric }) => metrics.includes(metric)) ?? [];
+  const affected = devices.filter(
+    (device) => states.overdue.has(device.id) && overdueOf(device).length > 0 && isSending(device),
+  );
+  const overdue = affected.flatMap(overdueOf);
+  if (overdue.length === 0) return [];
+  const isDead = (device: FleetDevice): boolean =>
+    overdueOf(device).filter(({ isPeriodic }) => isPeriodic).length >=
+    metrics.filter((name) => device.metrics.has(name)).length;
+  return [
+    {
+      code: 'metric-overdue',
+      level: overdue.some(({ isPeriodic }) => isPeriodic) ? 'problem' : 'warning',
+      isTotal: devices.every((device) => isDead(device) || !isSending(device)),
+      facts: { ...truncateDeviceList(affected), metrics: [...new Set(overdue.map(({ metric }) => metric))] },
+    },
+  ];
+}
+
+/** Whether no boolean can exceed the rule's threshold. Rules read true as 1 and false as 0. */
+export const isThresholdUnreachableByBoolean = (rule: DeviceRule): rule is ThresholdRule =>
+  rule.kind === 'threshold' && limitSideOf(rule, 0) !== 'beyond' && limitSideOf(rule, 1) !== 'beyond';
+
+export function checkBooleanThreshold(
+  rule: DeviceRule,
+  devices: readonly FleetDevice[],
+  { switches }: DeviceStates,
+): readonly Finding[] {
+  if (switches.size === 0 || !isThresholdUnreachableByBoolean(rule)) return [];
+  const affected = devices.filter(({ id, metrics }) => {
+    const own = switches.get(id);
+    return own !== undefined && rule.scope.metrics.every((name) => own.includes(name) || !metrics.has(name));
+  });
+  if (affected.length === 0) return [];
+  const facts = { ...truncateDeviceList(affected), limit: rule.limit };
+  return [{ code: 'limit-unreachable', level: 'problem', isTotal: affected.length === devices.length, facts }];
+}

@@ -1,0 +1,120 @@
+import type { DeliveryPlan } from './delivery-plan.ts';
+import { destinationOf, endsAlert, isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
+import { mayReceiveAlert, FIXED_RECIPIENT_KEY, type RoutingConfig } from './routing.ts';
+import { isMoreSevere, toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
+
+const COVERED = 'another channel delivered it';
+
+interface SettleInput {
+  readonly plan: DeliveryPlan;
+  /** Oldest first. */
+  readonly alerts: readonly TrackedAlert[];
+  readonly routing: RoutingConfig;
+  readonly nowMs: number;
+}
+
+/** Skips waiting deliveries that are no longer required, and prunes finished ones that no decision depends on. */
+export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): readonly Delivery[] {
+  const all = plan.deliveries;
+  const order = new Map(alerts.map(({ id }, index) => [id, index]));
+  const newestSent = new Map<string, number>();
+  const tracks = new Map<string, Delivery[]>();
+  for (const delivery of all) {
+    const key = `${delivery.alert}|${delivery.route}|${delivery.recipient}`;
+    tracks.set(key, [...(tracks.get(key) ?? []), delivery]);
+    if (delivery.sentVersion === undefined) continue;
+    const destination = destinationOf(delivery);
+    newestSent.set(destination, Math.max(newestSent.get(destination) ?? 0, order.get(delivery.alert) ?? 0));
+  }
+  return all.flatMap((delivery): readonly Delivery[] => {
+    const index = order.get(delivery.alert) ?? -1;
+    const alert = alerts[index];
+    if (alert === undefined) return [];
+    const siblings = tracks.get(`${delivery.alert}|${delivery.route}|${delivery.recipient}`) ?? [];
+    if (delivery.state !== 'waiting')
+      return plan.isWanted(delivery) || !isObsolete(delivery, siblings) ? [delivery] : [];
+    if (delivery.inFlightSinceMs !== undefined) return [delivery];
+    if (routing.disabledChannels.has(delivery.channel) && plan.isWanted(delivery) && !isResend(delivery)) {
+      return [delivery.note === null ? { ...delivery, note: 'waits until the channel is enabled' } : delivery];
+    }
+    const isOvertaken =
+      index < (newestSent.get(destinationOf(delivery)) ?? 0) && !mayArriveLate(delivery, siblings, routing);
+    const isCovered = !plan.isWanted(delivery) && plan.isCovered(delivery);
+    const note = isOvertaken
+      ? 'a later alert of the same rule and device was already sent'
+      : isCovered
+        ? COVERED
+        : (explainUnreachable(delivery, alert, routing) ??
+          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, routing)));
+    if (note === undefined) return [delivery];
+    // An overtaken message counts as covered, so that it is not planned again.
+    return [{ ...delivery, state: 'skipped', note, doneMs: nowMs, isCovered: isCovered || isOvertaken || undefined }];
+  });
+}
+
+/** Daily summaries and mandatory end notifications are sent even after a later alert. */
+function mayArriveLate(
+  delivery: Delivery,
+  siblings: readonly Delivery[],
+  { routes, channels }: RoutingConfig,
+): boolean {
+  if (delivery.purpose === 'summary')
+    return routes.find(({ id }) => id === delivery.route)?.route.summary_at !== undefined;
+  const isOwed = delivery.kind === 'cancelled' || channels.get(delivery.channel)?.needsEnd === true;
+  return endsAlert(delivery) && isOwed && !isResend(delivery) && siblings.some(({ arrived }) => arrived !== undefined);
+}
+
+function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: RoutingConfig): string | undefined {
+  const channel = routing.channels.get(delivery.channel);
+  if (channel === undefined) return 'the channel is disabled';
+  const { recipient } = delivery;
+  if (recipient.startsWith('subscriber:')) {
+    const hasUnsubscribed =
+      isResend(delivery) && !routing.subscribers.some(({ id }) => recipient === `subscriber:${id}`);
+    return hasUnsubscribed ? 'the recipient has unsubscribed' : undefined;
+  }
+  return mayReceiveAlert(routing, { channel, recipient }, toZonedAlert(alert.latest))
+    ? undefined
+    : 'the account is disabled or may not see the alert';
+}
+
+function explainUnwanted(
+  delivery: Delivery,
+  siblings: readonly Delivery[],
+  { end, latest, unacknowledged }: TrackedAlert,
+  { routes }: RoutingConfig,
+): string {
+  const isSame = (other: Delivery): boolean =>
+    delivery.recipient === FIXED_RECIPIENT_KEY
+      ? (other.insteadOf ?? other.id) === (delivery.insteadOf ?? delivery.id)
+      : other.version === delivery.version && other.step === delivery.step && other.reason === delivery.reason;
+  if (siblings.some((other) => other.state === 'delivered' && isSame(other))) return COVERED;
+  const route = routes.find(({ id }) => id === delivery.route);
+  if (delivery.route !== null && route === undefined) return 'the route was removed';
+  if (route?.disabled === true) return 'the route is disabled';
+  if (isStateUpdate(delivery) && siblings.some((other) => isStateUpdate(other) && other.version > delivery.version)) {
+    return 'superseded by a newer state of the alert';
+  }
+  if (end !== null) return 'the alert had ended';
+  if (!isStateUpdate(delivery) && latest.acknowledged !== null) return `acknowledged by ${latest.acknowledged.by}`;
+  if (!isStateUpdate(delivery) && (unacknowledged?.version ?? 0) > delivery.version)
+    return 'the escalation was restarted';
+  return 'no longer needed';
+}
+
+/** Whether a finished delivery can be pruned. This bounds the log of a long alert; PostgreSQL has the full history. */
+function isObsolete(delivery: Delivery, siblings: readonly Delivery[]): boolean {
+  const mayHaveArrived = isDeliverySettled(delivery) || delivery.arrived !== undefined;
+  if (!mayHaveArrived && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
+  return siblings.some((other) => {
+    if (other.channel !== delivery.channel || isStateUpdate(other) !== isStateUpdate(delivery)) return false;
+    if (!isStateUpdate(delivery) && other.purpose !== delivery.purpose) return false;
+    const isLater =
+      other.version > delivery.version ||
+      (delivery.purpose === 'reminder' && other.version === delivery.version && other.step > delivery.step);
+    if (!isLater || (other.sentVersion ?? 0) < (delivery.sentVersion ?? 0)) return false;
+    // An end has no intensity, and supersedes every class.
+    const isWeaker = isMoreSevere(delivery, other) || (other.intensity ?? Infinity) < (delivery.intensity ?? 0);
+    return !mayHaveArrived || (other.state === 'delivered' && !isWeaker);
+  });
+}

@@ -1,0 +1,62 @@
+/** Splits time ranges into local hours or days of a time zone. Times are Unix milliseconds. */
+
+const QUARTER_MS = 900_000;
+const HOUR_MS = 3_600_000;
+const WEEK_MS = 7 * 24 * HOUR_MS;
+/** Lower bound on the length of a local day, with a margin. */
+const MIN_DAY_MS = 22 * HOUR_MS;
+
+export type TimeBucketSize = 'hour' | 'day';
+
+/** Hourly buckets for ranges up to a week (plus an hour for a DST change), daily buckets beyond that. */
+export const bucketSizeForRange = (fromMs: number, toMs: number): TimeBucketSize =>
+  toMs - fromMs <= WEEK_MS + HOUR_MS ? 'hour' : 'day';
+
+/** Returns undefined for an unknown time zone. */
+export function createZonedCalendar(name: string): ZonedCalendar | undefined {
+  try {
+    return new ZonedCalendar(name);
+  } catch {
+    return undefined;
+  }
+}
+
+export class ZonedCalendar {
+  readonly #format: Intl.DateTimeFormat;
+
+  constructor(timeZone: string) {
+    this.#format = new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' });
+  }
+
+  /**
+   * Returns the start of each local hour or day in the range, beginning with `fromMs`. Days have 23 to 25 hours, and a
+   * repeated hour counts twice. Assumes UTC offsets are multiples of 15 minutes, which holds everywhere since 1972.
+   */
+  bucketStarts(fromMs: number, toMs: number, length: TimeBucketSize): readonly number[] {
+    const steps = [fromMs];
+    for (let ms = this.#next(fromMs, length); ms < toMs; ms = this.#next(ms, length)) steps.push(ms);
+    return steps;
+  }
+
+  #next(ms: number, length: TimeBucketSize): number {
+    let next = Math.floor(ms / QUARTER_MS) * QUARTER_MS + QUARTER_MS;
+    if (length === 'hour') {
+      while (this.#clock(next).slice(-2) !== '00') next += QUARTER_MS;
+      return next;
+    }
+    const day = this.#day(ms);
+    // Skip most of the day instead of testing every quarter hour.
+    if (this.#day(next + MIN_DAY_MS) === day) next += MIN_DAY_MS;
+    while (this.#day(next) === day) next += QUARTER_MS;
+    return next;
+  }
+
+  /** Formats as `2026-12-18 17:05`. */
+  #clock(ms: number): string {
+    return this.#format.format(ms);
+  }
+
+  #day(ms: number): string {
+    return this.#clock(ms).slice(0, 10);
+  }
+}

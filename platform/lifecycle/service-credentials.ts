@@ -1,0 +1,34 @@
+import { ServiceHmacKeyStore } from '../crypto/service-keys.ts';
+import { ServiceCertificate } from '../http/service-certificate.ts';
+import type { Logger } from '../log/logger.ts';
+import type { ResourceStack } from './resource-stack.ts';
+
+const RELOAD_INTERVAL_MS = 5000;
+
+interface TrustContext {
+  readonly config: {
+    readonly TELLTALE_API_SERVICE_KEYS_DIR?: string | undefined;
+    readonly TELLTALE_API_SERVICE_TLS_DIR?: string | undefined;
+  };
+  readonly log: Logger;
+  readonly resources: ResourceStack;
+}
+
+/** Credentials for service-to-service authentication; each is undefined if not configured. */
+export interface ServiceCredentials {
+  readonly keys: ServiceHmacKeyStore | undefined;
+  readonly certificate: ServiceCertificate | undefined;
+}
+
+/** Loads the credentials and reloads them periodically until the service stops. */
+export function loadServiceCredentials({ config, log, resources }: TrustContext): ServiceCredentials {
+  const { TELLTALE_API_SERVICE_KEYS_DIR: keysFolder, TELLTALE_API_SERVICE_TLS_DIR: tlsFolder } = config;
+  const keys = keysFolder === undefined ? undefined : new ServiceHmacKeyStore(keysFolder, log);
+  const certificate = tlsFolder === undefined ? undefined : new ServiceCertificate(tlsFolder, log);
+  const timer = setInterval(() => {
+    keys?.reload();
+    certificate?.reload();
+  }, RELOAD_INTERVAL_MS);
+  resources.defer('service keys', () => clearInterval(timer));
+  return { keys, certificate };
+}

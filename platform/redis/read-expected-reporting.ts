@@ -1,0 +1,20 @@
+import { z } from 'zod';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import type { ExpectedReporting } from '../../core/telemetry/last-seen.ts';
+import { IngestDowntime } from '../../core/telemetry/downtime.ts';
+import { readIngestUptime } from './ingest-heartbeat.ts';
+import type { Redis } from './open-redis.ts';
+
+const intervalsSchema = z.array(z.tuple([z.string(), z.number()]));
+
+/**
+ * Returns each device's expected report interval and past ingest outages, which decide whether it is offline. An
+ * ongoing outage is excluded: no device is online while ingest is down.
+ */
+export async function readExpectedReporting(redis: Redis): Promise<(device: string) => ExpectedReporting> {
+  const [json, { outages }] = await Promise.all([redis.get(redisKeys.reportIntervals), readIngestUptime(redis)]);
+  const learned = { downtime: new IngestDowntime(outages) };
+  const intervals = intervalsSchema.parse(JSON.parse(json ?? '[]'));
+  const set = new Map(intervals.map(([device, seconds]) => [device, { ...learned, intervalUs: seconds * 1e6 }]));
+  return (device) => set.get(device) ?? learned;
+}

@@ -1,0 +1,172 @@
+import { Agent, request, buildConnector } from 'undici';
+import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
+import { sendFailure, type Sent } from '../sent.ts';
+import { ForbiddenAddressError, type SsrfGuard } from './ssrf-guard.ts';
+import { classifyHttpReply, type HttpReply } from './http-reply.ts';
+
+const CONNECT_TIMEOUT_MS = 5000;
+
+/** The connection failed before any request was sent. */
+class ConnectError extends Error {
+  constructor(cause: unknown) {
+    super('cannot connect', { cause });
+  }
+}
+
+/** Connects only to addresses that the guard allows, directly or through the proxy. */
+function createGuardedConnector(
+  guard: SsrfGuard,
+  proxy: OutboundProxy | undefined,
+  ca: string | undefined,
+): buildConnector.connector {
+  const connect = buildConnector({
+    lookup: guard.lookup,
+    timeout: CONNECT_TIMEOUT_MS,
+    ...(ca !== undefined && { ca }),
+  });
+  return (options, callback) => {
+    const fail = (error: unknown): void => callback(new ConnectError(error), null);
+    const { hostname, port, protocol } = options;
+    if (proxy?.appliesTo(hostname) === true) {
+      const isTls = protocol === 'https:';
+      guard
+        .checkProxiedHost(hostname)
+        .then(() => proxy.tunnel(hostname, Number(port) || (isTls ? 443 : 80)))
+        .then((httpSocket) => {
+          if (!isTls) return callback(null, httpSocket);
+          connect({ ...options, httpSocket }, (...[error, socket]) =>
+            error === null ? callback(null, socket) : fail(error),
+          );
+        })
+        .catch(fail);
+      return;
+    }
+    connect(options, (...[error, socket]) => {
+      if (error !== null) return fail(error);
+      const peer = socket.remoteAddress ?? 'an unknown address';
+      if (guard.isAllowed(peer)) return callback(null, socket);
+      socket.destroy();
+      fail(new ForbiddenAddressError(peer));
+    });
+  };
+}
+
+export interface HttpPostRequest {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | Buffer;
+  /** PEM certificates to trust instead of the system's. */
+  readonly ca?: string | null | undefined;
+  readonly secrets?: HttpReply['secrets'];
+}
+
+const REPLY_TIMEOUT_MS = 15_000;
+const MAX_REPLY_BYTES = 65_536;
+
+/** Posts to URLs that users have configured. Follows no redirects, and connects only where the guard allows. */
+export class SsrfSafeHttpClient {
+  readonly #guard: SsrfGuard;
+  readonly #proxy: OutboundProxy | undefined;
+  /** One agent per trusted CA. */
+  readonly #agents = new Map<string | undefined, Agent>();
+
+  constructor(guard: SsrfGuard, proxy?: OutboundProxy) {
+    this.#guard = guard;
+    this.#proxy = proxy;
+    this.#agentFor(undefined);
+  }
+
+  async post(
+    { url, headers, body, ca, secrets = [] }: HttpPostRequest,
+    classify: (reply: HttpReply) => Sent = classifyHttpReply,
+  ): Promise<Sent> {
+    const { host, hostname } = new URL(url);
+    // AbortSignal.timeout would leave a timer running for every request long after its response.
+    const timeout = new AbortController();
+    const { signal } = timeout;
+    const timer = setTimeout(() => timeout.abort(), REPLY_TIMEOUT_MS);
+    let reply: HttpReply;
+    try {
+      this.#guard.checkHost(hostname);
+      const dispatcher = this.#agentFor(ca ?? undefined);
+      const response = await request(url, { method: 'POST', headers, body, dispatcher, signal });
+      const text = await readBodyPrefix(response.body);
+      const [retryAfter] = [response.headers['retry-after']].flat();
+      reply = { host, status: response.statusCode, retryAfter, text, json: parseObject(text), secrets };
+    } catch (error) {
+      if (error instanceof ConnectError || error instanceof ForbiddenAddressError) {
+        return sendFailure(explainConnectError(host, error.cause ?? error), 'channel', { isAtConnect: true });
+      }
+      const reason = signal.aborted ? 'does not answer in time' : 'closed the connection without a valid response';
+      return sendFailure(`${host} ${reason}`, 'channel', { mayHaveArrived: true });
+    } finally {
+      clearTimeout(timer);
+    }
+    return classify(reply);
+  }
+
+  /**
+   * Opens a connection, including the TLS handshake, and closes it without a request, which could have side effects.
+   */
+  async checkConnection(url: string, ca: HttpPostRequest['ca']): Promise<Sent> {
+    const { host, hostname, port, protocol } = new URL(url);
+    const connect = createGuardedConnector(this.#guard, this.#proxy, ca ?? undefined);
+    try {
+      this.#guard.checkHost(hostname);
+      await new Promise<void>((resolve, reject) => {
+        connect({ host, hostname: hostname.replace(/^\[|\]$/g, ''), port, protocol }, (...[error, socket]) => {
+          if (error !== null) return reject(error);
+          socket.destroy();
+          resolve();
+        });
+      });
+      return { ok: true };
+    } catch (error) {
+      const cause = error instanceof ConnectError ? error.cause : error;
+      return sendFailure(explainConnectError(host, cause), 'channel', { isAtConnect: true });
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#agents.values()].map((agent) => agent.destroy()));
+  }
+
+  #agentFor(ca: string | undefined): Agent {
+    const agent = this.#agents.get(ca) ?? new Agent({ connect: createGuardedConnector(this.#guard, this.#proxy, ca) });
+    this.#agents.set(ca, agent);
+    return agent;
+  }
+}
+
+async function readBodyPrefix(body: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  try {
+    for await (const chunk of body) {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > MAX_REPLY_BYTES) break;
+    }
+  } catch {
+    // The status code has arrived and is valid even if the body is truncated.
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+function parseObject(text: string): HttpReply['json'] {
+  if (!text.trimStart().startsWith('{')) return {};
+  try {
+    return JSON.parse(text) as HttpReply['json'];
+  } catch {
+    return {};
+  }
+}
+
+function explainConnectError(host: string, cause: unknown): string {
+  if (cause instanceof ForbiddenAddressError || cause instanceof ProxyError) return cause.message;
+  const { code = '' } = cause as { readonly code?: string };
+  if (code === 'ENOTFOUND') return `${host} is not known: is its name right?`;
+  if (/CERT|SIGNATURE/.test(code)) return `the certificate of ${host} is not valid (${code})`;
+  if (/TLS|SSL/.test(code)) return `the TLS handshake with ${host} failed (${code})`;
+  return `${host} does not answer`;
+}

@@ -1,0 +1,191 @@
+import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
+import { SERVICE_SIGNATURE_HEADER, type ServiceRequestVerifier } from '../../../platform/http/service-signature.ts';
+import type { ClientAddressResolver } from '../../../platform/http/client-address.ts';
+import type { BroadcasterMetrics } from '../metrics.ts';
+import type { Audience } from '../views/audience.ts';
+import type { ConnectQueue } from './connect-queue.ts';
+import type { ConnectionLimits, ConnectionLimitReason } from './connection-limits.ts';
+import type { AuthenticatedAccount, JwtVerificationResult, JwtVerifier } from './jwt-verifier.ts';
+
+export interface ConnectionAdmissionOptions {
+  /** What clients without a token get: everything, the public view of earthquakes, or nothing. */
+  readonly publicMode: boolean | 'earthquakes';
+  /** Undefined if token authentication is not configured. */
+  readonly tokens: JwtVerifier | undefined;
+  readonly limits: ConnectionLimits;
+  readonly queue: ConnectQueue;
+  readonly clientAddress: ClientAddressResolver;
+  /** Verifies requests signed by other Telltale services; undefined without service keys. */
+  readonly services: Pick<ServiceRequestVerifier, 'verify'> | undefined;
+  /** Browser origins allowed in addition to this host's; `*` allows all. */
+  readonly origins: readonly string[];
+  /** Rejected clients get a random `Retry-After` of up to this many seconds. */
+  readonly spreadS: number;
+  readonly metrics: BroadcasterMetrics;
+}
+
+type RejectionReason = ConnectionLimitReason | 'too-many-of-account' | 'too-fast' | 'origin' | 'service';
+
+export interface ConnectionRejection {
+  readonly status: string;
+  readonly detail: string;
+  /** `Retry-After` in seconds; undefined if the client should not retry. */
+  readonly afterS: number | undefined;
+}
+
+export interface AdmissionCallbacks {
+  /** Registers a callback for when the client disconnects while waiting. */
+  onAborted(callback: () => void): void;
+  reject(rejection: ConnectionRejection): void;
+  /** @param address the address that the connection counts against until it is released */
+  proceed(address: string): void;
+}
+
+const REJECTIONS: Readonly<Record<RejectionReason, Omit<ConnectionRejection, 'afterS'>>> = {
+  origin: { status: '403 Forbidden', detail: 'this origin is not allowed' },
+  service: { status: '401 Unauthorized', detail: 'the service signature is invalid, expired or replayed' },
+  'too-many': {
+    status: '503 Service Unavailable',
+    detail: 'this server has reached its connection limit',
+  },
+  'too-many-of-address': {
+    status: '429 Too Many Requests',
+    detail: 'too many connections from this address',
+  },
+  'too-many-of-account': { status: '429 Too Many Requests', detail: 'this account has too many connections' },
+  'too-fast': { status: '503 Service Unavailable', detail: 'too many clients are connecting at once' },
+};
+
+/** Admission control for new connections: origin check, service signatures, connection limits and rate limiting. */
+export class ConnectionAdmission {
+  readonly #options: ConnectionAdmissionOptions;
+  /** Verification results by request: a signature is single-use, but several callers check the same request. */
+  readonly #signed = new WeakMap<HttpRequest, Promise<boolean>>();
+
+  constructor(options: ConnectionAdmissionOptions) {
+    this.#options = options;
+  }
+
+  /** Everything is public: a token can only narrow a subscription, so a bad or expired one is ignored. */
+  get isPublic(): boolean {
+    return this.#options.publicMode === true;
+  }
+
+  get allowsAnonymous(): boolean {
+    return this.#options.publicMode !== false;
+  }
+
+  get anonymousAudience(): Audience {
+    return this.isPublic ? undefined : 'public';
+  }
+
+  get tokens(): JwtVerifier | undefined {
+    return this.#options.tokens;
+  }
+
+  /** @param account undefined for an anonymous client */
+  isAuthorized(account: AuthenticatedAccount | undefined): boolean {
+    if (account === undefined) return this.allowsAnonymous;
+    return this.isPublic || this.tokens?.check(account, Date.now()) === true;
+  }
+
+  get limits(): ConnectionLimits {
+    return this.#options.limits;
+  }
+
+  /** Value for `Access-Control-Allow-Origin`; undefined if the request's origin is not allowed. */
+  allowedOrigin(request: HttpRequest): string | undefined {
+    const origin = request.getHeader('origin');
+    return origin !== '' && this.#isOriginAllowed(origin, request.getHeader('host')) ? origin : undefined;
+  }
+
+  /** Rejects the connection, or admits it immediately or after queueing. */
+  admit(response: HttpResponse, request: HttpRequest, callbacks: AdmissionCallbacks): void {
+    const { clientAddress } = this.#options;
+    const origin = request.getHeader('origin');
+    const isForeign = origin !== '' && !this.#isOriginAllowed(origin, request.getHeader('host'));
+    const forwardedFor = request.getHeader('x-forwarded-for');
+    const address = clientAddress.sourceOf(remoteAddressOf(response), forwardedFor) ?? '';
+    const signed = this.verifyService(request);
+    if (signed === undefined) {
+      this.#admitFrom(address, isForeign, callbacks);
+      return;
+    }
+    let isAborted = false;
+    callbacks.onAborted(() => (isAborted = true));
+    void signed.then((isValid) => {
+      if (isAborted) return;
+      // A verified service is trusted like a proxy for the client address that it forwards.
+      if (isValid) this.#admitFrom(clientAddress.sourceOf(forwardedFor, '') ?? address, isForeign, callbacks);
+      else callbacks.reject(this.rejection('service'));
+    });
+  }
+
+  /** Whether the request's service signature is valid; undefined if it has none or no keys are configured. */
+  verifyService(request: HttpRequest): Promise<boolean> | undefined {
+    const { services } = this.#options;
+    const known = this.#signed.get(request);
+    if (known !== undefined) return known;
+    const signature = request.getHeader(SERVICE_SIGNATURE_HEADER);
+    if (services === undefined || signature === '') return undefined;
+    const query = request.getQuery();
+    const signedRequest = {
+      method: request.getCaseSensitiveMethod(),
+      path: `${request.getUrl()}${query ? `?${query}` : ''}`,
+      forwardedFor: request.getHeader('x-forwarded-for'),
+    };
+    // Fail closed: replays cannot be detected without Redis.
+    const signed = services.verify(signature, signedRequest).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+    this.#signed.set(request, signed);
+    return signed;
+  }
+
+  #admitFrom(address: string, isForeign: boolean, callbacks: AdmissionCallbacks): void {
+    const { limits, queue } = this.#options;
+    const reason = isForeign ? 'origin' : limits.admit(address);
+    if (reason !== undefined) {
+      callbacks.reject(this.rejection(reason));
+      return;
+    }
+    const dequeue = queue.enter({
+      address,
+      proceed: () => callbacks.proceed(address),
+      reject: () => {
+        limits.release(address);
+        callbacks.reject(this.rejection('too-fast'));
+      },
+    });
+    // Already admitted or rejected: uWebSockets forbids touching a completed response.
+    if (dequeue === undefined) return;
+    callbacks.onAborted(() => {
+      if (dequeue()) limits.release(address);
+    });
+  }
+
+  /** Builds a rejection and counts it in the metrics. The retry delay is jittered. */
+  rejection(reason: RejectionReason): ConnectionRejection {
+    const { metrics, spreadS } = this.#options;
+    metrics.refused.inc({ reason });
+    const afterS = 1 + Math.floor(Math.random() * spreadS);
+    return { ...REJECTIONS[reason], afterS: reason === 'origin' ? undefined : afterS };
+  }
+
+  /** @param verdict undefined if the client sent no token */
+  observeToken(verdict: JwtVerificationResult | undefined): void {
+    const { authentications } = this.#options.metrics;
+    authentications.inc({ outcome: verdict?.ok === true ? 'accepted' : (verdict?.code ?? 'unauthorized') });
+  }
+
+  #isOriginAllowed(origin: string, host: string): boolean {
+    const { origins } = this.#options;
+    if (origins.includes('*') || origins.includes(origin)) return true;
+    try {
+      return new URL(origin).host === host;
+    } catch {
+      return false;
+    }
+  }
+}

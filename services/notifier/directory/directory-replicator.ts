@@ -1,0 +1,72 @@
+import { createHash, randomUUID } from 'node:crypto';
+import type { Pool } from 'pg';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import {
+  AUDIT_HEAD_FIELD,
+  DIRECTORY_QUERIES,
+  DIRECTORY_REVISION_FIELD,
+  SUBSCRIBER_FINGERPRINTS_QUERY,
+  SUBSCRIBER_QUERY,
+  SUBSCRIBER_PARTITION_PREFIX,
+} from './parts.ts';
+
+/** Interval of the full comparison, which catches the few changes that do not advance the audit log. */
+const COMPARE_INTERVAL_MS = 5000;
+
+type Write = readonly [part: string, fingerprint: string, json: string];
+
+/** Replicates the notifier's directory from PostgreSQL to Redis. */
+export class RoutingDirectoryReplicator {
+  readonly #database: Pool;
+  readonly #redis: Redis;
+  readonly #write: RedisScript;
+  #comparedMs = -Infinity;
+
+  constructor(database: Pool, redis: Redis) {
+    this.#database = database;
+    this.#redis = redis;
+    this.#write = defineLuaScript(redis, 'ttWriteDirectory', 'write-directory.lua', import.meta.url);
+  }
+
+  async pass(): Promise<void> {
+    const { rows } = await this.#database.query<{ hash: string }>('SELECT hash FROM audit_head');
+    const auditHead = rows[0]?.hash ?? 'none';
+    const isProjected = auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD_FIELD));
+    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return;
+    const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
+    const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
+    if (writes.length > 0) writes.push([DIRECTORY_REVISION_FIELD, randomUUID(), '']);
+    if (!isProjected) writes.push([AUDIT_HEAD_FIELD, auditHead, '']);
+    const keys = [redisKeys.notifyDirectory, redisKeys.notifyDirectoryVersions];
+    if (writes.length > 0) await this.#write(keys, writes.flat());
+    this.#comparedMs = performance.now();
+  }
+
+  /** Uses one statement, so that all parts come from one snapshot. */
+  async #changedParts(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
+    const columns = Object.entries(DIRECTORY_QUERIES).map(
+      ([part, query]) => `(SELECT coalesce(json_agg(t), '[]')::text FROM (${query}) t) AS "${part}"`,
+    );
+    const { rows } = await this.#database.query<Record<string, string>>(`SELECT ${columns.join(', ')}`);
+    return Object.entries(rows[0] ?? {})
+      .map(([part, json]): Write => [part, createHash('sha256').update(json).digest('base64url'), json])
+      .filter(([part, fingerprint]) => stored.get(part) !== fingerprint);
+  }
+
+  async #changedSubscribers(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
+    const { rows } = await this.#database.query<{ part: string; fingerprint: string }>(SUBSCRIBER_FINGERPRINTS_QUERY);
+    const writes = [...stored.keys()]
+      .filter((part) => part.startsWith(SUBSCRIBER_PARTITION_PREFIX) && !rows.some((row) => row.part === part))
+      .map((part): Write => [part, '', '']);
+    for (const { part, fingerprint } of rows) {
+      if (stored.get(part) === fingerprint) continue;
+      const subscribers = await this.#database.query(SUBSCRIBER_QUERY, [
+        part.slice(SUBSCRIBER_PARTITION_PREFIX.length),
+      ]);
+      writes.push([part, fingerprint, JSON.stringify(subscribers.rows)]);
+    }
+    return writes;
+  }
+}

@@ -1,0 +1,119 @@
+import { z } from 'zod';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseZoneRecord, type DeviceRecord } from '../../../contracts/redis/registry.ts';
+import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import type { ZoneArea } from '../../../core/geo/zone-area.ts';
+import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
+import type { NamedPlace } from '../../../core/places/place.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readDevices, readNamedPlaces, readRuleRecords } from '../../../platform/redis/read-projection.ts';
+
+const mutesSchema = z.looseObject({ mutes: z.array(muteWindowSchema).min(1) });
+
+export interface CachedRule {
+  readonly json: string;
+  /** The stored rule, not validated: another release may have written fields that this one rejects. */
+  readonly definition: unknown;
+  /** The parsed rule; undefined if this release cannot parse it. */
+  readonly rule: Rule | undefined;
+}
+
+export interface ZoneShape {
+  readonly name: string;
+  readonly outline: ZoneOutline;
+}
+
+/**
+ * Rules, named places, zones and devices from the registry in Redis. Reads never reject: in a cluster the registry's
+ * node may be down, and a less detailed notification is better than none.
+ */
+export class NotifierRegistryCache {
+  rules: ReadonlyMap<string, CachedRule> = new Map();
+  /** Mutes by rule id. The map is replaced only when a mute changes. */
+  mutes: ReadonlyMap<string, readonly MuteWindow[]> = new Map();
+  places: readonly NamedPlace[] = [];
+  readonly #redis: Redis;
+  readonly #log: Logger;
+  #isFailing = false;
+  readonly #zoneNames = new Map<string, string | undefined>();
+  readonly #zoneShapes = new Map<string, ZoneShape>();
+  #version: string | null = null;
+
+  constructor(redis: Redis, log: Logger) {
+    this.#redis = redis;
+    this.#log = log;
+  }
+
+  async refresh(): Promise<void> {
+    await this.#orElse(this.#readRules(), undefined);
+  }
+
+  async #readRules(): Promise<void> {
+    const [announced, completed] = await this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion);
+    const version = `${announced}/${completed}`;
+    if (announced === null || version === this.#version) return;
+    const [[...projected], places] = await Promise.all([
+      readRuleRecords(this.#redis),
+      this.#orElse(readNamedPlaces(this.#redis), this.places),
+    ]);
+    this.places = places;
+    this.rules = new Map(projected.map(([id, json]) => [id, this.#parse(id, json)]));
+    const mutes = [...this.rules].flatMap(([id, { definition }]) => {
+      const muted = mutesSchema.safeParse(definition);
+      return muted.success ? [[id, muted.data.mutes] as const] : [];
+    });
+    if (JSON.stringify(mutes) !== JSON.stringify([...this.mutes])) this.mutes = new Map(mutes);
+    this.#zoneNames.clear();
+    this.#zoneShapes.clear();
+    this.#version = version;
+  }
+
+  async readDevices(ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {
+    return ids.length === 0 ? new Map() : await this.#orElse(readDevices(this.#redis, ids), new Map());
+  }
+
+  /** Zone names by id; undefined for unknown zones. Cached, because a zone's record includes its whole geometry. */
+  async readZoneNames(ids: readonly string[]): Promise<ReadonlyMap<string, string | undefined>> {
+    const unknown = [...new Set(ids)].filter((id) => !this.#zoneNames.has(id));
+    const records = unknown.length === 0 ? [] : await this.#orElse(this.#redis.hmget(redisKeys.zones, ...unknown), []);
+    for (const [index, json] of records.entries())
+      this.#zoneNames.set(unknown[index] ?? '', parseZoneRecord(json)?.name);
+    return new Map(ids.map((id) => [id, this.#zoneNames.get(id)]));
+  }
+
+  /** Zone shapes by id, omitting unknown and unreadable zones. */
+  async readZoneShapes(ids: readonly string[]): Promise<ReadonlyMap<string, ZoneShape>> {
+    const shapes = new Map([...new Set(ids)].map((id) => [id, this.#zoneShapes.get(id)]));
+    const load = async (id: string): Promise<void> => {
+      const zone = parseZoneRecord(await this.#redis.hget(redisKeys.zones, id));
+      if (zone === undefined) return;
+      // Not validated again: PostGIS wrote it, and a large shape would delay the warning.
+      const shape = { name: zone.name, outline: new ZoneOutline(zone.area as ZoneArea) };
+      shapes.set(id, shape);
+      this.#zoneShapes.set(id, shape);
+    };
+    await Promise.all([...shapes].flatMap(([id, shape]) => (shape ? [] : [this.#orElse(load(id), undefined)])));
+    return new Map([...shapes].flatMap(([id, shape]) => (shape ? [[id, shape] as const] : [])));
+  }
+
+  async #orElse<T>(reading: Promise<T>, fallback: T): Promise<T> {
+    try {
+      const value = await reading;
+      this.#isFailing = false;
+      return value;
+    } catch (error) {
+      if (!this.#isFailing) this.#log.warn({ err: error }, 'the registry cannot be read from Redis');
+      this.#isFailing = true;
+      return fallback;
+    }
+  }
+
+  #parse(id: string, json: string): CachedRule {
+    const known = this.rules.get(id);
+    if (known?.json === json) return known;
+    const definition: unknown = JSON.parse(json);
+    return { json, definition, rule: ruleSchema.safeParse(definition).data };
+  }
+}

@@ -1,0 +1,148 @@
+import { randomUUID } from 'node:crypto';
+import { z } from 'zod';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { emailSealContext } from '../../../control/identity/accounts/stored-account.ts';
+import { decryptPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import type { HealthReport } from '../../../control/system/health/report.ts';
+import { findingKey, type Finding } from '../../../core/health/finding.ts';
+import {
+  INITIAL_HEALTH_NOTICE_STATE,
+  problemsToReport,
+  advanceHealthNoticeState,
+  type HealthNoticeState,
+} from '../../../core/health/notices.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { channelTraitsOf, type ChannelSender } from '../channels/channel-type.ts';
+import type { RoutingDirectory } from '../directory/directory.ts';
+import type { AccountEntry } from '../directory/parts.ts';
+import { buildHealthNotice } from './notice-text.ts';
+
+const stateSchema = z.object({
+  pending: z.record(z.string(), z.int()),
+  reported: z.array(z.string()),
+  clearChecks: z.int(),
+  checksSinceNotice: z.int().nullable(),
+  isRelapse: z.boolean(),
+});
+
+export interface AdminHealthNotifierContext extends AdminSenderContext {
+  /** A connection without an offline queue, so that commands fail fast. */
+  readonly redis: Redis;
+  readonly log: Logger;
+  readonly isCoordinator: () => boolean;
+}
+
+/** Notifies admins when health degrades and recovers. Runs on the coordinator, and continues while Redis is down. */
+export class AdminHealthNotifier {
+  readonly #context: AdminHealthNotifierContext;
+  /** Undefined while another process coordinates. Saved in Redis for the next coordinator. */
+  #state: HealthNoticeState | undefined;
+  #isUnreachable = false;
+
+  constructor(context: AdminHealthNotifierContext) {
+    this.#context = context;
+  }
+
+  async follow({ findings, snapshot }: HealthReport): Promise<void> {
+    const { redis, log, isCoordinator } = this.#context;
+    const isRedisUp = snapshot.pipeline !== undefined;
+    if (isRedisUp && !isCoordinator()) {
+      // After an outage the lease is briefly vacant. Save the state, so that the next coordinator knows what was sent.
+      if (this.#state !== undefined) await this.#save(this.#state);
+      this.#state = undefined;
+      return;
+    }
+    if (isRedisUp)
+      this.#state ??=
+        stateSchema.safeParse(JSON.parse((await redis.get(redisKeys.healthNotices)) ?? 'null')).data ??
+        INITIAL_HEALTH_NOTICE_STATE;
+    if (this.#state === undefined) return;
+    const problems = problemsToReport(findings, this.#state);
+    const isCertain = !findings.some(({ level, code }) => level === 'unknown' && code !== 'probe-partial');
+    const { state, notice } = advanceHealthNoticeState(this.#state, problems.map(findingKey), isCertain);
+    const isSent = notice !== undefined && (await sendToAdmins(this.#context, problems));
+    if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
+    else if (notice !== undefined && !this.#isUnreachable)
+      log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
+    this.#isUnreachable = notice !== undefined && !isSent;
+    this.#state = isSent ? notice.state : state;
+    if (isRedisUp) await this.#save(this.#state);
+  }
+
+  async #save(state: HealthNoticeState): Promise<void> {
+    // Ignore write errors: a full Redis must not block the notices about it.
+    await this.#context.redis.set(redisKeys.healthNotices, JSON.stringify(state)).catch(() => undefined);
+  }
+}
+
+interface AdminSenderContext {
+  readonly directory: RoutingDirectory;
+  readonly sender: ChannelSender;
+  readonly keyRing: KeyRing;
+  readonly publicUrl: string;
+}
+
+/**
+ * Sends a health notice to each global admin and to the chats of admin routes. Uses the in-memory directory and
+ * bypasses the queue, Redis and PostgreSQL, since any of them may be down. Machine channels are excluded: a notice must
+ * not trigger a siren.
+ *
+ * @param problems empty for a recovery
+ * @returns whether at least one send succeeded
+ */
+async function sendToAdmins(context: AdminSenderContext, problems: readonly Finding[]): Promise<boolean> {
+  const { accounts, channels, routes } = context.directory;
+  const shared = [...channels.values()]
+    .filter(
+      ({ disabled, zones, configuration }) => !disabled && zones === null && !channelTraitsOf(configuration).isMachine,
+    )
+    .sort((a, b) => Number(a.failing_since !== null) - Number(b.failing_since !== null));
+  const personal = shared.filter(
+    ({ configuration, needs_review }) => !channelTraitsOf(configuration).hasRecipients && !needs_review,
+  );
+  const forAdmins = new Set(
+    [...routes.values()]
+      .filter(({ route: { to }, reach, disabled }) => !disabled && reach === null && to.roles.join() === 'admin')
+      .flatMap(({ route }) => route.channels),
+  );
+  const sendFirst = async (chain: readonly StoredChannel[], account?: AccountEntry): Promise<boolean> => {
+    for (const channel of chain) if (await send(context, problems, channel, account).catch(() => false)) return true;
+    return false;
+  };
+  const sent = await Promise.all([
+    ...[...accounts.values()]
+      .filter(({ role, zones }) => role === 'admin' && zones === null)
+      .map((admin) => sendFirst(personal, admin)),
+    ...shared
+      .filter(({ id, configuration }) => forAdmins.has(id) && channelTraitsOf(configuration).hasRecipients)
+      .map((chat) => sendFirst([chat])),
+  ]);
+  return sent.includes(true);
+}
+
+async function send(
+  { sender, keyRing, publicUrl }: AdminSenderContext,
+  problems: readonly Finding[],
+  channel: StoredChannel,
+  account: AccountEntry | undefined,
+): Promise<boolean> {
+  const language = account?.language ?? 'en';
+  const sent = await sender.send(channel, {
+    ...{
+      id: randomUUID(),
+      purpose: 'test',
+      dueMs: Date.now(),
+      language,
+      timeZone: 'UTC',
+      routeName: null,
+      contents: [],
+    },
+    email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
+    pushTargets: (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing)),
+    notice: buildHealthNotice(problems, language, publicUrl),
+  });
+  return sent.ok;
+}

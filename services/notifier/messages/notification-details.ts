@@ -1,0 +1,63 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
+import type { AlertEndCause } from '../../../core/notifications/tracked-alert.ts';
+
+/** The evidence of a single-device alert. */
+export interface DeviceAlertEvidence {
+  readonly ruleKind: string;
+  readonly device: string;
+  readonly evidence: Evidence;
+  readonly reading: Alert['strongest'];
+  /** Event time of the evidence, Unix milliseconds. */
+  readonly atMs: number;
+  /** The rule's comparison; undefined once the rule is deleted. */
+  readonly when: 'above' | 'below' | 'beyond' | 'inside' | 'outside' | undefined;
+  readonly zoneName: string | undefined;
+}
+
+export interface AffectedPlace {
+  /** Place name; undefined for a subscriber's location outside any town. */
+  readonly name: string | undefined;
+  readonly isOwn: boolean;
+  /** Modified Mercalli intensity from the current estimate; undefined without one. */
+  readonly intensity: number | undefined;
+  /** S-wave arrival time in Unix milliseconds; undefined without an origin. */
+  readonly arrivalMs: number | undefined;
+}
+
+export interface EarthquakeDetails {
+  /** When the alert was raised, by the platform's clock, which devices cannot skew. */
+  readonly raisedMs: number;
+  readonly magnitude: number | undefined;
+  /** The highest MMI anywhere, by the current estimate; undefined without a magnitude. */
+  readonly peakIntensity?: number | undefined;
+  /** True if a shaking estimate exists or is pending. */
+  readonly isEstimated: boolean;
+  readonly isLocated: boolean;
+  /** When the S wave reaches the edge of the warned area, Unix milliseconds; undefined if that is unknown. */
+  readonly lastArrivalMs: number | undefined;
+  /** Places to mention, the recipient's own first. */
+  readonly places: readonly AffectedPlace[];
+}
+
+export interface AlertEndDetails {
+  readonly cause: AlertEndCause;
+  readonly isByOperator: boolean;
+  /** The operator's reason. */
+  readonly note: string | null;
+  readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'changed';
+  readonly peakSeverity: Severity;
+  /** True if the alert had already ended when its readings arrived. */
+  readonly isPast?: boolean | undefined;
+}
+
+/** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */
+export interface NotificationDetails {
+  /** How the alert ended; undefined while it is active. */
+  readonly end: AlertEndDetails | undefined;
+  /** The current measurement; for an ended alert, the one at its peak severity. */
+  readonly measurement: DeviceAlertEvidence | undefined;
+  readonly instruction: string | undefined;
+  /** Undefined unless the alert is an earthquake. */
+  readonly earthquake: EarthquakeDetails | undefined;
+}

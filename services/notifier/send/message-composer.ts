@@ -1,0 +1,271 @@
+import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
+import { decryptPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
+import {
+  subscriberSealContext as placeOfSubscriberEmail,
+  createSubscriberToken,
+} from '../../../control/notifications/subscribers/subscriptions.ts';
+import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
+import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import { accountIdOf, recipientLocationZones } from '../../../core/notifications/routing.ts';
+import { snapshotAt, type TrackedAlertVersion, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import { visiblePlaces } from '../../../core/places/place.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { RoutingDirectory } from '../directory/directory.ts';
+import type { NotifierRegistryCache, ZoneShape } from '../directory/registry-cache.ts';
+import type { AlertMapCache } from '../map/alert-map-cache.ts';
+import { intensityClassesWithRings, toMapRenderRequest } from '../map/map-request.ts';
+import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
+import type { AlertEndDetails, NotificationDetails, DeviceAlertEvidence } from '../messages/notification-details.ts';
+import type { Locale } from '../messages/format.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import type { AlertJobMessage, SendJobAlertItem, SendJob } from '../send-job.ts';
+import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
+import {
+  deviceIdsOfAlert,
+  findTriggeredStations,
+  publicViewOf,
+  toSubscriberView,
+  toWarnedAreaView,
+  toZoneRestrictedAlert,
+  type AlertViewContext,
+} from './recipient-view.ts';
+
+export interface MessageComposerContext {
+  readonly directory: RoutingDirectory;
+  readonly registry: NotifierRegistryCache;
+  readonly maps: AlertMapCache;
+  readonly keyRing: KeyRing;
+  readonly publicUrl: string;
+}
+
+interface RecipientZones {
+  /** Zones whose alerts the recipient may see in full; null for all. */
+  readonly rights: ZoneScope;
+  /** Zones that an earthquake message names as the recipient's own. */
+  readonly ownZones: readonly string[];
+}
+
+interface Recipient extends Locale, RecipientZones {
+  readonly isSubscriber: boolean;
+  /** A subscriber's own location. */
+  readonly home: Position | undefined;
+}
+
+interface Rendered {
+  readonly content: AlertMessageContent;
+  readonly drawMap: OutgoingMessage['drawMap'];
+}
+
+/** Beyond this delay, a message states that it is late. */
+const LATE_AFTER_MS = 60_000;
+
+type Registry = Pick<AlertViewContext, 'devices' | 'zoneNames'> & { readonly shapes: ReadonlyMap<string, ZoneShape> };
+
+/** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
+export class MessageComposer {
+  readonly #context: MessageComposerContext;
+  readonly #alerts: SendJob['alerts'];
+  readonly #registry: Registry;
+  readonly #nowMs = Date.now();
+  readonly #rendered = new Map<string, Rendered>();
+
+  private constructor(context: MessageComposerContext, alerts: SendJob['alerts'], registry: Registry) {
+    this.#context = context;
+    this.#alerts = alerts;
+    this.#registry = registry;
+  }
+
+  static async open(context: MessageComposerContext, { alerts, messages }: SendJob): Promise<MessageComposer> {
+    const all = Object.values(alerts);
+    const ownZones = messages.flatMap((message) =>
+      'items' in message
+        ? message.items.flatMap((item) => zonesOf(context.directory, alerts, message, item).ownZones)
+        : [],
+    );
+    const [devices, zoneNames, shapes] = await Promise.all([
+      context.registry.readDevices(all.flatMap(deviceIdsOfAlert)),
+      context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
+      context.registry.readZoneShapes(ownZones),
+      context.registry.refresh(),
+    ]);
+    return new MessageComposer(context, alerts, { devices, zoneNames, shapes });
+  }
+
+  compose(message: AlertJobMessage, channel: StoredChannel): OutgoingMessage {
+    const { directory, keyRing, publicUrl } = this.#context;
+    const { id, purpose, dueMs, recipient, addresses } = message;
+    const account = directory.accounts.get(accountIdOf(recipient) ?? '');
+    const isSubscriber = recipient.startsWith('subscriber:');
+    const subscriber = isSubscriber ? directory.findSubscriber(recipient.slice('subscriber:'.length)) : undefined;
+    const route = directory.routes.get(message.route ?? '');
+    const language = (account ?? subscriber)?.language ?? 'en';
+    const timeZone = route?.route.time_zone ?? subscriber?.time_zone ?? 'UTC';
+    const rendered = message.items.map((item) => {
+      const zones = zonesOf(directory, this.#alerts, message, item, channel);
+      return this.#render(item, message, { ...zones, isSubscriber, language, timeZone, home: subscriber?.position });
+    });
+    const unsubscribeToken = subscriber
+      ? createSubscriberToken(keyRing, subscriber.id)
+      : account && route && createOptOutToken(keyRing, route.id, account.id);
+    return {
+      id,
+      // A resent escalation or reminder reports the end instead, if the alert has ended.
+      purpose: purpose !== 'summary' && rendered[0]?.content.alert.state !== 'active' ? 'alert' : purpose,
+      dueMs,
+      language,
+      timeZone,
+      addresses,
+      routeName: route?.route.name ?? null,
+      email: subscriber
+        ? keyRing.open(subscriber.email_sealed, placeOfSubscriberEmail(subscriber.id))
+        : account?.email_sealed
+          ? keyRing.open(account.email_sealed, placeOfAccountEmail(account.id))
+          : null,
+      pushTargets:
+        channel.configuration.kind === 'push'
+          ? (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing))
+          : [],
+      contents: rendered.map(({ content }) => content),
+      unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
+      drawMap: purpose === 'summary' ? undefined : rendered[0]?.drawMap,
+    };
+  }
+
+  #render(item: SendJobAlertItem, message: AlertJobMessage, viewer: Recipient): Rendered {
+    const { kind, reason, version, hasOtherEarthquake } = item;
+    const alert = this.#alerts[item.alert];
+    if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
+    const snapshot = snapshotAt(alert, version);
+    const nowMs = this.#nowMs;
+    const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs);
+    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, viewer]);
+    const known = this.#rendered.get(key);
+    if (known !== undefined) return known;
+    const { directory, registry, maps, publicUrl } = this.#context;
+    const { rights, ownZones, isSubscriber, language, timeZone, home } = viewer;
+    const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
+    const named = visiblePlaces(registry.places, isSubscriber ? null : rights);
+    const around = { ...this.#registry, rule, parsedRule, named, cause: directory.causes.get(alert.id) ?? null };
+    const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
+    const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
+    const view = isSubscriber
+      ? toSubscriberView(alert, snapshot, around)
+      : isOnlyWarned
+        ? toWarnedAreaView(alert, snapshot, around)
+        : toZoneRestrictedAlert(alert, snapshot, around, rights);
+    const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
+    const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
+    const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
+      ? buildEarthquakeDetails(alert.raisedMs, evidence, view.wave, recipientLocation)
+      : undefined;
+    const facts = { ...findNotificationFacts(alert, snapshot, around, zones), earthquake };
+    const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
+    const content = buildAlertContent(view, facts, context);
+    const drawMap = content.isWarning
+      ? async () => {
+          const request = toMapRenderRequest(
+            evidence,
+            zones === 'public' ? [] : findTriggeredStations(snapshot, around, zones),
+            named,
+          );
+          const png = request && (await maps.find(JSON.stringify([alert.id, isSubscriber, rights]), request));
+          return png && { png, classes: intensityClassesWithRings(request.footprints) };
+        }
+      : undefined;
+    this.#rendered.set(key, { content, drawMap });
+    return { content, drawMap };
+  }
+}
+
+function zonesOf(
+  { accounts, routes, channels }: RoutingDirectory,
+  alerts: SendJob['alerts'],
+  message: AlertJobMessage,
+  { alert: id, version, reach }: SendJobAlertItem,
+  channel = channels.get(message.channel),
+): RecipientZones {
+  const alert = alerts[id];
+  if (alert === undefined || channel === undefined || message.recipient.startsWith('subscriber:'))
+    return { rights: [], ownZones: [] };
+  const account = accounts.get(accountIdOf(message.recipient) ?? '');
+  const rights = intersectZones(account === undefined ? reach : account.zones, channel.zones);
+  const routeZones = routes.get(message.route ?? '')?.route.zones ?? reach;
+  return {
+    rights,
+    ownZones: selectRecipientZones(snapshotAt(alert, version), recipientLocationZones(rights, routeZones)),
+  };
+}
+
+/** The message's delay, or zero if it is on time. Summaries, escalations and reminders count from their due time. */
+function latenessMs({ purpose, dueMs }: AlertJobMessage, decidedMs: number, nowMs: number): number {
+  const delayMs = nowMs - (purpose === 'alert' ? Math.min(dueMs, decidedMs) : dueMs);
+  return delayMs > LATE_AFTER_MS ? delayMs : 0;
+}
+
+interface Sources extends AlertViewContext {
+  /** Undefined if the rule is deleted or this release cannot parse it. */
+  readonly parsedRule: Rule | undefined;
+}
+
+function findNotificationFacts(
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  sources: Sources,
+  zones: ZoneScope | 'public',
+): Omit<NotificationDetails, 'earthquake'> {
+  const { kind } = snapshot;
+  // A machine that gets every transition may be sent an active version of an alert that has ended since.
+  const hasEnded = kind === 'cleared' || kind === 'cancelled';
+  const cause = hasEnded ? (alert.end ?? 'resolved') : undefined;
+  // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
+  const measured = cause !== undefined || alert.ruleKind === 'absence' ? alert.peak : snapshot;
+  const isPublic = zones === 'public';
+  return {
+    end: cause && {
+      cause,
+      isByOperator: snapshot.actor !== 'detection',
+      note: snapshot.note,
+      change: isPublic ? 'changed' : findChange(alert, sources),
+      isPast: alert.isPast,
+      peakSeverity: alert.peak.severity,
+    },
+    measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),
+    instruction: isPublic ? undefined : sources.parsedRule?.cap?.instruction,
+  };
+}
+
+/** The transition does not say why monitoring ended, so this reads it from the current registry. */
+function findChange({ subject }: TrackedAlert, { rule, parsedRule, devices }: Sources): AlertEndDetails['change'] {
+  if (rule === undefined) return 'rule-deleted';
+  if (parsedRule?.enabled === false) return 'rule-disabled';
+  return devices.get(subject)?.disabled === true ? 'device-disabled' : 'changed';
+}
+
+function findMeasurement(
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  sources: Sources,
+  zones: ZoneScope,
+): DeviceAlertEvidence | undefined {
+  const { kind, evidence, atMs } = snapshot;
+  // An alert first seen at its end has only the reading that resolved it.
+  if (kind === 'cleared' || kind === 'cancelled') return undefined;
+  const { device, strongest } = toZoneRestrictedAlert(alert, snapshot, sources, zones);
+  if (device === null) return undefined;
+  const { parsedRule: rule, zoneNames } = sources;
+  const { zone } = evidence;
+  return {
+    ruleKind: alert.ruleKind,
+    device: device.name,
+    evidence,
+    reading: strongest,
+    atMs,
+    when: rule?.kind === alert.ruleKind && 'when' in rule ? rule.when : undefined,
+    zoneName: zone !== undefined && overlapsZones(zones, [zone]) ? zoneNames.get(zone) : undefined,
+  };
+}

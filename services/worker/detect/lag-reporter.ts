@@ -1,0 +1,63 @@
+import { z } from 'zod';
+import { formatRuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { batchShards } from '../../../platform/redis/shard-batches.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import type { RuleCostTracker } from './rule-cost-tracker.ts';
+
+/** Detection's position in one shard's log. */
+export interface DetectionCursor {
+  readonly shard: number;
+  /** Id of the last evaluated entry. */
+  readonly position: string;
+  /** Monotonic time at which the shard's lease was acquired. */
+  readonly sinceMs: number;
+}
+
+/** No lag is reported for this long after a takeover: a dead worker's backlog is no reason to reject devices. */
+const TAKEOVER_GRACE_MS = 10_000;
+/** Reports expire, so that a dead worker's report disappears. The TTL allows for a brief event-loop stall. */
+const REPORT_TTL_MS = 2000;
+
+const lagsSchema = z.array(z.number());
+
+/** Reports detection lag to ingest, so that ingest accepts no more than the rules can evaluate. */
+export class DetectionLagReporter {
+  readonly #redis: Redis;
+  readonly #report: RedisScript;
+  readonly #positions: () => Iterable<DetectionCursor>;
+  readonly #times: Pick<RuleCostTracker, 'sample' | 'of'>;
+  #maxLagMs = 0;
+
+  constructor(redis: Redis, positions: () => Iterable<DetectionCursor>, times: Pick<RuleCostTracker, 'sample' | 'of'>) {
+    this.#redis = redis;
+    this.#report = defineLuaScript(redis, 'ttReportLag', 'report-lag.lua', import.meta.url);
+    this.#positions = positions;
+    this.#times = times;
+  }
+
+  /** Largest lag among this worker's shards at the last report, in milliseconds. */
+  get maxLagMs(): number {
+    return this.#maxLagMs;
+  }
+
+  async send(): Promise<void> {
+    const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
+    this.#times.sample();
+    const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
+    const lags = await Promise.all(batchShards(this.#redis, positions).map((part) => this.#reportBatch(part)));
+    this.#maxLagMs = Math.max(0, ...lags.flat());
+  }
+
+  async #reportBatch(positions: readonly DetectionCursor[]): Promise<readonly number[]> {
+    const reply = await this.#report(
+      positions.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
+      [
+        REPORT_TTL_MS,
+        ...positions.flatMap(({ shard, position }) => [position, formatRuleEngineLoad(this.#times.of(shard))]),
+      ],
+    );
+    return lagsSchema.parse(reply);
+  }
+}

@@ -1,0 +1,33 @@
+import { parsePackLogEntry, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
+import type { DetectionRegistryCache } from './registry-cache.ts';
+
+export interface PackLogEntry {
+  /** Id of the stream entry. */
+  readonly id: string;
+  /** Undefined if this release cannot parse the entry. */
+  readonly pack: AdmittedPack | undefined;
+}
+
+const parse = ({ id, fields }: StreamEntry): PackLogEntry => ({ id, pack: parsePackLogEntry(fields) });
+
+/**
+ * Parses entries lazily while their devices are cached. At the first cache miss (as after a registry change),
+ * prefetches the devices of all remaining entries, to avoid one Redis round trip each.
+ */
+export function* parsePackEntries(
+  entries: readonly StreamEntry[],
+  registry: Pick<DetectionRegistryCache, 'prefetch'>,
+): Generator<PackLogEntry> {
+  for (const [index, entry] of entries.entries()) {
+    const logged = parse(entry);
+    if (logged.pack === undefined || registry.prefetch(logged.pack.device) === 'cached') {
+      yield logged;
+      continue;
+    }
+    const rest = entries.slice(index + 1).map(parse);
+    for (const { pack } of rest) if (pack !== undefined) registry.prefetch(pack.device);
+    yield* [logged, ...rest];
+    return;
+  }
+}

@@ -1,0 +1,124 @@
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import {
+  parseDeviceRecord,
+  parseRuleRecord,
+  parseZoneRecord,
+  type DeviceRecord,
+} from '../../../contracts/redis/registry.ts';
+import { parseZoneAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { ZoneArea } from '../../../core/geo/zone-area.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import { RedisCallBatcher } from '../../../platform/redis/call-batcher.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { RegistryRecordCache } from '../../../platform/redis/registry-record-cache.ts';
+import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
+
+const MAX_DEVICES = 100_000;
+/** Maximum device records per HMGET. Larger batches block Redis. */
+const MAX_BATCH = 64;
+
+/** Cached view of devices and rules for detection. It reads the projection in Redis, never the database. */
+export class DetectionRegistryCache {
+  readonly #redis: Redis;
+  readonly #log: Logger;
+  readonly #devices: RegistryRecordCache<DeviceRecord>;
+  #rules: RuleIndex | undefined;
+  /** The last loaded rules, with their source text for comparison. */
+  #newest: { readonly text: string; readonly rules: RuleIndex } | undefined;
+  /** Incremented on every registry change. A load that started before a change is not cached. */
+  #changes = 0;
+
+  constructor(redis: Redis, log: Logger) {
+    this.#redis = redis;
+    this.#log = log;
+    const records = new RedisCallBatcher<string, string | null>({
+      redis,
+      maxBatch: MAX_BATCH,
+      run: (ids) => this.#readRecords(ids),
+    });
+    const read = async (id: string): Promise<DeviceRecord | undefined> => {
+      const json = await records.run(0, id);
+      return json === null ? undefined : parseDeviceRecord(json);
+    };
+    this.#devices = new RegistryRecordCache({ read, maxKnown: MAX_DEVICES });
+  }
+
+  /** A counter that changes whenever the registry may have changed. */
+  get changes(): number {
+    return this.#changes;
+  }
+
+  device(id: string): DeviceRecord | undefined | Promise<DeviceRecord | undefined> {
+    return this.#devices.find(id);
+  }
+
+  /**
+   * Starts loading a device. Concurrent prefetches share one Redis call. A failure surfaces in the later `device` call.
+   */
+  prefetch(id: string): 'cached' | 'loading' {
+    const found = this.#devices.find(id);
+    if (!(found instanceof Promise)) return 'cached';
+    found.catch(() => undefined);
+    return 'loading';
+  }
+
+  /** Returns synchronously when the rules are cached. */
+  rules(): RuleIndex | Promise<RuleIndex> {
+    return this.#rules ?? this.#readRules();
+  }
+
+  async #readRules(): Promise<RuleIndex> {
+    const changes = this.#changes;
+    const records = [...(await readRuleRecords(this.#redis))];
+    const read = records.flatMap(([id, json]) => this.#readRule(id, json) ?? []);
+    const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
+    const areas = fenced.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...fenced);
+    const text = JSON.stringify([records, fenced, areas]);
+    // Reuse the index if the rules are unchanged: devices change far more often, and a new index makes detection scan
+    // all states.
+    const rules = this.#newest?.text === text ? this.#newest.rules : new RuleIndex(read, readZones(fenced, areas));
+    this.#newest = { text, rules };
+    if (changes === this.#changes) this.#rules = rules;
+    return rules;
+  }
+
+  clear(): void {
+    this.#devices.clear();
+    this.clearRules();
+  }
+
+  clearRules(): void {
+    this.#changes += 1;
+    this.#rules = undefined;
+  }
+
+  /** A rule that this release cannot parse, as after a rollback, must not stop the others from being evaluated. */
+  #readRule(id: string, json: string): Rule | undefined {
+    try {
+      return parseRuleRecord(json);
+    } catch (error) {
+      this.#log.error({ err: error, rule: id }, 'this rule cannot be read and is not evaluated');
+      return undefined;
+    }
+  }
+
+  async #readRecords(ids: readonly string[]): Promise<readonly (string | null)[]> {
+    const read = () => this.#redis.hmget(redisKeys.devices, ...ids);
+    const records = await read();
+    if (!records.includes(null)) return records;
+    await this.#requireProjection();
+    return await read();
+  }
+
+  /** If the projection is lost, every device looks deleted. Throw, so that readings wait and alerts stay active. */
+  async #requireProjection(): Promise<void> {
+    if ((await this.#redis.exists(redisKeys.registryVersion)) === 0) {
+      throw new Error('the registry is not projected yet: detection waits for it');
+    }
+  }
+}
+
+function readZones(zones: readonly string[], records: readonly (string | null)[]): ReadonlyMap<string, ZoneArea> {
+  return parseZoneAreas(zones.map((zone, index) => [zone, parseZoneRecord(records[index] ?? null)?.area]));
+}

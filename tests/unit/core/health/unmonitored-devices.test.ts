@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
+import { assessRuleHealth } from '../../../../core/health/assess.ts';
+import { describeFinding } from '../../../../core/health/describe-finding.ts';
+import type { DeviceStates } from '../../../../core/health/device-states.ts';
+import type { FleetDevice } from '../../../../core/health/finding.ts';
+import { RuleCoverageAnalyser } from '../../../../core/health/rule-coverage-analyser.ts';
+
+const device = (id: string, metrics: readonly string[], changes: Partial<FleetDevice> = {}): FleetDevice => ({
+  ...{ id, site: null, owner: null, position: null, zones: [], tags: ['fridge'], status: 'Actual' },
+  metrics: new Map(metrics.map((name) => [name, null])),
+  ...changes,
+});
+const rule = (changes: object = {}) =>
+  ruleSchema.parse({
+    ...{ kind: 'threshold', id: 'warm', version: 1, severity: 'Severe', headline: 'Warm', when: 'above' },
+    ...{ limit: 8, clear_limit: 7, scope: { metrics: ['temperature'], tags: ['fridge'] }, ...changes },
+  });
+const WORKING = device('fridge-1', ['temperature', 'battery'], { numbers: ['temperature'] });
+const door = (limit: number) => rule({ id: 'door', limit, clear_limit: 0.5, scope: { metrics: ['door'] } });
+
+/** Whether the first rule can fire, and its findings. */
+function assess(
+  devices: readonly FleetDevice[],
+  rules = [rule()],
+  changes: Partial<DeviceStates> = {},
+  disabledDevices: readonly FleetDevice[] = [],
+): string[] {
+  const model = new RuleCoverageAnalyser({
+    rules,
+    unreadableRules: [],
+    devices: [WORKING, ...devices],
+    disabledDevices,
+    zones: new Map(),
+  });
+  const states: DeviceStates = {
+    ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 0, isFaulty: () => false },
+    ...{ isQuarantined: () => false, skipped: new Map(), overdue: new Map(), switches: new Map(), ...changes },
+  };
+  const context = {
+    model,
+    states,
+    delivery: undefined,
+    hasChannels: true,
+    isStreamOnly: false,
+    platform: [],
+    nowMs: 0,
+  };
+  const { canFire, findings } = assessRuleHealth(rules[0] ?? rule(), context);
+  return [canFire, ...findings.map((finding) => `${finding.level}: ${describeFinding(finding).cause}`)];
+}
+
+test('a device that a rule selects, and that never sent its metric, is named', () => {
+  const misnamed = device('fridge-3', ['temp', 'battery']);
+  const cause = 'fridge-3 has never sent temperature';
+  const battery = rule({ id: 'battery', scope: { metrics: ['battery'] } });
+  assert.deepEqual(assess([misnamed], [rule(), battery]), ['yes', `warning: ${cause}`]);
+  const byId = rule({ scope: { metrics: ['temperature'], devices: ['fridge-1', 'fridge-3'] } });
+  assert.deepEqual(assess([misnamed], [byId]), ['yes', `problem: ${cause}`]);
+  assert.deepEqual(assess([misnamed], [rule({ scope: { metrics: ['temperature'] } })]), ['yes']);
+  assert.deepEqual(assess([device('door-1', ['door'])], [rule(), door(0.5)]), ['yes']);
+});
+
+test('a Test or disabled device is a warning, a simulated one is not', () => {
+  const fridge = (status: FleetDevice['status']) => [device('fridge-2', ['temperature'], { status })];
+  assert.deepEqual(assess(fridge('Test')), [
+    'yes',
+    'warning: it raises no real alert for fridge-2, whose status is Test',
+  ]);
+  assert.deepEqual(assess([], [rule()], {}, fridge('Actual')), [
+    'yes',
+    'warning: it does not watch fridge-2, which is disabled',
+  ]);
+  assert.deepEqual(assess(fridge('Exercise'), [rule()], {}, fridge('Exercise')), ['yes']);
+});
+
+test('a dead probe is a problem, and the only one keeps its rule from firing', () => {
+  const overdue = (metric: string) => ({ overdue: new Map([['fridge-1', [{ metric, isPeriodic: true }]]]) });
+  const finding = 'problem: fridge-1 is online but stopped sending temperature';
+  assert.deepEqual(assess([], [rule()], overdue('temperature')), ['no', finding]);
+  assert.deepEqual(assess([device('fridge-2', ['temperature'])], [rule()], overdue('temperature')), ['yes', finding]);
+  assert.deepEqual(assess([], [rule()], overdue('battery')), ['yes']);
+});
+
+test('a limit that no boolean passes cannot fire', () => {
+  const [devices, states] = [[device('door-1', ['door'])], { switches: new Map([['door-1', ['door']]]) }];
+  assert.deepEqual(assess(devices, [door(1)], states), [
+    'no',
+    'problem: readings of door-1 are true (1) or false (0), and neither passes the limit 1',
+  ]);
+  assert.deepEqual(assess(devices, [door(0.5)], states), ['yes']);
+  const registry = { unreadableRules: [], devices: [WORKING, ...devices], zones: new Map() };
+  assert.deepEqual(new RuleCoverageAnalyser({ ...registry, rules: [rule(), door(1)] }).possibleSwitches, ['door-1']);
+});
