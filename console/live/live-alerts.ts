@@ -20,7 +20,7 @@ export const alertChangeCount = signal(0);
 /** The latest alert transition, for screen reader announcements. */
 export const latestTransition = signal<AlertMessage | undefined>(undefined);
 
-/** The latest frame of each recent alert, for when the API cannot list alerts. It changes with `alertChanges`. */
+/** The latest frame of each recent alert, for when the API cannot list alerts. It changes with `alertChangeCount`. */
 export const latestAlertMessages = new Map<string, AlertMessage>();
 const MAX_FRAMES = 1000;
 

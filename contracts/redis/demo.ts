@@ -16,7 +16,7 @@ export const DEMO_STATUS_TTL_S = 15;
 
 export const STOP_DEMO = 'stop';
 export const START_DEMO_QUAKE_COMMAND = 'shake-now';
-/** Maximum delay between a `SHAKE_NOW` command and the simulated earthquake's origin time. */
+/** Maximum delay between a `START_DEMO_QUAKE_COMMAND` command and the simulated earthquake's origin time. */
 export const MAX_QUAKE_START_DELAY_MS = 1000;
 
 /** Returns undefined when no demo is running. */

@@ -24,7 +24,7 @@ export const redisKeys = {
   replay: (shard: number, thumbprint: string) => `tt:{${shard}}:replay:${thumbprint}`,
   /** Hash: a device's metric names to their units. Written when a pack has a metric that the projection lacks. */
   metrics: (shard: number, deviceId: string) => `tt:{${shard}}:metrics:${deviceId}`,
-  /** Hash: device id to the sequence number of its last pack with relative times. See own-times.ts. */
+  /** Hash: device id to the sequence number of its last pack with relative times. See time-offset.ts. */
   ownTimes: (shard: number) => `tt:{${shard}}:own-times`,
   /** Rate limiter state of one device: the time at which its burst allowance is full again. */
   deviceLimit: (shard: number, deviceId: string) => `tt:{${shard}}:limit:${deviceId}`,

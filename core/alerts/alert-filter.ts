@@ -57,7 +57,7 @@ const alertFilterSchema = z
     error: 'applies only to earthquakes: add quorum to kinds, or remove it',
   });
 export type AlertFilter = z.infer<typeof alertFilterSchema> & {
-  /** Zones that the client may access. Set by `limitToZones`, never by the client. */
+  /** Zones that the client may access. Set by `restrictFiltersToZones`, never by the client. */
   readonly ownZones?: ReadonlySet<string>;
 };
 

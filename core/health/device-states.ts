@@ -14,7 +14,7 @@ export interface DeviceStates {
   isQuarantined(rule: QuorumRule, device: string): boolean;
   /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;
-  /** By device: the metrics whose last value was a boolean. Read only for `RuleModel.possibleSwitches`. */
+  /** By device: the metrics whose last value was a boolean. Read only for `RuleCoverageAnalyser.possibleSwitches`. */
   readonly switches: ReadonlyMap<string, readonly string[]>;
   /** By rule: the devices whose readings it repeatedly skips. */
   readonly skipped: ReadonlyMap<string, readonly { readonly device: string; readonly reason: ReadingSkipReason }[]>;

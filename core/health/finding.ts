@@ -11,7 +11,7 @@ export const FINDING_LEVELS = ['problem', 'unknown', 'setup', 'warning'] as cons
 export type FindingLevel = (typeof FINDING_LEVELS)[number];
 
 export const PIPELINE_SERVICES = ['ingest', 'worker', 'broadcaster', 'notifier'] as const;
-export type PipelineLink = (typeof PIPELINE_SERVICES)[number];
+export type PipelineService = (typeof PIPELINE_SERVICES)[number];
 
 export const WORKER_STREAMS = ['triggers', 'alerts', 'registry', 'security'] as const;
 export type WorkerStream = (typeof WORKER_STREAMS)[number];
@@ -39,7 +39,7 @@ export interface SystemFindingParams {
   'database-down': NoFacts;
   'database-unwritable': { readonly reason: string };
   'broker-down': { readonly failure: string };
-  'link-broken': { readonly link: PipelineLink; readonly failure: string };
+  'link-broken': { readonly link: PipelineService; readonly failure: string };
   'not-probed': NoFacts;
   'probe-partial': NoFacts;
   'no-worker': NoFacts;

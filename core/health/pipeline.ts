@@ -1,4 +1,4 @@
-import type { Finding, PipelineLink, WorkerStream } from './finding.ts';
+import type { Finding, PipelineService, WorkerStream } from './finding.ts';
 
 /** Storage lag that raises a warning. A normal batch or a worker failover takes less. */
 const STORING_WARNING_S = 10;
@@ -9,7 +9,7 @@ const NOTIFIER_PROBLEM_S = 10;
 export interface ProbeResult {
   /** When the probe last passed end to end, in Unix milliseconds. */
   readonly passedMs: number | undefined;
-  readonly broken: readonly { readonly link: PipelineLink; readonly failure: string }[];
+  readonly broken: readonly { readonly link: PipelineService; readonly failure: string }[];
   /** False if the notifier has no ingest URL to send its probe reading to. */
   readonly isEndToEnd: boolean;
   /** PostgreSQL's error, if it could not store the result. */

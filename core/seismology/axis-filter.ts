@@ -58,7 +58,8 @@ const CLOCK_STEP_US = 10e6;
 const SETTLE_US = 3e6;
 const OFFSET_WINDOW_FRAMES = 300;
 /**
- * Spike detection, in mean steps: the minimum height, and how close the next sample must be to the previous one.
+ * Spike thresholds, as multiples of the mean sample-to-sample difference: the minimum height, and how close the next
+ * sample must be to the previous one.
  * Strict, because removing a real sample would add a false velocity.
  */
 const SPIKE_STEPS = 30;

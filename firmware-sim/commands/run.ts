@@ -12,7 +12,7 @@ import { DeliveryTally } from '../report/tally.ts';
 import { runFleet } from '../run-fleet.ts';
 import { createCalmScenario } from '../scenarios/calm.ts';
 import { DEMO_SOURCES } from '../scenarios/demo-sources.ts';
-import { createFieldScenario } from '../scenarios/field/field-scenario.ts';
+import { createRealisticNetworkScenario } from '../scenarios/field/field-scenario.ts';
 import { createQuakeScenario } from '../scenarios/quake.ts';
 import { ScenarioSource } from '../scenarios/scenario-source.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
@@ -32,7 +32,7 @@ function createScenarioSource(options: RunOptions, devices: readonly FleetDevice
   if (name === 'quake' || name === 'demo') {
     return new ScenarioSource({ ...plan, scenario: { ...createSchedule(options, devices, startUs), name } });
   }
-  const scenario = createFieldScenario(name, {
+  const scenario = createRealisticNetworkScenario(name, {
     ...{ seed, sites, startUs, sampleUs },
     durationS: durationS === 0 ? FIELD_DURATION_S : durationS,
   });

@@ -82,7 +82,7 @@ export function observeDatabase(pool: Pool, { database }: ApiMetrics): void {
 }
 
 /** Registers all metrics of the service without values, for generating docs/metrics.md. @public */
-export function registerUnread(registry: Registry): void {
+export function registerMetricsForDocs(registry: Registry): void {
   createApiMetrics(registry);
   registerApiGauges(registry, { sockets: () => 0 });
   createTrafficMetrics(registry);

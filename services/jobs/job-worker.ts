@@ -7,7 +7,7 @@ import type { Actor } from '../../control/actor.ts';
 import { backtestRule } from '../../control/alerting/backtest/backtest-rule.ts';
 import type { DatabaseBudget } from '../../control/alerting/backtest/database-budget.ts';
 import { importDevices } from '../../control/fleet/device-files/import-devices.ts';
-import { findPermissionsByName } from '../../control/identity/sessions/find-permissions.ts';
+import { findPermissionsByActorName } from '../../control/identity/sessions/find-permissions.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import type { Stores } from '../../control/stores.ts';
 import { findFleetWarnings } from '../../control/system/health/save-warnings.ts';
@@ -123,7 +123,7 @@ export class JobWorker {
     const hasPlan = (await payloads.read('plan', id)) !== undefined;
     if (stopped && !hasPlan) throw new UnrecoverableError('the job was stopped');
     if (input === undefined) throw new UnrecoverableError('the job was queued for over a day: start it again');
-    const actor = unwrapOutcome(await findPermissionsByName(stores, by));
+    const actor = unwrapOutcome(await findPermissionsByActorName(stores, by));
     const stop = new AbortController();
     const timeout = AbortSignal.timeout(timeLimitS * 1000);
     const signal = AbortSignal.any([stop.signal, timeout, this.#shutdown.signal]);

@@ -32,7 +32,7 @@ export function registerJobsGauges(registry: Registry, { running, waiting }: Job
 }
 
 /** Registers all metrics of the service without values, for generating docs/metrics.md. @public */
-export function registerUnread(registry: Registry): void {
+export function registerMetricsForDocs(registry: Registry): void {
   createJobsMetrics(registry);
   registerJobsGauges(registry, { running: () => 0, waiting: () => 0 });
 }

@@ -12,7 +12,7 @@ export interface SendJobAlertItem extends Pick<Delivery, 'alert' | 'kind' | 'rea
   readonly hasOtherEarthquake?: boolean | undefined;
 }
 
-export interface AlertJobMessage extends Pick<
+export interface SendJobDelivery extends Pick<
   Delivery,
   'id' | 'channel' | 'recipient' | 'route' | 'purpose' | 'dueMs' | 'addresses'
 > {
@@ -27,7 +27,7 @@ export interface SendJob {
   /** Revision of the directory that the messages were planned with. */
   readonly directory: string;
   readonly alerts: Readonly<Record<string, TrackedAlert>>;
-  readonly messages: readonly (AlertJobMessage | { readonly id: string; readonly isOutbox: true })[];
+  readonly messages: readonly (SendJobDelivery | { readonly id: string; readonly isOutbox: true })[];
 }
 
 export interface SendAttempt {

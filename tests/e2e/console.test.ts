@@ -49,7 +49,7 @@ test('the link signs in to a map with all devices, which the list beside it has 
   await says(page, `${DEVICES} of ${DEVICES} devices online`);
   assert.equal(await page.evaluate('location.hash'), '', 'the code stays in the address');
   await says(page, 'No active alerts');
-  await page.click('.foot summary');
+  await page.locator('.foot summary').click();
   await page.waitForSelector('.on-map li');
   assert.equal(await page.$$eval('.on-map li', (items) => items.length), DEVICES);
   await page.waitForFunction(`document.querySelectorAll('svg.overlay g').length >= ${DEVICES}`);
@@ -140,7 +140,7 @@ test('whoever opens the console on a phone makes it a device by a tap', async ()
   await page.click('::-p-text(Use this phone as a sensor)');
   await says(page, 'Sending readings as my-sensor');
   await says(page, 'First reading received');
-  await page.click('::-p-text(Stop measuring)');
+  await page.click('::-p-text(Stop sending readings)');
 });
 
 test('no page has asked another origin, made an error or met the policy', () => {

@@ -11,7 +11,7 @@ import { subscriberSealContext } from '../../control/notifications/subscribers/s
 import { renderAlertEmail } from '../../services/notifier/messages/alert-email.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
 import { MessageComposer, type MessageComposerContext } from '../../services/notifier/send/message-composer.ts';
-import type { AlertJobMessage } from '../../services/notifier/send-job.ts';
+import type { SendJobDelivery } from '../../services/notifier/send-job.ts';
 import { PUEBLA_ZONE, SOUTH } from './earthquakes.ts';
 
 const keyRing = KeyRing.parse(KeyRing.createKey('test'));
@@ -85,7 +85,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   } as unknown as MessageComposerContext;
   const { version, kind, decidedMs } = alert.latest;
   const isRequest = reason === 'escalation' || reason === 'reminder';
-  const planned: AlertJobMessage = {
+  const planned: SendJobDelivery = {
     ...{ id: 'm1', channel: 'mail', route: null, recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana' },
     ...{ purpose: isRequest ? reason : 'alert', dueMs: isRequest ? Date.now() : decidedMs },
     items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],

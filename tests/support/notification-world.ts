@@ -13,7 +13,7 @@ import { partOfSubscriber } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
 import type { DeliveryHistoryEntry } from '../../services/notifier/history/history-entry.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
-import type { AlertJobMessage, SendJobAlertItem } from '../../services/notifier/send-job.ts';
+import type { SendJobDelivery, SendJobAlertItem } from '../../services/notifier/send-job.ts';
 
 const MAIL = {
   kind: 'email',
@@ -40,7 +40,7 @@ export const ORIGIN = { lat: 17, lon: -98 };
 const metrics = createNotifierMetrics(new Registry());
 
 /** One alert in one attempt. */
-export interface Attempted extends Omit<AlertJobMessage, 'items'>, SendJobAlertItem {
+export interface Attempted extends Omit<SendJobDelivery, 'items'>, SendJobAlertItem {
   readonly snapshot: TrackedAlertVersion;
   readonly atMs: number;
   outcome: 'in flight' | 'delivered' | 'failed' | 'lost';
@@ -48,7 +48,7 @@ export interface Attempted extends Omit<AlertJobMessage, 'items'>, SendJobAlertI
 
 interface InFlight {
   readonly job: string;
-  readonly message: AlertJobMessage;
+  readonly message: SendJobDelivery;
   readonly attempted: readonly Attempted[];
   readonly endsMs: number;
   readonly sent: SendResult;
@@ -66,7 +66,7 @@ export class NotificationWorld {
   readonly people = new Map<string, RoutingAccount>();
   readonly stoppedMails = new Set<string>();
   /** What each channel answers, and how many milliseconds that takes. */
-  readonly replies = new Map<string, SendResult | ((message: AlertJobMessage) => SendResult)>();
+  readonly replies = new Map<string, SendResult | ((message: SendJobDelivery) => SendResult)>();
   readonly delays = new Map<string, number>();
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, PublicSubscriber[]>();
@@ -286,7 +286,7 @@ export class NotificationWorld {
     this.#wakeMs = wakeMs;
     this.#commit();
     for (const { id: job, alerts, messages } of jobs) {
-      for (const message of messages as AlertJobMessage[]) {
+      for (const message of messages as SendJobDelivery[]) {
         const attempted = message.items.map((item): Attempted => {
           const snapshot = snapshotAt(alerts[item.alert]!, item.version);
           return { ...message, ...item, snapshot, atMs: this.nowMs, outcome: 'in flight' };

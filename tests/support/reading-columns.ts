@@ -9,7 +9,7 @@ export function columnsOf(readings: readonly (Omit<NumericReading, 'device'> & {
   return new ReadingColumns().load(readings.map((reading) => ({ device: 'dev-1', ...reading })));
 }
 
-/** How many readings from the start of a message one call of `evaluateRange` takes. */
+/** How many readings from the start of a message one call of `evaluateReadingRange` takes. */
 export function firstRangeLength(rule: DeviceRule, state: RuleState, readings: readonly NumericReading[]): number {
   const given = columnsOf(readings);
   const context = { arrivedUs: 0, areaOf: () => undefined };

@@ -2,7 +2,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { describeNamedPlace, listNamedPlaces, placeNotFound } from '../../../control/alerting/places/list-places.ts';
+import { toApiPlace, listNamedPlaces, placeNotFound } from '../../../control/alerting/places/list-places.ts';
 import { parsePosition, type PositionOptions } from '../../fleet/devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
@@ -40,7 +40,7 @@ export async function runRemovePlace(id: string, options: OutputOptions): Promis
 
 export async function runListPlaces(options: OutputOptions): Promise<void> {
   const named = await withStores(({ database }) => listNamedPlaces(database, localOperator()));
-  const places = named.map(describeNamedPlace).map(toJson);
+  const places = named.map(toApiPlace).map(toJson);
   const rows = places.map(({ place, name, lat, lon }) => [place, name, String(lat), String(lon)]);
   const lines = places.length === 0 ? ['no named places'] : formatTable(['place', 'name', 'lat', 'lon'], rows);
   printResult(options, { places }, lines);

@@ -8,7 +8,7 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import {
   explainTemperatureUnit,
   explainCoulombOrFarad,
-  nameImpliesUnit,
+  metricNeedsUnit,
 } from '../../../core/telemetry/senml/errors/unit-errors.ts';
 import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import { parsePrivateKeyFile } from '../../../platform/crypto/parse-key-file.ts';
@@ -70,7 +70,7 @@ async function confirmUnit(reading: ReadingArguments, value: unknown): Promise<v
   const isRejected = ambiguity !== undefined && explainTemperatureUnit(metric, unit ?? '', value) !== undefined;
   if (isRejected && (await isFirstReading(reading))) throw new UsageFailure(ambiguity);
   if (ambiguity !== undefined) await confirm(`${ambiguity}. Did you mean ${unit ?? ''}?`, NOTHING_SENT);
-  if (unit !== undefined || !nameImpliesUnit(metric) || !(await isFirstReading(reading))) return;
+  if (unit !== undefined || !metricNeedsUnit(metric) || !(await isFirstReading(reading))) return;
   const question = `${metric} has no unit, so later readings in Cel or any other unit would be rejected. Continue?`;
   await confirm(question, NOTHING_SENT);
 }

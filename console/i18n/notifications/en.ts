@@ -264,7 +264,7 @@ export const notifications = {
     next: 'Next drill',
     noNext: 'None scheduled',
     schedule: 'Schedule',
-    view: 'View',
+    view: 'View drill',
     by: (people: number, channels: readonly string[]) =>
       `${people} ${plural(people, 'person', 'people')}${channels.length === 0 ? '' : `, via ${channels.join(', then ')}`}.`,
     participantCount: (people: number) => `${people} ${plural(people, 'participant', 'participants')}`,

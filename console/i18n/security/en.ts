@@ -13,7 +13,7 @@ export const security = {
   devicesUnaffected: 'Devices at these addresses are not affected.',
   needsReview: 'Needs review',
   nothingToReview: 'Nothing to review',
-  blockedHeading: 'Blocked',
+  blockedHeading: 'Blocked attempts',
   anomalies: {
     'new-country': (user: string, _count: number) => `${user} signed in from a new country`,
     'session-stolen': (user: string, _count: number) => `Possible session theft for ${user}`,

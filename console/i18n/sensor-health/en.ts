@@ -83,7 +83,7 @@ export const sensorHealth = {
   skips,
   skipping: 'Readings skipped',
   skipped: (cause: string) => `Readings skipped: ${cause.toLowerCase()}`,
-  skippedBy: (metric: string) => `${metric}, rule`,
+  skippedBy: (metric: string) => `${metric} skipped by rule`,
   problemEnded: 'No longer occurring.',
   noise: 'Noise',
   rate: 'Sample rate',

@@ -71,7 +71,7 @@ export const sensorHealth: typeof en = {
   },
   skipping: 'Lecturas omitidas',
   skipped: (cause) => `Lecturas omitidas: ${cause.toLowerCase()}`,
-  skippedBy: (metric) => `${metric}, regla`,
+  skippedBy: (metric) => `${metric} omitido por la regla`,
   problemEnded: 'Ya no ocurre.',
   noise: 'Ruido',
   rate: 'Muestreo',

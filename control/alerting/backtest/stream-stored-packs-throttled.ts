@@ -13,7 +13,7 @@ const MIN_WINDOW_US = 100_000;
 const MAX_WINDOW_US = 3_600_000_000;
 
 /**
- * Like `readHistory`, but in small statements with pauses, for the embedded database's shared session. Windows are by
+ * Like `streamStoredPacks`, but in small statements with pauses, for the embedded database's shared session. Windows are by
  * reading time rather than arrival time, so that each row is scanned once.
  */
 export async function* streamStoredPacksThrottled(

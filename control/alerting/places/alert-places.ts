@@ -14,7 +14,7 @@ import { findNearestTown, findTownsAround } from './gazetteer.ts';
 /** Within this distance an earthquake is titled after a named place, even if a town is closer. */
 const NAMED_TITLE_M = 30_000;
 
-/** Runs `choosePlaces` with the gazetteer's towns: the one nearest to the earthquake, then the largest. */
+/** Runs `selectPlacesToMention` with the gazetteer's towns: the one nearest to the earthquake, then the largest. */
 export function findWarnedPlaces(
   evidence: ShakingEvidence,
   places: { readonly own?: Place | undefined; readonly named: readonly Place[] },

@@ -10,7 +10,7 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { describeNamedPlace, listNamedPlaces, placeNotFound } from './list-places.ts';
+import { toApiPlace, listNamedPlaces, placeNotFound } from './list-places.ts';
 
 /** Leaves room for a numeric suffix within the 64 characters of an id. */
 const MAX_SLUG_LENGTH = 58;
@@ -31,7 +31,7 @@ export async function addPlace(
       [id, input.name, input.lon, input.lat, version],
     );
     return successResult({
-      result: describeNamedPlace({ id, name: input.name, position: input }),
+      result: toApiPlace({ id, name: input.name, position: input }),
       audit: [{ action: 'place.add', subject: `place:${id}`, before: null, after: { ...input } }],
     });
   });
@@ -54,7 +54,7 @@ export async function changePlace(
     );
     const changed = diffFields(toInput(place), input);
     return successResult({
-      result: describeNamedPlace({ id, name: input.name, position: input }),
+      result: toApiPlace({ id, name: input.name, position: input }),
       audit: changed === undefined ? [] : [{ action: 'place.change', subject: `place:${id}`, ...changed }],
     });
   });
@@ -70,7 +70,7 @@ export async function deletePlace(
     if (place === undefined) return placeNotFound(id);
     await client.query('DELETE FROM places WHERE id = $1', [id]);
     return successResult({
-      result: describeNamedPlace(place),
+      result: toApiPlace(place),
       audit: [{ action: 'place.delete', subject: `place:${id}`, before: toInput(place), after: null }],
     });
   });

@@ -28,7 +28,7 @@ export async function listNamedPlaces(
 
 export const placeNotFound = (id: string) => rejectWith('not-found', `no named place has the id ${id}`);
 
-export function describeNamedPlace({ id, name, position }: Omit<NamedPlace, 'zones'>): Place {
+export function toApiPlace({ id, name, position }: Omit<NamedPlace, 'zones'>): Place {
   return { id, name, position: toPoint(position), named: true };
 }
 
@@ -57,7 +57,7 @@ export class PlaceDirectory {
     });
     const named = await listNamedPlaces(database, actor);
     const places = [
-      ...named.map(describeNamedPlace),
+      ...named.map(toApiPlace),
       ...towns
         .filter((town) => !named.some(({ name }) => name === town.name))
         .map(({ id, name, position }): Place => ({ id, name, position: toPoint(position) })),

@@ -3,7 +3,7 @@ import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { findDeviceForUpdate } from '../devices/change-device.ts';
+import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -26,7 +26,7 @@ export async function rotateApiKey(
 ): Promise<Outcome<RegistryWriteResult<IssuedApiKey>>> {
   const { text, registration } = generateApiKey();
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
-    const known = await findDeviceForUpdate(client, actor, device);
+    const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     if (known.value.is_retired) return rejectRetiredDevice(device);
     await client.query(

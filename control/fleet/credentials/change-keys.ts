@@ -5,7 +5,7 @@ import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
-import { findDeviceForUpdate } from '../devices/change-device.ts';
+import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
@@ -58,7 +58,7 @@ export async function revokeKey(
   keyId: string,
 ): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
-    const known = await findDeviceForUpdate(client, actor, device);
+    const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ was_revoked: boolean }>(
       `WITH before AS (SELECT revoked_at <= now() AS was_revoked FROM device_keys WHERE device_id = $1 AND key_id = $2)
@@ -88,7 +88,7 @@ async function writeKey(
   action: AuditEvent['action'],
   auditDetails: object = {},
 ): Promise<Outcome<AuditedChange<DeviceKeyRef>>> {
-  const known = await findDeviceForUpdate(client, actor, device);
+  const known = await findDeviceAndCheckVersion(client, actor, device);
   if (!known.ok) return known;
   if (known.value.is_retired) return rejectRetiredDevice(device);
   const [status] = await findKeyStatuses(client, [{ device, key }]);

@@ -35,7 +35,7 @@ export async function updateDevice(
   expectedVersion?: number,
 ): Promise<Outcome<RegistryWriteResult<UpdatedDevice>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const before = await findDeviceForUpdate(client, actor, id, expectedVersion);
+    const before = await findDeviceAndCheckVersion(client, actor, id, expectedVersion);
     if (!before.ok) return before;
     const { reports_position: reports, class: kind } = before.value;
     if (change.lat !== undefined && reports && (change.class ?? kind) === 'mobile') {
@@ -58,7 +58,7 @@ export async function updateDevice(
   });
 }
 
-export async function findDeviceForUpdate(
+export async function findDeviceAndCheckVersion(
   client: PoolClient,
   actor: Actor,
   id: string,
@@ -137,7 +137,7 @@ async function setDeviceStatus(
 ): Promise<Outcome<RegistryWriteResult<DeviceServiceStatus>>> {
   const rights = { needs: 'operator', takesAway: action !== 'device.enable' } as const;
   return await changeRegistry(stores, actor, rights, async (client, registryVersion) => {
-    const device = await findDeviceForUpdate(client, actor, id, expectedVersion);
+    const device = await findDeviceAndCheckVersion(client, actor, id, expectedVersion);
     if (!device.ok) return device;
     const before = { disabled: device.value.disabled, retired: device.value.is_retired };
     const after = transition(before);

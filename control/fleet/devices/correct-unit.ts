@@ -9,7 +9,7 @@ import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { findDeviceForUpdate } from './change-device.ts';
+import { findDeviceAndCheckVersion } from './change-device.ts';
 import { touchDevices } from './write-devices.ts';
 
 export interface CorrectedUnit {
@@ -37,7 +37,7 @@ export async function correctMetricUnit(
   unit: string | null,
 ): Promise<Outcome<RegistryWriteResult<CorrectedUnit>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
-    const known = await findDeviceForUpdate(client, actor, device);
+    const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ metric_id: number; name: string; unit: string | null }>(
       'SELECT metric_id, name, unit FROM metrics WHERE device_id = $1 ORDER BY metric_id',

@@ -75,7 +75,7 @@ export class FleetPresence {
 }
 
 /**
- * SQL expression for a device's sort rank, which is also its index in `RANKED_STATES`: offline, late, online, disabled.
+ * SQL expression for a device's sort rank, which is also its index in `DEVICE_STATES_BY_RANK`: offline, late, online, disabled.
  * @param online placeholder of the array of online device ids, such as `$2`
  */
 export function stateRankSql(online: string, late: string): string {

@@ -10,7 +10,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /**
  * The problems of all devices that have any, as of each device's last message. The cost grows with the number of such devices,
- * not with the fleet. Callers filter by zone and leave out disabled devices. `explainProblem` gives cause and fix.
+ * not with the fleet. Callers filter by zone and leave out disabled devices. `explainSensorProblem` gives cause and fix.
  */
 export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
   const shards = await readShardCount(redis);

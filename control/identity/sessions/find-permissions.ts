@@ -43,7 +43,7 @@ export async function findSessionPermissions(
 }
 
 /** Loads an actor's current permissions by name, for work that runs later, such as a queued job. */
-export async function findPermissionsByName(
+export async function findPermissionsByActorName(
   { database }: DatabaseStore,
   name: Actor['name'],
 ): Promise<Outcome<CallerPermissions>> {

@@ -10,7 +10,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readNamedPlaces, readRules } from '../../../platform/redis/read-projection.ts';
 import { toPoint } from '../../alerting/alerts/wire.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
-import { describeNamedPlace } from '../../alerting/places/list-places.ts';
+import { toApiPlace } from '../../alerting/places/list-places.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { getHealthMonitor, type HealthMonitor } from '../../system/health/monitor.ts';
 import { toProbeStatus } from '../../system/health/present.ts';
@@ -125,10 +125,7 @@ export class PublicPageService {
       alerts,
       history_complete: history.isComplete,
       online: online.length,
-      places: [
-        ...named.map(describeNamedPlace),
-        ...towns.filter((town) => !named.some(({ name }) => name === town.name)),
-      ],
+      places: [...named.map(toApiPlace), ...towns.filter((town) => !named.some(({ name }) => name === town.name))],
       ...health,
     };
   }

@@ -52,7 +52,7 @@ const actorFrom = (from: string | null): Actor => ({ ...SYSTEM_ACTOR, via: 'api'
 export const createSubscriberToken = (keyRing: KeyRing, id: string): string => signLinkToken(keyRing, PURPOSE, id);
 
 /** Double opt-in: sends a confirmation email. An existing subscription stays active until it is confirmed. */
-export async function subscribe(
+export async function requestEmailSubscription(
   { database, keyRing }: ChannelStores,
   { email, position, radius_km: radiusKm, min_intensity: minIntensity, language, time_zone: timeZone }: NewSubscription,
   from: string | null,

@@ -50,7 +50,7 @@ export function effectiveClearDelayS(
 
 /**
  * The earliest time from `fromUs` on at which a measure can lead to a transition although it neither raises nor clears
- * the condition nor is stronger. Before that time it is enough to call `decideAlert` for the last of several measures.
+ * the condition nor is stronger. Before that time it is enough to call `advanceAlertLifecycle` for the last of several measures.
  */
 export function nextDecisionUs(
   rule: Extract<DeviceRule, { readonly levels: unknown }>,

@@ -1,6 +1,6 @@
 /**
  * Evaluates one reading or timer of a rule and device. Late readings of rules that raise alerts go through
- * late/late-evaluation.ts, whose state these functions update in the record.
+ * core/detection/late/late-reading-evaluator.ts, whose state these functions update in the record.
  */
 import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import type { PastAlert } from '../late/excursions.ts';

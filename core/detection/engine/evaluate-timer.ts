@@ -8,7 +8,7 @@ import { resetReadingOrder } from './clock-correction.ts';
 import { evaluateReleasedReadings, reorderDelayUs } from './evaluate.ts';
 import { flushReorderBuffer, reorderFlushDueUs } from './reorder-buffer.ts';
 import {
-  asOnlyTransition,
+  toTransitionList,
   withOrdinal,
   type ConditionRule,
   type ConditionRuleState,
@@ -58,7 +58,7 @@ export function evaluateTimer(
   if (rule.kind === 'absence') {
     if (before.kind !== 'absence') return { state: before, transitions: [], dueUs: atUs };
     const { state, transition } = fireAbsenceTimer(rule, device, before, atUs, nowUs);
-    return { state, transitions: asOnlyTransition(transition), dueUs: transition?.atUs ?? atUs };
+    return { state, transitions: toTransitionList(transition), dueUs: transition?.atUs ?? atUs };
   }
   if (before.kind === 'absence') return { state: before, transitions: [], dueUs: atUs };
   const flushUs = reorderFlushDueUs(before, reorderDelayUs(rule)) ?? Infinity;

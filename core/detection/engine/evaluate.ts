@@ -24,7 +24,7 @@ import { allOf, ReadingColumns } from './reading-columns.ts';
 import type { ConditionEvaluation, LimitCheckResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
 import { bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
 import {
-  asOnlyTransition,
+  toTransitionList,
   initialState,
   withOrdinal,
   type ConditionRule,
@@ -50,7 +50,7 @@ export function evaluateRule(
   if (rule.kind === 'absence') {
     if (before.kind !== 'absence') return { state: known, transitions: [] };
     const { state, transition } = evaluateAbsence(rule, before, reading, context.arrivedUs);
-    return { state: state === before ? known : state, transitions: asOnlyTransition(transition) };
+    return { state: state === before ? known : state, transitions: toTransitionList(transition) };
   }
   if (before.kind === 'absence') return { state: known, transitions: [] };
   if (rule.lateness_s === 0 && before.waiting === undefined) {
@@ -110,7 +110,7 @@ export function evaluateReadingRange(
       if (measure.metric !== measured.measure.metric) retainReading(state, before.raised, measure, arrivedUs);
     }
   }
-  return { state, transitions: transition === undefined ? NO_TRANSITIONS : asOnlyTransition(transition), next };
+  return { state, transitions: transition === undefined ? NO_TRANSITIONS : toTransitionList(transition), next };
 }
 
 /**

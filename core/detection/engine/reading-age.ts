@@ -59,7 +59,7 @@ export function acceptsReadingAge(rule: DeviceRule, age: ReadingAge): boolean {
     // readings.
     if (age.wasOld || (age.isOld && rule.lateness_s === 0)) return false;
   }
-  // Threshold alerts accept readings of any age: see late/late-evaluation.ts.
+  // Threshold alerts accept readings of any age: see core/detection/late/late-reading-evaluator.ts.
   if (rule.kind === 'threshold' && rule.emits === 'alert') return true;
   return rule.lateness_s > MAX_REORDER_DELAY_S ? age.ageUs <= rule.lateness_s * 1e6 : !age.isLate;
 }

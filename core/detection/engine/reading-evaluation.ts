@@ -9,7 +9,7 @@ export interface NumericReading {
   readonly metric: string;
   /** Unix microseconds, by the device's clock. */
   readonly timeUs: number;
-  /** In the metric's unit, or in the rule's unit after `inRuleUnit`. */
+  /** In the metric's unit, or in the rule's unit after `convertToRuleUnit`. */
   readonly value: number;
   /** Primary SenML unit of the metric; undefined if the device sends none. */
   readonly unit?: string | undefined;

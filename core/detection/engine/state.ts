@@ -65,6 +65,6 @@ export function withOrdinal(transition: RuleTransition, place: number): OrderedT
   return { transition, place };
 }
 
-export function asOnlyTransition(transition: RuleTransition | undefined): readonly OrderedTransition[] {
+export function toTransitionList(transition: RuleTransition | undefined): readonly OrderedTransition[] {
   return transition === undefined ? [] : [{ transition, place: 0 }];
 }

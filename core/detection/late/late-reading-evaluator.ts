@@ -121,7 +121,7 @@ export class LateReadingEvaluator {
     return true;
   }
 
-  /** Fires the timer that `lateDueUs` returned. Returns when it was due. */
+  /** Fires the timer that `lateTimerDueUs` returned. Returns when it was due. */
   fireTimer(atUs: number, nowUs: number, areaOf: EvaluationContext['areaOf']): number {
     if (ruleDueUs(this.#rule, this.#device, this.state, this.#catchUp) <= atUs) {
       const evaluation = evaluateTimer(this.#rule, this.state, this.#device, atUs, nowUs, areaOf);

@@ -47,7 +47,7 @@ export function adaptQuorumToDensity(rule: QuorumRule, around: Position, station
   };
 }
 
-/** `effectiveQuorum` for the stations that are online. */
+/** `adaptQuorumToDensity` for the stations that are online. */
 export function adaptQuorumToOnlineStations(rule: QuorumRule, around: Position, network: StationNetwork): QuorumRule {
   if (rule.adaptive !== true) return rule;
   // Try small radii first: in a dense network the largest contains thousands of stations.

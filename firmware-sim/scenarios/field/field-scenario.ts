@@ -121,7 +121,7 @@ const NETWORK_SALT = 62;
 const QUAKE_SALT = 63;
 
 /** Deterministic for a given kind, seed and set of sites. */
-export function createFieldScenario(kind: FieldScenarioKind, options: FieldScenarioOptions): FieldScenario {
+export function createRealisticNetworkScenario(kind: FieldScenarioKind, options: FieldScenarioOptions): FieldScenario {
   const { seed, sites } = options;
   const quakes = quakesOf(kind, options);
   const fake = hasSybilAttack(kind) ? fakeQuakeOf(options) : undefined;

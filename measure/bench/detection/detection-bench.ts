@@ -1,5 +1,8 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { createFieldScenario, type FieldScenarioKind } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
+import {
+  createRealisticNetworkScenario,
+  type FieldScenarioKind,
+} from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { fieldSites } from './field-network.ts';
@@ -66,7 +69,7 @@ async function runDetection({ progress, stop, rules: path = SHIPPED_RULES }: Ben
 function measure(kind: FieldScenarioKind, seed: number, rules: readonly Rule[]): Outcome {
   const sites = fieldSites(seed);
   const options = { seed, sites, startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_US };
-  const scenario = createFieldScenario(kind, options);
+  const scenario = createRealisticNetworkScenario(kind, options);
   const transitions = runFieldScenario(scenario, sites, rules, START_US, DURATION_S);
   const truth = scenario.quakes.map((quake) => ({ ...quake, originUs: quake.originMs * 1000 }));
   const score = scoreAlerts(truth, transitions, MATCH_WINDOW);

@@ -1,4 +1,4 @@
-/** The accepted subset of CBOR; see `CborStrictness`. */
+/** The accepted subset of CBOR; see `CborParseOptions`. */
 export interface ReferenceCborProfile {
   readonly floats: boolean;
   readonly loose: boolean;

@@ -2,7 +2,7 @@ import { pageQuerySchema } from '../../../contracts/api/common.ts';
 import { placeSchema, placesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
-import { PlaceDirectory, describeNamedPlace, listNamedPlaces } from '../../../control/alerting/places/list-places.ts';
+import { PlaceDirectory, toApiPlace, listNamedPlaces } from '../../../control/alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -34,7 +34,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     scope: 'zone',
     reply: placesSchema,
     handle: async ({ actor }) =>
-      successResult({ items: (await listNamedPlaces(stores.database, actor)).map(describeNamedPlace), next: null }),
+      successResult({ items: (await listNamedPlaces(stores.database, actor)).map(toApiPlace), next: null }),
   });
 
   operations.add({

@@ -42,7 +42,7 @@ export type VerificationResult =
       readonly kind: 'verified';
       /** An encoded AdmittedPack. */
       readonly pack: string;
-      /** Indexes of the readings with relative times (see own-times.ts); absent if there are none. */
+      /** Indexes of the readings with relative times (see time-offset.ts); absent if there are none. */
       readonly relative?: string;
       readonly readings: number;
       readonly metrics: readonly PackMetric[];

@@ -115,7 +115,7 @@ export class AlertStreamConsumer {
       const json = states[index];
       const state = json ? parseAlertState(json) : undefined;
       if (state?.alertId === id && state.active) continue;
-      // PostgreSQL may just be behind on a real end.
+      // The alert may have ended normally, and PostgreSQL may not have caught up yet.
       const last = parseLatestAlertRecord(records[index] ?? '')?.transition;
       if (last?.alert_id === id) this.#dispatcher.import([{ change: last }], Date.now());
       this.#dispatcher.endAsLost(id, Date.now());

@@ -3,7 +3,7 @@ import { FALLBACK_AFTER_MS } from '../../../core/notifications/delivery-plan.ts'
 import { abandonAttempt, finishAttempt, startAttempt, type Delivery } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { NotifierMetrics } from '../metrics.ts';
-import type { AlertJobMessage, SendJob, JobMessageResult } from '../send-job.ts';
+import type { SendJobDelivery, SendJob, JobMessageResult } from '../send-job.ts';
 import { notificationLogFields } from '../store/notifier-store.ts';
 import type { NotificationLogCache } from './notification-log-cache.ts';
 import type { UncommittedChanges } from './changes.ts';
@@ -158,7 +158,7 @@ export class SendJobTracker {
     sends: readonly QueuedAlertMessage[],
     nowMs: number,
     activeEarthquakes: () => readonly TrackedAlert[],
-  ): AlertJobMessage {
+  ): SendJobDelivery {
     const { logs, routing, reconciler } = this.#context;
     const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
     const items = sends.map(({ partition, send: { delivery, version, kind, reason } }) => {

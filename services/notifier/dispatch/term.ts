@@ -118,7 +118,7 @@ export interface CoordinatorTermContext extends DispatcherContext, AlertConsumer
 const RENEW_INTERVAL_MS = 500;
 /** Timers are wall-clock times, so the clock is read at least this often. */
 const MAX_SLEEP_MS = 250;
-/** After a longer vacancy of the lease, the log may come from a backup or from before a rollback. */
+/** If nobody held the lease for longer than this, the log is stale: it may come from a backup or a rollback. */
 const STALE_AFTER_MS = 10_000;
 /** How long a new term waits for PostgreSQL before it sends from Redis alone. */
 const REBUILD_WAIT_MS = { failover: 250, stale: 3000 };

@@ -6,7 +6,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
-import type { AlertJobMessage, SendAttempt, SendAttemptFunction, SendJob, JobMessageResult } from '../send-job.ts';
+import type { SendJobDelivery, SendAttempt, SendAttemptFunction, SendJob, JobMessageResult } from '../send-job.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
 import { MessageComposer, type MessageComposerContext } from './message-composer.ts';
 
@@ -94,7 +94,7 @@ export class SendJobRunner {
       : await this.#sendAlert(message, composer);
   }
 
-  async #sendAlert(message: AlertJobMessage, composer: MessageComposer): Promise<SendAttempt | undefined> {
+  async #sendAlert(message: SendJobDelivery, composer: MessageComposer): Promise<SendAttempt | undefined> {
     const { directory } = this.#context;
     const { channels, accounts } = directory;
     const channel = channels.get(message.channel);

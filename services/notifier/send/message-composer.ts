@@ -23,7 +23,7 @@ import { buildAlertContent, type AlertMessageContent } from '../messages/alert-c
 import type { AlertEndDetails, NotificationDetails, DeviceAlertEvidence } from '../messages/notification-details.ts';
 import type { Locale } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import type { AlertJobMessage, SendJobAlertItem, SendJob } from '../send-job.ts';
+import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
 import {
   deviceIdsOfAlert,
@@ -96,7 +96,7 @@ export class MessageComposer {
     return new MessageComposer(context, alerts, { devices, zoneNames, shapes });
   }
 
-  compose(message: AlertJobMessage, channel: StoredChannel): OutgoingMessage {
+  compose(message: SendJobDelivery, channel: StoredChannel): OutgoingMessage {
     const { directory, keyRing, publicUrl } = this.#context;
     const { id, purpose, dueMs, recipient, addresses } = message;
     const account = directory.accounts.get(accountIdOf(recipient) ?? '');
@@ -136,7 +136,7 @@ export class MessageComposer {
     };
   }
 
-  #render(item: SendJobAlertItem, message: AlertJobMessage, viewer: Recipient): Rendered {
+  #render(item: SendJobAlertItem, message: SendJobDelivery, viewer: Recipient): Rendered {
     const { kind, reason, version, hasOtherEarthquake } = item;
     const alert = this.#alerts[item.alert];
     if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
@@ -185,7 +185,7 @@ export class MessageComposer {
 function zonesOf(
   { accounts, routes, channels }: RoutingDirectory,
   alerts: SendJob['alerts'],
-  message: AlertJobMessage,
+  message: SendJobDelivery,
   { alert: id, version, reach }: SendJobAlertItem,
   channel = channels.get(message.channel),
 ): RecipientZones {
@@ -202,7 +202,7 @@ function zonesOf(
 }
 
 /** The message's delay, or zero if it is on time. Summaries, escalations and reminders count from their due time. */
-function latenessMs({ purpose, dueMs }: AlertJobMessage, decidedMs: number, nowMs: number): number {
+function latenessMs({ purpose, dueMs }: SendJobDelivery, decidedMs: number, nowMs: number): number {
   const delayMs = nowMs - (purpose === 'alert' ? Math.min(dueMs, decidedMs) : dueMs);
   return delayMs > LATE_AFTER_MS ? delayMs : 0;
 }

@@ -31,7 +31,7 @@ export interface OwnedShard {
   readonly dirty: DirtyState;
   /** Fencing token of this worker's lease on the shard. */
   readonly token: number;
-  /** Value of `RegistryView.changes` when the devices with raised alerts were last checked. */
+  /** Value of `DetectionRegistryCache.changes` when the devices with raised alerts were last checked. */
   checkedRegistryVersion?: number;
 }
 

@@ -15,7 +15,7 @@ export const PROJECTION_HASH_KEYS = [
 /** Larger batches would block Redis for more than a few milliseconds. */
 const UPDATES_PER_BATCH = 500;
 
-/** One field update: the 1-based index into `PROJECTION_HASHES`, the field, and its value ("" deletes it). */
+/** One field update: the 1-based index into `PROJECTION_HASH_KEYS`, the field, and its value ("" deletes it). */
 export type HashFieldUpdate = readonly [hash: number, field: string, value: string];
 
 /**

@@ -130,7 +130,7 @@ function updatesOf(rows: RegistryRows): HashFieldUpdate[] {
   );
 }
 
-/** Returns the record maps in the order of `PROJECTION_HASHES`. */
+/** Returns the record maps in the order of `PROJECTION_HASH_KEYS`. */
 function mapsOf(rows: RegistryRows): readonly ReadonlyMap<string, unknown>[] {
   return [
     rows.devices,

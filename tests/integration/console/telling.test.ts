@@ -88,7 +88,7 @@ test('of three people in a drill two answer, and the report says who, how fast a
 
   for (const name of ['marta', 'luis']) {
     const phone = await browser.open(linkIn(await mailTo(name), /https:\S+#got=\S+/));
-    await press(phone, 'Got it');
+    await press(phone, 'Confirm receipt');
     await says(phone, `Thank you, ${name}`);
     await phone.close();
   }

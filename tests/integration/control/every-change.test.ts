@@ -98,7 +98,7 @@ import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import {
   confirmSubscription,
   endSubscription,
-  subscribe,
+  requestEmailSubscription,
   createSubscriberToken,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { importZones } from '../../../control/fleet/zones/import-zones.ts';
@@ -175,11 +175,11 @@ const MARIA = { ...ADMIN, name: 'operator:maria', via: 'api' } as const;
 /** Each change once, in an order in which each has something to change. */
 const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   addDevice: async () => resultOf(await addDevice(stores, ADMIN, device({ site: 'roof' }))),
-  addDeviceAgain: async () => resultOf(await reregisterDevice(stores, ADMIN, device({ site: 'cellar' }))),
-  addAwaitedDevice: async () =>
+  reregisterDevice: async () => resultOf(await reregisterDevice(stores, ADMIN, device({ site: 'cellar' }))),
+  addPendingDevice: async () =>
     resultOf(await addPendingDevice(stores, ADMIN, valueOf(parseInput(newDeviceSchema, { device: 'dev-3' })))),
   registerDevices: async () => resultOf(await registerDevices(stores, ADMIN, [deviceRegistration('dev-2')])),
-  changeDevice: async () =>
+  updateDevice: async () =>
     resultOf(await updateDevice(stores, ADMIN, 'dev-1', valueOf(parseInput(deviceChangeSchema, { status: 'Test' })))),
   disableDevice: async () => resultOf(await disableDevice(stores, ADMIN, 'dev-1')),
   enableDevice: async () => resultOf(await enableDevice(stores, ADMIN, 'dev-1')),
@@ -190,13 +190,13 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     apiKeyId = resultOf(await rotateApiKey(stores, ADMIN, 'dev-1', { overlap_s: 60 })).api_key_id;
   },
   revokeApiKey: async () => resultOf(await revokeApiKey(stores, ADMIN, apiKeyId)),
-  correctUnit: async () => {
+  correctMetricUnit: async () => {
     await stores.database.query(`INSERT INTO metrics VALUES ('dev-1', 1, 'temperature', 'C')`);
     resultOf(await correctMetricUnit(stores, ADMIN, 'dev-1', 'temperature', 'Cel'));
   },
-  makeEnrolmentToken: async () =>
+  issueEnrolmentToken: async () =>
     resultOf(await issueEnrolmentToken(stores, ADMIN, valueOf(parseInput(newEnrolmentTokenSchema, {})))),
-  carryOutRequest: async () => {
+  executeRegistryRequest: async () => {
     const key = newDeviceKey('c');
     const request = parseRegistryRequest(
       JSON.stringify({
@@ -213,18 +213,18 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     assert.ok(zones.ok);
     resultOf(await importZones(stores, ADMIN, zones.value));
   },
-  writeImported: async () => {
+  writeImportBatch: async () => {
     const choice = { tokens: { 'dev-9': 'te_one' }, expiresAt: new Date(Date.now() + 60_000).toISOString() };
     resultOf(await writeImportBatch(stores, ADMIN, [device({ device: 'dev-9' })], choice));
   },
-  noteExport: async () => valueOf(await auditDeviceExport(stores, ADMIN, 'csv')),
+  auditDeviceExport: async () => valueOf(await auditDeviceExport(stores, ADMIN, 'csv')),
   readAudit: async () => valueOf(await readAudit(stores, ADMIN, { limit: 1 })),
   addPlace: async () => resultOf(await addPlace(stores, ADMIN, { name: 'Norcia', lat: 42.79, lon: 13.09 })),
   changePlace: async () => resultOf(await changePlace(stores, ADMIN, 'norcia', { name: 'Nursia', lat: 42.8, lon: 13 })),
   deletePlace: async () => resultOf(await deletePlace(stores, ADMIN, 'norcia')),
   deleteZone: async () => resultOf(await deleteZone(stores, ADMIN, 'harbour')),
   applyRules: async () => resultOf(await applyRules(stores, ADMIN, [thresholdRule()])),
-  switchRule: async () => {
+  setRuleEnabled: async () => {
     for (const enabled of [false, true]) resultOf(await setRuleEnabled(stores, ADMIN, 'strong-motion', { enabled }));
   },
   muteRule: async () => resultOf(await muteRule(stores, ADMIN, 'strong-motion', { for_s: 60 })),
@@ -235,12 +235,12 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await acknowledgeAlert(stores, ADMIN, alertId, { note: 'On my way.' }));
     await storeAlerts();
   },
-  releaseAlert: async () => {
+  unacknowledgeAlert: async () => {
     valueOf(await unacknowledgeAlert(stores, ADMIN, alertId));
     await storeAlerts();
   },
   addComment: async () => valueOf(await addComment(stores, ADMIN, alertId, { text: 'The road is closed.' })),
-  explainAlert: async () => {
+  setAlertCause: async () => {
     valueOf(await setAlertCause(stores, ADMIN, alertId, 'Lorry'));
   },
   cancelAlert: async () => {
@@ -281,12 +281,12 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     tokenId = valueOf(await addToken(people, ADMIN, input)).token.id;
   },
   revokeToken: async () => valueOf(await revokeToken(people, ADMIN, tokenId)),
-  beginSecondFactor: async () => {
+  beginTwoFactorSetup: async () => {
     authenticator = new Authenticator(valueOf(await beginTwoFactorSetup(people, MARIA)).secret);
   },
   enableSecondFactor: async () =>
     valueOf(await enableSecondFactor(people, MARIA, authenticator?.code(-1) ?? '', Date.now())),
-  signInByCode: async () => {
+  signInByTwoFactorCode: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM accounts WHERE handle = 'maria'`);
     const half = { account: rows[0]?.id ?? '', by: 'password' } as const;
     valueOf(await signInByTwoFactorCode(people, half, authenticator?.code() ?? '', SOURCE, Date.now()));
@@ -299,7 +299,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   addInvitation: async () => {
     invitation = valueOf(await addInvitation(people, ADMIN, { role: 'viewer', zones: null }));
   },
-  joinPlatform: async () => {
+  signUp: async () => {
     const person = { handle: 'guest', password: PASSWORD };
     valueOf(await signUp(people, person, invitation?.code, SOURCE));
   },
@@ -326,18 +326,18 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await confirmOwnEmail(people, MARIA, code, expiresMs - 1));
   },
   exportRequests: async () => void valueOf(await exportRequests(stores, ADMIN, {})),
-  blockVisitor: async () => {
+  blockClient: async () => {
     visitorBlockId = valueOf(await blockClient(stores, ADMIN, { whom: '192.0.2.7', reason: null, for_s: 60 })).id;
   },
-  unblockVisitor: async () => valueOf(await unblockClient(stores, ADMIN, visitorBlockId)),
-  watchVisitors: async () => {
+  unblockClient: async () => valueOf(await unblockClient(stores, ADMIN, visitorBlockId)),
+  blockAbusiveClients: async () => {
     await keepRequests(stores, { address: VISITOR, status: 404, refused: true, times: 100 });
     const limits = { refused: 9, missing: 9, probes: 9, wrongPasswords: 9, accounts: 9 };
     const terms = { firstMs: 60_000, longestMs: 60_000, quietMs: 60_000 };
     assert.equal(valueOf(await blockAbusiveClients(stores, { limits, terms }, Date.now())), 1);
   },
-  pardonVisitor: async () => valueOf(await liftAutomaticBlocks(stores, MARIA, VISITOR)),
-  noteCountries: async () => {
+  liftAutomaticBlocks: async () => valueOf(await liftAutomaticBlocks(stores, MARIA, VISITOR)),
+  recordSignInCountries: async () => {
     const server = { kind: 'email', id: 'postbox', name: 'Mail', host: 'smtp.example.org', from: 'alerts@example.org' };
     valueOf(await addChannel(people, ADMIN, valueOf(parseInput(newChannelSchema, server))));
     for (const country of ['MX', 'GT']) {
@@ -347,7 +347,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     }
     await stores.database.query('DELETE FROM deliveries');
   },
-  endSessionsOf: async () => valueOf(await endAccountSessions(stores, ADMIN, 'guest')),
+  endAccountSessions: async () => valueOf(await endAccountSessions(stores, ADMIN, 'guest')),
   resealSecrets: async () => valueOf(await resealSecrets(people, ADMIN)),
   endSessions: async () => {
     valueOf(await endSessions(people, MARIA, 'all'));
@@ -357,21 +357,21 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await addChannel(people, ADMIN, valueOf(parseInput(newChannelSchema, channel))));
   },
   changeChannel: async () => valueOf(await changeChannel(people, ADMIN, 'siren', { name: 'The siren' })),
-  rotateSecret: async () => valueOf(await rotateWebhookSecret(people, ADMIN, 'siren', 60)),
-  tryChannel: async () => {
+  rotateWebhookSecret: async () => valueOf(await rotateWebhookSecret(people, ADMIN, 'siren', 60)),
+  sendTestNotification: async () => {
     deliveryId = valueOf(await sendTestNotification(people, ADMIN, 'siren')).delivery;
   },
-  repeatDelivery: async () => {
+  resendDelivery: async () => {
     await stores.database.query(`UPDATE deliveries SET state = 'failed'`);
     valueOf(await resendDelivery(people, ADMIN, deliveryId));
   },
-  inviteByMail: async () => {
+  sendInvitationEmail: async () => {
     const server = { kind: 'email', name: 'Mail', host: 'smtp.example.org', from: 'alerts@example.org' };
     valueOf(await addChannel(people, ADMIN, valueOf(parseInput(newChannelSchema, server))));
     valueOf(await changeAccount(people, ADMIN, 'maria', { email: 'maria@example.org' }));
     valueOf(await sendInvitationEmail(people, ADMIN, 'maria'));
   },
-  recoverByMail: async () => {
+  sendPasswordResetEmail: async () => {
     await stores.database.query('DELETE FROM deliveries');
     await sendPasswordResetEmail(people, 'maria@example.org');
   },
@@ -379,15 +379,15 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const drill = { name: 'Drill', to: { people: ['maria'] }, channels: ['mail'], time_zone: 'UTC', at_night: true };
     drillId = valueOf(await startDrill(people, ADMIN, valueOf(parseInput(newDrillSchema, drill)))).id;
   },
-  answerDrill: async () => {
+  confirmDrillReceipt: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM deliveries WHERE purpose = 'drill'`);
     valueOf(await confirmDrillReceipt(people, createDrillReceipt(people.keyRing, rows[0]?.id ?? ''), null));
   },
   endDrill: async () => valueOf(await endDrill(people, ADMIN, drillId)),
-  subscribe: async () => {
+  requestEmailSubscription: async () => {
     const place = { place: 'Ometepec', position: { type: 'Point', coordinates: [-98.41, 16.69] }, radius_km: 50 };
     const input = { email: 'eva@example.org', time_zone: 'UTC', ...place };
-    valueOf(await subscribe(people, valueOf(parseInput(newSubscriptionSchema, input)), null));
+    valueOf(await requestEmailSubscription(people, valueOf(parseInput(newSubscriptionSchema, input)), null));
     const { rows } = await stores.database.query<{ id: string }>('SELECT id FROM subscribers');
     subscription = createSubscriberToken(people.keyRing, rows[0]?.id ?? '');
   },
@@ -398,7 +398,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await addRoute(people, ADMIN, valueOf(parseInput(newRouteSchema, route))));
   },
   changeRoute: async () => valueOf(await changeRoute(people, ADMIN, 'everybody', { disabled: true })),
-  switchMails: async () => {
+  setRouteEmailsEnabled: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM accounts WHERE handle = 'maria'`);
     const token = createOptOutToken(people.keyRing, 'everybody', rows[0]?.id ?? '');
     valueOf(await setRouteEmailsEnabled(people, token, false, null));
@@ -411,52 +411,64 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     pushId = valueOf(await addPushTarget(people, MARIA, target)).id;
   },
   removePushTarget: async () => valueOf(await removePushTarget(people, MARIA, pushId)),
-  openProver: async () => {
+  openProbeIdentity: async () => {
     await openProbeIdentity(people);
   },
 };
 
 /** Who does what by itself. */
 const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]>> = {
-  carryOutRequest: ['device:dev-1', 'worker'],
+  executeRegistryRequest: ['device:dev-1', 'worker'],
   signInByLink: ['operator:maria', 'api'],
   setOwnPassword: ['operator:maria', 'api'],
   signInByPassword: ['operator:maria', 'api'],
   endSessions: ['operator:maria', 'api'],
-  recoverByMail: ['system', 'worker'],
-  watchVisitors: ['system', 'worker'],
-  noteCountries: ['system', 'worker'],
-  pardonVisitor: ['operator:maria', 'api'],
-  subscribe: ['system', 'api'],
+  sendPasswordResetEmail: ['system', 'worker'],
+  blockAbusiveClients: ['system', 'worker'],
+  recordSignInCountries: ['system', 'worker'],
+  liftAutomaticBlocks: ['operator:maria', 'api'],
+  requestEmailSubscription: ['system', 'api'],
   confirmSubscription: ['system', 'api'],
   endSubscription: ['system', 'api'],
-  answerDrill: ['operator:maria', 'api'],
-  switchMails: ['operator:maria', 'api'],
-  openProver: ['system', 'worker'],
+  confirmDrillReceipt: ['operator:maria', 'api'],
+  setRouteEmailsEnabled: ['operator:maria', 'api'],
+  openProbeIdentity: ['system', 'worker'],
   addPushTarget: ['operator:maria', 'api'],
   removePushTarget: ['operator:maria', 'api'],
-  beginSecondFactor: ['operator:maria', 'api'],
+  beginTwoFactorSetup: ['operator:maria', 'api'],
   enableSecondFactor: ['operator:maria', 'api'],
-  signInByCode: ['operator:maria', 'api'],
+  signInByTwoFactorCode: ['operator:maria', 'api'],
   renewRecoveryCodes: ['operator:maria', 'api'],
   disableSecondFactor: ['operator:maria', 'api'],
   linkOwnIdentity: ['operator:maria', 'api'],
   unlinkOwnIdentity: ['operator:maria', 'api'],
   changeOwnEmail: ['operator:maria', 'api'],
   confirmOwnEmail: ['operator:maria', 'api'],
-  joinPlatform: ['operator:guest', 'api'],
+  signUp: ['operator:guest', 'api'],
   signInByIdentity: ['operator:provider', 'api'],
 };
 
 /** Beside them in the same files. */
 const ONLY_READ = [
-  ...['countRaised', 'forgetFirstUnit', 'listActiveAlerts', 'listOldPartitions', 'listOwnPush', 'loadComments'],
+  ...[
+    'countActiveAlertsOfRule',
+    'clearFirstSeenUnit',
+    'listActiveAlerts',
+    'listOldPartitions',
+    'listOwnPushSubscriptions',
+    'loadComments',
+  ],
+  ...['canSendAccountEmail', 'checkRegistration', 'checkRule', 'findDelivery', 'previewInvitation'],
+  ...['listAudit', 'listClientBlocks', 'listDeliveries', 'listInvitations', 'listOpenSessions', 'listRequests'],
+  ...['listSessions', 'loadClientBlocks'],
   'loadChunksEnabled',
   'loadPushTargets',
   'previewDemoRemoval',
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
-const GOES_ON = ['findLaterRights', 'findSessionRights', 'findTokenRights', 'refreshSession'];
+const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
+/** These write only through a function in `CHANGES`. */
+const WRAPPERS = ['importZoneFile', 'saveRule'];
 const WRITES = /\b(changeRegistry|changeWithAudit|inTransaction|appendByOperator)\(/;
 
 test('every function that changes something is in the list below', () => {
@@ -467,7 +479,7 @@ test('every function that changes something is in the list below', () => {
     .filter((source) => WRITES.test(source))
     .flatMap((source) => [...source.matchAll(/^export async function (\w+)(?:<.*?>)?\((?!\s*client: PoolClient)/gm)])
     .map(([, name = '']) => name);
-  assert.deepEqual(found.sort(), [...Object.keys(CHANGES), ...ONLY_READ, ...GOES_ON].sort());
+  assert.deepEqual(found.sort(), [...Object.keys(CHANGES), ...ONLY_READ, ...GOES_ON, ...WRAPPERS].sort());
   // Whoever has the database itself writes nothing: a change goes through one of the functions above.
   for (const source of files)
     assert.doesNotMatch(source, /database\.query[^;]*\b(INSERT INTO|UPDATE \w+ SET|DELETE FROM)\b/);

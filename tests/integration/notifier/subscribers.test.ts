@@ -4,7 +4,7 @@ import { newSubscriptionSchema } from '../../../contracts/operations/subscriptio
 import {
   confirmSubscription,
   endSubscription,
-  subscribe,
+  requestEmailSubscription,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -60,7 +60,7 @@ async function shake(
 test('a stranger confirms, hears of earthquakes there and of none elsewhere, and leaves by one click', async () => {
   const area = { place: 'Acapulco', position: { type: 'Point', coordinates: [-99.88, 16.86] }, radius_km: 100 };
   const wanted = newSubscriptionSchema.parse({ email: 'eva@example.org', time_zone: 'America/Mexico_City', ...area });
-  valueOf(await subscribe(platform.accounts, wanted, null));
+  valueOf(await requestEmailSubscription(platform.accounts, wanted, null));
   const first = await nextMail();
   assert.deepEqual(first.recipients, ['eva@example.org']);
   assert.match(partOf(first, 'text/plain'), /Earthquakes near Acapulco de Juárez/);

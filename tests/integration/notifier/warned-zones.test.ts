@@ -9,7 +9,10 @@ import { listDeliveries } from '../../../control/notifications/deliveries/delive
 import { addPlace } from '../../../control/alerting/places/change-places.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
-import { confirmSubscription, subscribe } from '../../../control/notifications/subscribers/subscriptions.ts';
+import {
+  confirmSubscription,
+  requestEmailSubscription,
+} from '../../../control/notifications/subscribers/subscriptions.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { DEVICE_DATA, EPICENTRE, PUEBLA_ZONE, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -50,7 +53,7 @@ test('a growing earthquake reaches a zone without sensors, its staff and its sub
       return partOf(server.mails.splice(index, 1)[0]!, 'text/plain');
     });
   const area = { email: 'eva@example.org', position, radius_km: 5, min_intensity: 4, time_zone: 'UTC' };
-  valueOf(await subscribe(platform.accounts, newSubscriptionSchema.parse(area), null));
+  valueOf(await requestEmailSubscription(platform.accounts, newSubscriptionSchema.parse(area), null));
   const request = await takeMail('eva');
   assert.match(request, /^Earthquakes near Old town.*when light shaking \(IV\) or more is expected in Old town\./s);
   assert.deepEqual(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  createFieldScenario,
+  createRealisticNetworkScenario,
   FIELD_SCENARIO_KINDS,
   type FieldScenarioKind,
   type FieldScenario,
@@ -14,7 +14,7 @@ const SAMPLE_US = 20_000;
 
 function create(kind: FieldScenarioKind, seed = 1): FieldScenario {
   const options = { seed, sites: fieldSites(seed), startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_US };
-  return createFieldScenario(kind, options);
+  return createRealisticNetworkScenario(kind, options);
 }
 
 /** Largest magnitude at a site from one second to another. */

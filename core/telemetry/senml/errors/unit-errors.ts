@@ -44,7 +44,7 @@ const TEMPERATURE = /temp|therm|celsius|fahrenheit|dew_?point/i;
 const IMPLIES_UNIT = /temp|humid|press|volt|celsius|fahrenheit/i;
 
 /** Whether the metric name suggests a quantity that always has a unit. */
-export function nameImpliesUnit(metric: string): boolean {
+export function metricNeedsUnit(metric: string): boolean {
   return IMPLIES_UNIT.test(metric);
 }
 

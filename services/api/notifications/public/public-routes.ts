@@ -8,7 +8,10 @@ import {
 import { newSubscriptionSchema } from '../../../../contracts/operations/subscriptions.ts';
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
 import { rejectWith } from '../../../../control/outcome.ts';
-import { confirmSubscription, subscribe } from '../../../../control/notifications/subscribers/subscriptions.ts';
+import {
+  confirmSubscription,
+  requestEmailSubscription,
+} from '../../../../control/notifications/subscribers/subscriptions.ts';
 import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
 import type { OperationRouter } from '../../http/operation.ts';
 import type { PublicPageCache } from './page-cache.ts';
@@ -53,7 +56,7 @@ export function addPublicRoutes(
     body: newSubscriptionSchema,
     reply: z.null(),
     status: 204,
-    handle: async ({ body, request }) => await subscribe(stores, body, addressOf(request)),
+    handle: async ({ body, request }) => await requestEmailSubscription(stores, body, addressOf(request)),
   });
 
   operations.addOpen({

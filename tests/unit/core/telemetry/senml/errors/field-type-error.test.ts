@@ -7,7 +7,7 @@ import {
   explainTemperatureUnit,
   explainCoulombOrFarad,
   explainUnknownUnit,
-  nameImpliesUnit,
+  metricNeedsUnit,
 } from '../../../../../../core/telemetry/senml/errors/unit-errors.ts';
 
 const explain = (label: string, value: unknown, name: unknown = 'soil') =>
@@ -91,7 +91,7 @@ test('coulombs and farads are degrees where the name of the metric says so', () 
     assert.equal(explainTemperatureUnit(name, 'C', 21), celsius);
   assert.equal(explainTemperatureUnit('charge', 'C', 21), undefined);
   assert.equal(explainTemperatureUnit('temp', 'Cel', 21), undefined);
-  assert.deepEqual(['air-temp', 'Humidity', 'pressure', 'count'].map(nameImpliesUnit), [true, true, true, false]);
+  assert.deepEqual(['air-temp', 'Humidity', 'pressure', 'count'].map(metricNeedsUnit), [true, true, true, false]);
 });
 
 test('a metric that was set aside is named after its original, and no two alike', () => {
