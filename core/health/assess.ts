@@ -60,6 +60,7 @@ export function assessRuleHealth(rule: Rule, context: RuleHealthContext): RuleHe
     findings: [...detection, ...(isReported ? [undelivered] : [])].map((finding) => ({
       ...finding,
       ...(rule.status !== 'Actual' && { level: 'warning', isTotal: finding.isTotal ?? finding.level !== 'warning' }),
+      ...(rule.status === 'Exercise' && { isExercise: true }),
       subject: { type: 'rule', id: rule.id },
     })),
   };

@@ -16,7 +16,11 @@ export function describeFinding<Code extends FindingCode>(
   finding: FindingOf<Code>,
   language: HealthLanguage = 'en',
 ): FindingText {
-  const context = { subject: finding.subject?.id ?? '', isTotal: finding.isTotal ?? finding.level !== 'warning' };
+  const context = {
+    subject: finding.subject?.id ?? '',
+    isTotal: finding.isTotal ?? finding.level !== 'warning',
+    isExercise: finding.isExercise ?? false,
+  };
   const [title, cause, fix] = CATALOGUES[language][finding.code](finding.facts, context);
   return { title, cause, fix };
 }

@@ -125,6 +125,8 @@ export interface FindingOf<Code extends FindingCode> {
   readonly facts: FindingParamsByCode[Code];
   /** Whether the rule cannot fire at all, where `level` does not imply it (exercise rule, one device of many). */
   readonly isTotal?: boolean | undefined;
+  /** Whether the finding concerns only exercise devices or an exercise rule, such as those of the demo. */
+  readonly isExercise?: boolean | undefined;
   /** Absent if the finding concerns the whole installation. */
   readonly subject?: FindingSubject | undefined;
   /** When the problem began, in Unix milliseconds, if known. */

@@ -78,6 +78,14 @@ export function advanceHealthNoticeState(
   return { state };
 }
 
+/** The findings that remain when no problem is left. Those reported as problems earlier come first. */
+export function remainingFindings(findings: readonly Finding[], { reported }: HealthNoticeState): readonly Finding[] {
+  const known = new Set(reported);
+  return findings
+    .filter(({ level }) => level === 'warning' || level === 'setup')
+    .sort((a, b) => Number(known.has(findingKey(b))) - Number(known.has(findingKey(a))));
+}
+
 const STORAGE_BACKLOGS: readonly FindingCode[] = ['storing-behind', 'alerts-unstored'];
 const BACKLOGS_CAUSED_BY: Partial<Record<FindingCode, readonly FindingCode[]>> = {
   'database-down': STORAGE_BACKLOGS,

@@ -60,14 +60,16 @@ export function findZonesWithOfflineDevices({
       };
       // Coverage is lost only where it existed with all stations online.
       const isCoverageLost = facts.isUndetected && times?.withAllS !== Infinity;
+      const actual = new Set(offline.filter(({ status }) => status === 'Actual').map(({ id }) => id));
       return {
         code: 'zone-offline' as const,
         level:
-          isCoverageLost && offline.some(({ status }) => status === 'Actual')
+          isCoverageLost && quorums.some(({ stations }) => stations.some(({ device }) => actual.has(device)))
             ? ('problem' as const)
             : ('warning' as const),
         subject: zone === null ? undefined : { type: 'zone' as const, id: zone },
         sinceMs: sinceMs === Infinity ? undefined : sinceMs,
+        ...(offline.every(({ status }) => status === 'Exercise') && { isExercise: true }),
         facts,
       };
     })

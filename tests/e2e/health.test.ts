@@ -211,7 +211,7 @@ test('a frozen worker stops the heartbeat, and admins are notified of it and of 
     running.kill('SIGCONT');
   }
   const beats = heartbeat.posts.length;
-  await untilAdminReads(/Telltale has recovered/);
+  await untilAdminReads(/Telltale has (partly )?recovered/);
   assert.equal(mailsTo('root').filter((each) => partOf(each, 'text/plain').includes('recovered')).length, 1);
   assert.ok(heartbeat.posts.length > beats && isNotified(FROZEN));
 });

@@ -24,7 +24,7 @@ const NAME_CODES: ReadonlySet<FindingCode> = new Set(['no-devices', 'zone-missin
 
 function toWarning(finding: Finding, language?: HealthLanguage): string {
   const { title, cause, fix } = describeFinding(finding, language);
-  return `${title}: ${cause}; ${fix}`;
+  return `${title}: ${cause}. ${language === 'es' ? 'Solución' : 'Fix'}: ${fix}`;
 }
 
 /** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */

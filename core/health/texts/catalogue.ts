@@ -7,11 +7,16 @@ export interface FindingTextContext {
   readonly subject: FindingSubject['id'];
   /** True if the rule cannot fire at all, false if it is only impaired. */
   readonly isTotal: boolean;
+  readonly isExercise: boolean;
 }
 
 export type FindingTranslations = {
   readonly [Code in FindingCode]: (facts: FindingParamsByCode[Code], context: FindingTextContext) => FindingExplanation;
 };
+
+/** Formats an ISO timestamp as `2026-12-26 03:26 UTC`. */
+export const formatUtcMinute = (iso: string): string =>
+  `${new Date(iso).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
 const MAX_LISTED = 5;
 

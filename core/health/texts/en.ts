@@ -1,6 +1,6 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
-import { truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
+import { formatUtcMinute, truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
   truncatedList(items, (count) => `and ${count} more`, total);
@@ -23,6 +23,10 @@ const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)
 const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
 const SEE_WORKERS = `check the worker logs, or ${START_WORKER}`;
 const CHECK_DEVICES = 'check their power and network; the page of each device lists its rejected messages';
+const offlineFix = ({ isExercise }: FindingTextContext): string =>
+  isExercise
+    ? `if these are the simulated devices, the demo is stopped: start without --no-sim, or run "telltale demo remove"; otherwise ${CHECK_DEVICES}`
+    : CHECK_DEVICES;
 
 const LINKS = {
   ingest: ['readings are not accepted', 'start ingest, or correct TELLTALE_NOTIFIER_INGEST_URL'],
@@ -136,7 +140,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'rule-muted': ({ until }, { subject }) => [
     `rule ${subject} is muted`,
-    `it raises no alert until ${until}`,
+    `it raises no alert until ${formatUtcMinute(until)}`,
     'unmute it if that is not intended',
   ],
   'zone-missing': ({ zone }, context) => [
@@ -167,7 +171,7 @@ export const englishFindingTexts: FindingTranslations = {
   'devices-offline': (facts, context) => [
     fires(context),
     `all its devices are offline: ${names(facts)}`,
-    CHECK_DEVICES,
+    offlineFix(context),
   ],
   'metric-missing': (facts, context) => [
     fires(context),
@@ -217,7 +221,7 @@ export const englishFindingTexts: FindingTranslations = {
   'voters-offline': (facts, context) => [
     agrees(context),
     `${stationCount(facts)}; offline or sending late: ${names(facts)}`,
-    CHECK_DEVICES,
+    offlineFix(context),
   ],
   'voters-faulty': (facts, context) => [
     agrees(context),
@@ -244,13 +248,13 @@ export const englishFindingTexts: FindingTranslations = {
     'its sensor network has a fault',
     'ask a global admin, who sees the cause',
   ],
-  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }) => [
+  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }, context) => [
     `${zone === null ? (hasZones ? 'outside all zones: ' : '') : `${zone.name}: `}${offline} of ${count(total, 'device')} offline`,
     `nothing comes from ${list(
       devices.map(({ name }) => name),
       offline,
     )}${isUndetected ? '; an earthquake there may be missed' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
-    CHECK_DEVICES,
+    offlineFix(context),
   ],
   'clocks-off': ({ devices, total, isRejected }) => [
     isRejected ? 'messages are rejected for their clocks' : 'device clocks are wrong',

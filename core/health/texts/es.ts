@@ -1,6 +1,6 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
-import { truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
+import { formatUtcMinute, truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
   truncatedList(items, (count) => `y ${count} más`, total);
@@ -20,22 +20,26 @@ const notifies = ({ subject }: FindingTextContext): string => `la regla ${subjec
 const routeOf = (id: string): string => (id === '' ? 'esta ruta' : `la ruta ${id}`);
 const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)} no llega a nadie`;
 
-const START_WORKER = 'inicia un worker: node dist/services/worker/main.js, o "npm start" para todo';
-const SEE_WORKERS = `revisa los registros de los workers, o ${START_WORKER}`;
-const CHECK_DEVICES = 'revisa su alimentación y su red; la página de cada dispositivo muestra sus mensajes rechazados';
+const START_WORKER = 'inicie un worker: node dist/services/worker/main.js, o "npm start" para todo';
+const SEE_WORKERS = `revise los registros de los workers, o ${START_WORKER}`;
+const CHECK_DEVICES = 'revise su alimentación y su red; la página de cada dispositivo muestra sus mensajes rechazados';
+const offlineFix = ({ isExercise }: FindingTextContext): string =>
+  isExercise
+    ? `si son los dispositivos simulados, la demo está detenida: inicie sin --no-sim o ejecute "telltale demo remove"; si no, ${CHECK_DEVICES}`
+    : CHECK_DEVICES;
 
 const LINKS = {
-  ingest: ['no se aceptan lecturas', 'inicia ingest o corrige TELLTALE_NOTIFIER_INGEST_URL'],
+  ingest: ['no se aceptan lecturas', 'inicie ingest o corrija TELLTALE_NOTIFIER_INGEST_URL'],
   worker: ['no se detecta nada', SEE_WORKERS],
-  broadcaster: ['las apps no reciben alertas', 'inicia el broadcaster o corrige TELLTALE_NOTIFIER_BROADCASTER_URL'],
+  broadcaster: ['las apps no reciben alertas', 'inicie el broadcaster o corrija TELLTALE_NOTIFIER_BROADCASTER_URL'],
   notifier: [
     'no se notifica a nadie',
-    'inicia o reinicia el notifier (node dist/services/notifier/main.js) y revisa su registro',
+    'inicie o reinicie el notifier (node dist/services/notifier/main.js) y revise su registro',
   ],
 } as const;
 
 const STREAMS = {
-  triggers: 'ningún worker evalúa las reglas de quórum: no se detectan sismos',
+  triggers: 'ningún worker evalúa las reglas de quórum: no se detectan terremotos',
   alerts: 'ningún worker guarda las alertas',
   registry: 'ningún worker procesa altas ni rotaciones de claves',
   security: 'ningún worker guarda los eventos de seguridad',
@@ -56,22 +60,22 @@ export const spanishFindingTexts: FindingTranslations = {
   'redis-down': () => [
     'Redis está caído',
     'Redis no responde: no se aceptan lecturas ni se emiten alertas',
-    'inícialo o corrige REDIS_URL',
+    'inícielo o corrija REDIS_URL',
   ],
   'database-down': () => [
     'la base de datos está caída',
     'PostgreSQL no responde: las alertas y notificaciones continúan, y las lecturas esperan en Redis hasta que se llene',
-    'iníciala o corrige DATABASE_URL',
+    'iníciela o corrija DATABASE_URL',
   ],
   'database-unwritable': ({ reason }) => [
     'la base de datos no guarda nada',
     `PostgreSQL rechaza la escritura: ${reason}`,
-    'libera espacio en disco o permite la escritura; mientras tanto, las lecturas y el historial esperan en Redis',
+    'libere espacio en disco o permita la escritura; mientras tanto, las lecturas y el historial esperan en Redis',
   ],
   'broker-down': ({ failure }) => [
     'las lecturas enviadas por MQTT no llegan',
     `la ingesta no puede conectarse al bróker MQTT: ${failure}`,
-    'inicia o reinicia el bróker, o corrige MQTT_URL; no afecta a los dispositivos que envían por HTTP',
+    'inicie o reinicie el bróker, o corrija MQTT_URL; no afecta a los dispositivos que envían por HTTP',
   ],
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
@@ -81,12 +85,12 @@ export const spanishFindingTexts: FindingTranslations = {
   'not-probed': () => [
     'el trayecto de las alertas no se ha comprobado',
     'ningún notifier ha enviado aún una lectura de prueba',
-    'inicia el notifier (node dist/services/notifier/main.js) o espera su primera comprobación',
+    'inicie el notifier (node dist/services/notifier/main.js) o espere su primera comprobación',
   ],
   'probe-partial': () => [
     'el trayecto de las alertas no se ha comprobado',
     'el notifier no envía su lectura de prueba: no tiene la URL de ingest o no puede cargar su clave de PostgreSQL',
-    'define TELLTALE_NOTIFIER_INGEST_URL y da a todos los notifiers el mismo TELLTALE_API_KEY_RING',
+    'defina TELLTALE_NOTIFIER_INGEST_URL y dé a todos los notifiers el mismo TELLTALE_API_KEY_RING',
   ],
   'no-worker': () => [
     'no se detecta nada',
@@ -102,17 +106,17 @@ export const spanishFindingTexts: FindingTranslations = {
   'detection-behind': ({ ageS }) => [
     'las alertas se retrasan',
     `las reglas van ${Math.round(ageS)} s por detrás de las lecturas`,
-    'inicia otro worker, reduce lo que envían los dispositivos o busca reglas costosas',
+    'inicie otro worker, reduzca lo que envían los dispositivos o busque reglas costosas',
   ],
   'storing-behind': ({ ageS, entries }) => [
     'el almacenamiento va retrasado',
     `${count(entries, 'mensaje')} sin guardar, el más antiguo desde hace ${Math.round(ageS)} s`,
-    'inicia un worker si no hay ninguno y mira en su registro por qué la base de datos no los acepta; nada se pierde mientras Redis los conserve',
+    'inicie un worker si no hay ninguno y mire en su registro por qué la base de datos no los acepta; nada se pierde mientras Redis los conserve',
   ],
   'alerts-unstored': ({ ageS }) => [
     'el historial de alertas va retrasado',
     `una alerta lleva ${Math.round(ageS)} s sin guardarse`,
-    'revisa el espacio en disco de la base de datos y el registro del worker',
+    'revise el espacio en disco de la base de datos y el registro del worker',
   ],
   'notifier-behind': ({ ageS }) => [
     'las notificaciones están atascadas',
@@ -127,136 +131,136 @@ export const spanishFindingTexts: FindingTranslations = {
   'routing-unknown': () => [
     'las notificaciones no se han comprobado',
     'no se pueden leer las rutas ni los canales',
-    'inicia PostgreSQL',
+    'inicie PostgreSQL',
   ],
 
   'no-rule': () => [
     'aún no hay reglas para alertas reales',
     'ninguna regla activa tiene el estado Actual',
-    'añade una en Reglas o con "telltale rules apply"',
+    'añada una en Reglas o con "telltale rules apply"',
   ],
   'rule-unreadable': (_, context) => [
     fires(context),
     'esta versión no puede leerla y no la evalúa',
-    'corrígela y ejecuta "telltale rules apply"',
+    'corríjala y ejecute "telltale rules apply"',
   ],
   'rule-muted': ({ until }, { subject }) => [
     `la regla ${subject} está silenciada`,
-    `no emite alertas hasta ${until}`,
-    'quita el silencio si no es intencionado',
+    `no emite alertas hasta ${formatUtcMinute(until)}`,
+    'quite el silencio si no es intencionado',
   ],
   'zone-missing': ({ zone }, context) => [
     fires(context),
     `su zona ${zone} no existe`,
-    'importa la zona o corrige la regla',
+    'importe la zona o corrija la regla',
   ],
   'no-devices': ({ metrics }, context) => [
     fires(context),
     `ningún dispositivo activo de su ámbito ha enviado ${list(metrics)}`,
-    'añade un dispositivo que lo envíe, corrige las métricas o el ámbito de la regla, o desactívala',
+    'añada un dispositivo que lo envíe, corrija las métricas o el ámbito de la regla, o desactívela',
   ],
   'only-simulated': (_, context) => [
     fires(context),
     'solo la alimentan dispositivos de simulacro o de prueba, que no emiten alertas reales',
-    'añade dispositivos reales o da a estos el estado Actual',
+    'añada dispositivos reales o dé a estos el estado Actual',
   ],
   'unit-mismatch': (facts, context) => [
     fires(context),
     `las lecturas de ${names(facts)} no se pueden convertir a ${facts.unit} y se ignoran`,
-    'corrige la unidad de la regla, o la de la métrica con "telltale devices correct-unit"',
+    'corrija la unidad de la regla, o la de la métrica con "telltale devices correct-unit"',
   ],
   'readings-skipped': (facts, context) => [
     fires(context),
     `omite las lecturas de ${names(facts)}: ${SKIPS[facts.reason]}`,
-    'la página de cada dispositivo muestra lo omitido; corrige lo que envía o la regla',
+    'la página de cada dispositivo muestra lo omitido; corrija lo que envía o la regla',
   ],
   'devices-offline': (facts, context) => [
     fires(context),
-    `todos sus dispositivos están desconectados: ${names(facts)}`,
-    CHECK_DEVICES,
+    `todos sus dispositivos están sin conexión: ${names(facts)}`,
+    offlineFix(context),
   ],
   'metric-missing': (facts, context) => [
     fires(context),
     `${names(facts)} nunca ${facts.total === 1 ? 'ha' : 'han'} enviado ${list(facts.metrics)}`,
-    'compara los nombres de las métricas en la página de cada dispositivo con la regla, o saca el dispositivo de su ámbito',
+    'compare los nombres de las métricas en la página de cada dispositivo con la regla, o saque el dispositivo de su ámbito',
   ],
   'metric-overdue': (facts, context) => [
     fires(context),
     `${names(facts)} ${facts.total === 1 ? 'sigue en línea pero dejó' : 'siguen en línea pero dejaron'} de enviar ${list(facts.metrics)}`,
-    'revisa la sonda y su cableado; la página de cada dispositivo muestra desde hace cuánto',
+    'revise la sonda y su cableado; la página de cada dispositivo muestra desde hace cuánto',
   ],
   'test-devices': (facts, context) => [
     fires(context),
     `no emite alertas reales para ${names(facts)}, cuyo estado es Test`,
-    'ejecuta "telltale devices describe <device> --status Actual" cuando termine la prueba',
+    'ejecute "telltale devices describe <device> --status Actual" cuando termine la prueba',
   ],
   'devices-disabled': (facts, context) => [
     fires(context),
     `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está desactivado' : 'están desactivados'}`,
-    'ejecuta "telltale devices enable <device>", o "telltale devices retire <device>" si ya no se usará',
+    'ejecute "telltale devices enable <device>", o "telltale devices retire <device>" si ya no se usará',
   ],
   'limit-unreachable': (facts, context) => [
     fires(context),
     `las lecturas de ${names(facts)} son verdadero (1) o falso (0), y ninguna rebasa el límite ${facts.limit}`,
-    'pon "limit" y "clear_limit" en 0.5',
+    'ponga "limit" y "clear_limit" en 0.5',
   ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),
-    `su regla de disparo ${list(triggers)} no existe, está desactivada o no emite disparos`,
-    'crea o activa esa regla con "emits": "trigger", o corrige "triggers"',
+    `su regla de activación ${list(triggers)} no existe, está desactivada o no emite activaciones`,
+    'cree o active esa regla con "emits": "trigger", o corrija "triggers"',
   ],
   'too-few-sensors': (facts, context) => [
     agrees(context),
     `faltan sensores: ${stationCount(facts)}${facts.unplaced > 0 ? `, y ${count(facts.unplaced, 'dispositivo')} sin ubicación` : ''}`,
-    facts.unplaced > 0 ? 'asigna una ubicación a cada sensor' : 'añade sensores o reduce k',
+    facts.unplaced > 0 ? 'asigne una ubicación a cada sensor' : 'añada sensores o reduzca k',
   ],
   'shared-votes': (facts, context) => [
     agrees(context),
     `${facts.devices} dispositivos comparten ${facts.shared === 'both' ? 'propietarios y sitios' : count(facts.votes, SHARED[facts.shared])}: ${stationCount(facts)}`,
-    'cada propietario y cada sitio cuenta como una estación: deja el campo vacío en los sensores que consideres independientes',
+    'cada propietario y cada sitio cuenta como una estación: deje el campo vacío en los sensores que considere independientes',
   ],
   'too-far-apart': (facts, context) => [
     agrees(context),
     `sus sensores están demasiado separados: ${stationCount(facts)} en ${facts.withinKm} km`,
-    'aumenta within_m, como en la plantilla para redes dispersas, o añade sensores intermedios',
+    'aumente within_m, como en la plantilla para redes dispersas, o añada sensores intermedios',
   ],
   'voters-offline': (facts, context) => [
     agrees(context),
-    `${stationCount(facts)}; desconectados o con retraso: ${names(facts)}`,
-    CHECK_DEVICES,
+    `${stationCount(facts)}; sin conexión o con retraso: ${names(facts)}`,
+    offlineFix(context),
   ],
   'voters-faulty': (facts, context) => [
     agrees(context),
     `${stationCount(facts)}; averiados o con lecturas inservibles: ${names(facts)}`,
-    'la página de cada dispositivo muestra la avería; repara o sustituye el sensor',
+    'la página de cada dispositivo muestra la avería; repare o sustituya el sensor',
   ],
   'voters-quarantined': (facts, context) => [
     agrees(context),
-    `${stationCount(facts)}; en cuarentena por falsos disparos: ${names(facts)}`,
-    'instálalos lejos de vibraciones; la cuarentena termina cuando dejan de dispararse',
+    `${stationCount(facts)}; en cuarentena por activaciones falsas: ${names(facts)}`,
+    'instálelos lejos de vibraciones; la cuarentena termina cuando dejan de activarse',
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [
     `la regla ${subject} ${isTotal ? 'pasaría por alto eventos' : 'está limitada'}`,
     `hay relojes que difieren del de la plataforma más de los ${Number(facts.toleranceS.toFixed(2))} s que admite: ${names(facts)}`,
-    'ajústalos por NTP; "telltale devices clocks" muestra los desfases',
+    'ajústelos por NTP; "telltale devices clocks" muestra los desfases',
   ],
   'clocks-unknown': (_, { subject }) => [
     `la regla ${subject} no se ha comprobado`,
     'no se han medido los relojes de sus sensores',
-    'espera a que se guarden sus próximas lecturas',
+    'espere a que se guarden sus próximas lecturas',
   ],
   'quorum-impaired': (_, context) => [
     agrees(context),
     'su red de sensores tiene un fallo',
-    'consulta a un administrador global, que ve la causa',
+    'consulte a un administrador global, que ve la causa',
   ],
-  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }) => [
+  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }, context) => [
     `${zone === null ? (hasZones ? 'fuera de toda zona: ' : '') : `${zone.name}: `}${offline} de ${count(total, 'dispositivo')} sin conexión`,
     `no llega nada de ${list(
       devices.map(({ name }) => name),
       offline,
-    )}${isUndetected ? '; un sismo allí podría no detectarse' : (delayS ?? 0) >= 1 ? `; un sismo allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
-    CHECK_DEVICES,
+    )}${isUndetected ? '; un terremoto allí podría no detectarse' : (delayS ?? 0) >= 1 ? `; un terremoto allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
+    offlineFix(context),
   ],
   'clocks-off': ({ devices, total, isRejected }) => [
     isRejected ? 'se rechazan mensajes por su reloj' : 'hay relojes desajustados',
@@ -267,74 +271,74 @@ export const spanishFindingTexts: FindingTranslations = {
       ),
       total,
     )}`,
-    'ajústalos por NTP o con el server_time que responde ingest; "telltale devices clocks" los muestra todos',
+    'ajústelos por NTP o con el server_time que responde ingest; "telltale devices clocks" los muestra todos',
   ],
 
   'no-channel': () => [
     'aún no hay ningún canal de notificación',
     'no se notificaría a nadie de una alerta',
-    'añade un canal y una ruta en Ajustes, o define TELLTALE_NOTIFIER_STREAM_ONLY=true si solo apps y programas leen el flujo de alertas',
+    'añada un canal y una ruta en Ajustes, o defina TELLTALE_NOTIFIER_STREAM_ONLY=true si solo apps y programas leen el flujo de alertas',
   ],
   'no-route': ({ severity, zones }, context) => [
     notifies(context),
     `ninguna ruta activa coincide con sus alertas de gravedad ${severity}${where(zones)}`,
-    'añade una ruta, o amplía la gravedad, las zonas, las reglas o el estado de una',
+    'añada una ruta, o amplíe la gravedad, las zonas, las reglas o el estado de una',
   ],
   'no-recipient': ({ zones }, context) => [
     notifies(context),
     `las rutas de sus alertas${where(zones)} no llegan a ningún destinatario`,
-    'dirígelas a una cuenta activa con dirección válida y acceso a la zona, o a un canal con destino fijo',
+    'diríjalas a una cuenta activa con dirección válida y acceso a la zona, o a un canal con destino fijo',
   ],
   'channels-failing': ({ zones }, context) => [
     notifies(context),
     `fallan todos los canales de sus alertas${where(zones)}`,
-    'repara el canal y añade a la ruta otro de respaldo',
+    'repare el canal y añada a la ruta otro de respaldo',
   ],
   'routes-closed': (_, { subject }) => [
     `la regla ${subject} no notificaría a nadie ahora`,
     'sus rutas están fuera de horario',
-    'añade una ruta para las horas restantes, salvo que sus alertas puedan esperar',
+    'añada una ruta para las horas restantes, salvo que sus alertas puedan esperar',
   ],
   'summary-only': (_, { subject }) => [
     `la regla ${subject} no avisaría a nadie a tiempo`,
     'sus rutas solo envían un resumen diario',
-    'añade una ruta que notifique de inmediato',
+    'añada una ruta que notifique de inmediato',
   ],
   'route-unreadable': (_, context) => [
     reaches(context),
     'esta versión no puede leerla',
-    'sustitúyela con "telltale routes set"',
+    'sustitúyala con "telltale routes set"',
   ],
   'route-no-channel': (_, context) => [
     reaches(context),
     'todos sus canales están desactivados',
-    'activa uno o elige otro canal',
+    'active uno o elija otro canal',
   ],
   'route-no-audience': (_, context) => [
     reaches(context),
     'no indica destinatarios y sus canales no tienen destino fijo',
-    'añádele personas o roles',
+    'añádale personas o roles',
   ],
   'route-unreachable': (_, context) => [
     reaches(context),
     'cada destinatario está desactivado, se dio de baja, no tiene acceso a sus zonas o no tiene una dirección válida para sus canales',
-    'asígnales zonas y un correo o una suscripción push en Ajustes, Personas',
+    'asígneles zonas y un correo o una suscripción push en Ajustes, Personas',
   ],
   'route-unknown-rules': ({ rules, suggestion }, context) => [
     context.isTotal ? reaches(context) : `${routeOf(context.subject)} nombra una regla desconocida`,
-    `no existe la regla ${list(rules)}${suggestion === undefined ? '' : `; ¿quisiste decir ${suggestion}?`}`,
-    'corrige las reglas de la ruta',
+    `no existe la regla ${list(rules)}${suggestion === undefined ? '' : `; ¿quiso decir ${suggestion}?`}`,
+    'corrija las reglas de la ruta',
   ],
   'address-rejected': ({ handles, failure }) => [
     `se rechazan los correos a ${list(handles)}`,
     failure,
-    'corrige la dirección en Ajustes, Personas, o repara el buzón y envíale una prueba o un simulacro',
+    'corrija la dirección en Ajustes, Personas, o repare el buzón y envíele una prueba o un simulacro',
   ],
   'channel-failing': ({ name, failure, isDisabled }, { subject }) => [
     `el canal ${name} está fallando`,
     `el canal ${subject} no entrega nada: ${failure}`,
     isDisabled
-      ? `repara el receptor y ejecuta "telltale channels enable ${subject}"`
-      : `repara el receptor, o corrige el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
+      ? `repare el receptor y ejecute "telltale channels enable ${subject}"`
+      : `repare el receptor, o corrija el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
   ],
 };

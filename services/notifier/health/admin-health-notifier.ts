@@ -9,6 +9,7 @@ import { findingKey, type Finding } from '../../../core/health/finding.ts';
 import {
   INITIAL_HEALTH_NOTICE_STATE,
   problemsToReport,
+  remainingFindings,
   advanceHealthNoticeState,
   type HealthNoticeState,
 } from '../../../core/health/notices.ts';
@@ -63,7 +64,8 @@ export class AdminHealthNotifier {
     const problems = problemsToReport(findings, this.#state);
     const isCertain = !findings.some(({ level, code }) => level === 'unknown' && code !== 'probe-partial');
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.map(findingKey), isCertain);
-    const isSent = notice !== undefined && (await sendToAdmins(this.#context, problems));
+    const listed = notice?.kind === 'recovered' ? remainingFindings(findings, this.#state) : problems;
+    const isSent = notice !== undefined && (await sendToAdmins(this.#context, listed));
     if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
     else if (notice !== undefined && !this.#isUnreachable)
       log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
@@ -90,10 +92,10 @@ interface AdminSenderContext {
  * bypasses the queue, Redis and PostgreSQL, since any of them may be down. Machine channels are excluded: a notice must
  * not trigger a siren.
  *
- * @param problems empty for a recovery
+ * @param findings the problems or, for a recovery, the lesser findings that remain
  * @returns whether at least one send succeeded
  */
-async function sendToAdmins(context: AdminSenderContext, problems: readonly Finding[]): Promise<boolean> {
+async function sendToAdmins(context: AdminSenderContext, findings: readonly Finding[]): Promise<boolean> {
   const { accounts, channels, routes } = context.directory;
   const shared = [...channels.values()]
     .filter(
@@ -109,7 +111,7 @@ async function sendToAdmins(context: AdminSenderContext, problems: readonly Find
       .flatMap(({ route }) => route.channels),
   );
   const sendFirst = async (chain: readonly StoredChannel[], account?: AccountEntry): Promise<boolean> => {
-    for (const channel of chain) if (await send(context, problems, channel, account).catch(() => false)) return true;
+    for (const channel of chain) if (await send(context, findings, channel, account).catch(() => false)) return true;
     return false;
   };
   const sent = await Promise.all([
@@ -125,7 +127,7 @@ async function sendToAdmins(context: AdminSenderContext, problems: readonly Find
 
 async function send(
   { sender, keyRing, publicUrl }: AdminSenderContext,
-  problems: readonly Finding[],
+  findings: readonly Finding[],
   channel: StoredChannel,
   account: AccountEntry | undefined,
 ): Promise<boolean> {
@@ -142,7 +144,7 @@ async function send(
     },
     email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
     pushTargets: (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing)),
-    notice: buildHealthNotice(problems, language, publicUrl),
+    notice: buildHealthNotice(findings, language, publicUrl),
   });
   return sent.ok;
 }

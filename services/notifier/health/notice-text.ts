@@ -10,6 +10,8 @@ const TEXTS = {
     degraded: (title: string) => `Telltale needs attention: ${title}`,
     recovered: 'Telltale has recovered',
     recoveredText: 'The problems reported earlier are resolved.',
+    improved: (title: string) => `Telltale has partly recovered: ${title}`,
+    improvedText: 'No urgent problem is left, but these findings remain:',
     fix: 'Fix',
     more: (count: number) => `And ${count} more.`,
     open: 'Open the console',
@@ -18,6 +20,8 @@ const TEXTS = {
     degraded: (title: string) => `Telltale requiere atención: ${title}`,
     recovered: 'Telltale se ha recuperado',
     recoveredText: 'Los problemas notificados antes están resueltos.',
+    improved: (title: string) => `Telltale se ha recuperado en parte: ${title}`,
+    improvedText: 'No queda ningún problema urgente, pero sigue pendiente lo siguiente:',
     fix: 'Solución',
     more: (count: number) => `Y ${count} más.`,
     open: 'Abrir la consola',
@@ -26,13 +30,15 @@ const TEXTS = {
 
 const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** @param problems empty for a recovery */
-export function buildHealthNotice(problems: readonly Finding[], language: Language, publicUrl: string): SystemNotice {
+/** @param findings the problems or, for a recovery, the lesser findings that remain */
+export function buildHealthNotice(findings: readonly Finding[], language: Language, publicUrl: string): SystemNotice {
   const texts = TEXTS[language];
   const action = { text: texts.open, url: publicUrl };
-  const listed = problems.slice(0, MAX_LISTED).map((problem) => describeFinding(problem, language));
+  const listed = findings.slice(0, MAX_LISTED).map((finding) => describeFinding(finding, language));
   if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
   const paragraphs = listed.map(({ title, cause, fix }) => `${capitalise(title)}: ${cause}. ${texts.fix}: ${fix}.`);
-  if (problems.length > listed.length) paragraphs.push(texts.more(problems.length - listed.length));
-  return { title: texts.degraded(listed[0].title), text: paragraphs.join('\n\n'), action };
+  if (findings.length > listed.length) paragraphs.push(texts.more(findings.length - listed.length));
+  if (findings.some(({ level }) => level === 'problem'))
+    return { title: texts.degraded(listed[0].title), text: paragraphs.join('\n\n'), action };
+  return { title: texts.improved(listed[0].title), text: [texts.improvedText, ...paragraphs].join('\n\n'), action };
 }

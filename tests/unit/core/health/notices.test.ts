@@ -4,6 +4,7 @@ import type { Finding } from '../../../../core/health/finding.ts';
 import {
   INITIAL_HEALTH_NOTICE_STATE,
   problemsToReport,
+  remainingFindings,
   advanceHealthNoticeState,
 } from '../../../../core/health/notices.ts';
 import { buildHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
@@ -59,4 +60,19 @@ test('unknown is no recovery', () => {
 test('a notice that reaches nobody is tried again, and no recovery follows one that never arrived', () => {
   assert.deepEqual(noticesOf('a'.repeat(10), 7), ['degraded 7']);
   assert.deepEqual(noticesOf(`aaaa${clear(50)}`, 7), []);
+});
+
+test('a problem that only became a warning is not announced as resolved', () => {
+  const devices = [{ id: 'a', name: 'a' }];
+  const facts = { zone: null, hasZones: false, devices, offline: 50, total: 52, delayS: null, isUndetected: true };
+  const findings: Finding[] = [
+    { code: 'rule-muted', level: 'warning', facts: { until: '2026-12-26T03:26:29.667Z' } },
+    { code: 'zone-offline', level: 'warning', facts, isExercise: true },
+  ];
+  const state = { ...INITIAL_HEALTH_NOTICE_STATE, reported: ['zone-offline'] };
+  const { title, text } = buildHealthNotice(remainingFindings(findings, state), 'en', '');
+  assert.equal(title, 'Telltale has partly recovered: 50 of 52 devices offline');
+  assert.doesNotMatch(text, /resolved/);
+  assert.match(text, /the demo is stopped.*until 2026-12-26 03:26 UTC/s);
+  assert.equal(buildHealthNotice(remainingFindings([], state), 'en', '').title, 'Telltale has recovered');
 });

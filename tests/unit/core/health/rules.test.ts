@@ -129,3 +129,21 @@ test('offline devices are "outside all zones" only if there are zones', () => {
   assert.deepEqual(titlesWith(false), ['10 of 10 devices offline']);
   assert.deepEqual(titlesWith(true), ['outside all zones: 10 of 10 devices offline']);
 });
+
+test('lost coverage is a problem only if an actual station is offline, not because of another device', () => {
+  const model = townWith(rulesOf('earthquake'));
+  const quorums = model.alerting.flatMap((rule) =>
+    rule.kind === 'quorum' ? [{ rule, stations: model.networkOf(rule).stations }] : [],
+  );
+  const levelsWith = (status: FleetDevice['status']): string[] => {
+    const stations = model.registry.devices.map((device) => ({ ...device, status }));
+    const thermometer = stations
+      .slice(0, 1)
+      .map((device): FleetDevice => ({ ...device, id: 'fridge', status: 'Actual' }));
+    return findZonesWithOfflineDevices({
+      ...{ devices: [...stations, ...thermometer], zones: null, hasZones: false, nameOfZone: String, quorums },
+      states: { ...STATES, connection: () => 'offline' },
+    }).map(({ level }) => level);
+  };
+  assert.deepEqual([levelsWith('Actual'), levelsWith('Exercise')], [['problem'], ['warning']]);
+});
