@@ -8,11 +8,16 @@ export interface CommandSpec {
   readonly examples: readonly string[];
   /** Whether the group runs this command when no subcommand is given. */
   readonly isDefault?: boolean;
+  readonly aliases?: readonly string[];
 }
 
-export function addCommand(parent: Command, { usage, description, examples, isDefault = false }: CommandSpec): Command {
+export function addCommand(
+  parent: Command,
+  { usage, description, examples, isDefault = false, aliases = [] }: CommandSpec,
+): Command {
   return parent
     .command(usage, { isDefault })
+    .aliases([...aliases])
     .description(description)
     .option('--json', 'print the result as JSON', false)
     .addHelpText('after', `\nExamples:\n${examples.map((example) => `  telltale ${example}\n`).join('')}`);

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
 import { successResult, failureResult, type Result } from '../core/mqtt-closed-loop-load.ts';
+import { explainInputIssue } from './explain-input-issue.ts';
 
 export interface FieldError {
   /** JSON pointer (RFC 6901), such as `/tags/0`. */
@@ -38,13 +39,14 @@ export const rejectField = (field: string, detail: string) =>
 
 /** Validates input against a schema from contracts/operations, so that the API and the CLI report the same errors. */
 export function parseInput<T extends z.ZodType>(schema: T, input: unknown): Outcome<z.output<T>> {
-  const parsed = schema.safeParse(input);
+  const parsed = schema.safeParse(input, { error: explainInputIssue });
   if (parsed.success) return successResult(parsed.data);
   const errors = parsed.error.issues.map(({ path, message }) => ({ pointer: pointerOf(path), detail: message }));
   return rejectWith('schema-invalid', errors.map(describe).join('; '), errors);
 }
 
 function describe({ pointer, detail }: FieldError): string {
+  if (pointer === '' && /^(is|has|must) /.test(detail)) return `the input ${detail}`;
   return `${pointer.slice(1).replaceAll('/', ' ')} ${detail}`.trim();
 }
 

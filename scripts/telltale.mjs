@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { BootstrapFailure } from './bootstrap/failure.mjs';
@@ -46,8 +46,9 @@ async function startPlatform() {
 try {
   const unsupported = explainUnsupportedNode(process.versions.node);
   if (unsupported !== undefined) throw new BootstrapFailure(unsupported);
-  if (isClone) await prepareClone();
-  if (command === 'start') await startPlatform();
+  if (isClone && command !== '--version') await prepareClone();
+  if (command === '--version') console.log(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version);
+  else if (command === 'start') await startPlatform();
   else if (command === 'move') await moveInstallation();
   else {
     if (isClone) process.setSourceMapsEnabled(true);

@@ -17,6 +17,7 @@ import { unwrapFileOutcome, unwrapOutcome } from '../unwrap-outcome.ts';
 const ALL = { limit: 2000 };
 const TEST_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 200;
+const STATE_LABELS = { untried: 'unused', well: 'healthy', failing: 'failing', disabled: 'disabled' } as const;
 
 export async function listChannels(options: OutputOptions): Promise<void> {
   await withSealed(async (stores) => {
@@ -26,7 +27,7 @@ export async function listChannels(options: OutputOptions): Promise<void> {
       name,
       kind,
       where,
-      state,
+      STATE_LABELS[state],
       failure ?? '',
     ]);
     const headers = ['channel', 'name', 'kind', 'destination', 'state', 'last error'];

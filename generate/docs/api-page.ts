@@ -73,12 +73,21 @@ const MEANINGS: Partial<Record<OperationErrorCode, string>> = {
   'delivery-waits': 'the notification has not been sent yet',
 };
 
+/** Errors of the HTTP layer, which any request can get. */
+const HTTP_ERRORS = [
+  '| `malformed-request` | 400 | the request cannot be parsed, such as a body that is not valid JSON |',
+  '| `payload-too-large` | 413 | the body is too large |',
+  '| `unsupported-media-type` | 415 | the request does not accept this `Content-Type` |',
+  '| `headers-too-large` | 431 | the headers are too large |',
+  '| `fault` | 500 | internal error: the log of the API has the details |',
+];
+
 function describeCodes(): readonly string[] {
   const rows = Object.entries(OPERATION_ERROR_STATUS).map(([code, status]) => {
     const meaning = MEANINGS[code as OperationErrorCode] ?? code.replaceAll('-', ' ');
     return `| \`${code}\` | ${status} | ${meaning} |`;
   });
-  return ['## Error codes', '', '| code | status | meaning |', '| --- | --- | --- |', ...rows, ''];
+  return ['## Error codes', '', '| code | status | meaning |', '| --- | --- | --- |', ...rows, ...HTTP_ERRORS, ''];
 }
 
 export async function createApiPage(): Promise<string> {

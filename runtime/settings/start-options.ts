@@ -17,7 +17,7 @@ function parseSeconds(text: string): number {
 }
 
 export function parseStartOptions(argv: readonly string[]): StartOptions {
-  const command = new Command('npm start --')
+  const command = new Command(process.env['npm_lifecycle_event'] === 'start' ? 'npm start --' : 'telltale start')
     .description('Runs the whole platform on this machine, until Ctrl-C.')
     .addOption(new Option('--no-sim', 'do not run the simulated fleet'))
     .addOption(

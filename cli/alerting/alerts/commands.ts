@@ -43,6 +43,7 @@ export function addAlertCommands(program: Command): void {
     );
   addCommand(alerts, {
     usage: 'ack <alert-id>',
+    aliases: ['acknowledge'],
     description: 'acknowledge an alert; subscribers see who acknowledged it',
     examples: ['alerts ack 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 --by ana --note "On my way."'],
   })
@@ -63,6 +64,7 @@ export function addAlertCommands(program: Command): void {
     );
   addCommand(alerts, {
     usage: 'release <alert-id>',
+    aliases: ['unacknowledge'],
     description: 'unacknowledge an alert',
     examples: ['alerts release 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 --by ana'],
   })

@@ -92,6 +92,7 @@ export function addDeviceCommands(program: Command): void {
     );
   addCommand(devices, {
     usage: 'describe <device>',
+    aliases: ['edit'],
     description: 'change the name, status, tags or reporting interval of a device',
     examples: [
       'devices describe dev-101 --status Test --tag roof north',

@@ -69,7 +69,8 @@ async function confirmUnit(reading: ReadingArguments, value: unknown): Promise<v
   // Ingest rejects this unit unless the metric has always used it.
   const isRejected = ambiguity !== undefined && explainTemperatureUnit(metric, unit ?? '', value) !== undefined;
   if (isRejected && (await isFirstReading(reading))) throw new UsageFailure(ambiguity);
-  if (ambiguity !== undefined) await confirm(`${ambiguity}. Did you mean ${unit ?? ''}?`, NOTHING_SENT);
+  if (ambiguity !== undefined)
+    await confirm(`${ambiguity}. Send it in ${unit === 'F' ? 'farads' : 'coulombs'} anyway?`, NOTHING_SENT);
   if (unit !== undefined || !metricNeedsUnit(metric) || !(await isFirstReading(reading))) return;
   const question = `${metric} has no unit, so later readings in Cel or any other unit would be rejected. Continue?`;
   await confirm(question, NOTHING_SENT);

@@ -4,7 +4,7 @@ import type { OutputOptions } from '../../output/print.ts';
 import type { addApiToken } from './api-tokens.ts';
 
 export function addApiTokenCommands(program: Command): void {
-  const tokens = addCommandGroup(program, 'machine-tokens', 'manage API tokens');
+  const tokens = addCommandGroup(program, 'machine-tokens', 'manage API tokens').alias('api-tokens');
   addCommand(tokens, {
     usage: 'list',
     description: 'list API tokens with their scopes and last use',

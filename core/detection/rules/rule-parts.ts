@@ -126,18 +126,19 @@ interface RuleLimits {
 export function withThresholdChecks<T extends z.ZodType<RuleLimits>>(schema: T): T {
   return schema.superRefine((rule, context) => {
     const isFarther = (a: number, b: number): boolean => (rule.when === 'below' ? a < b : a > b);
+    const explainClearLimit = (limit: number): string =>
+      `the recovery threshold must be ${rule.when === 'below' ? 'at least' : 'at most'} the threshold, ${limit}`;
     if (isFarther(rule.clear_limit, rule.limit)) {
       context.addIssue({
         code: 'custom',
         path: ['clear_limit'],
-        message: 'the clear limit must not lie beyond the limit',
+        message: explainClearLimit(rule.limit),
       });
     }
     for (const [index, level] of rule.levels.entries()) {
       const issue = (field: string, message: string): void =>
         context.addIssue({ code: 'custom', path: ['levels', index, field], message });
-      if (isFarther(level.clear_limit, level.limit))
-        issue('clear_limit', 'the clear limit must not lie beyond the limit');
+      if (isFarther(level.clear_limit, level.limit)) issue('clear_limit', explainClearLimit(level.limit));
       if (isFarther(rule.limit, level.limit))
         issue('limit', 'the limit of a level must be at or beyond the limit of the rule');
     }

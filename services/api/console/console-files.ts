@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFile } from 'node:fs';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
@@ -42,7 +42,21 @@ const IMPLICIT_ICONS = ['/favicon.ico', '/apple-touch-icon.png', '/apple-touch-i
 export async function serveConsole(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<boolean> {
   if (!existsSync(join(folder, 'index.html'))) return false;
   await registerWithAccess(server, 'public', async (scope) => await addConsoleRoutes(scope, folder, mayBeEmbedded));
+  serveNotFoundPage(server, folder);
   return true;
+}
+
+/** A browser that opens an unknown URL gets the console's "Page not found" instead of JSON. The status stays 404. */
+function serveNotFoundPage(server: FastifyInstance, folder: string): void {
+  server.addHook('onSend', (request, reply, payload, done) => {
+    const isPage = request.method === 'GET' && request.headers.accept?.startsWith('text/html') === true;
+    if (!request.is404 || reply.statusCode !== 404 || !isPage || request.url.startsWith('/v1/'))
+      return done(null, payload);
+    readFile(join(folder, 'index.html'), 'utf8', (error, html) => {
+      if (error === null) void reply.type('text/html; charset=utf-8').removeHeader('content-length');
+      done(null, error === null ? html : payload);
+    });
+  });
 }
 
 async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<void> {

@@ -17,6 +17,13 @@ test('pages run nothing of others, stand in no frame of others, and ask for no d
     assert.equal(headers.get('x-content-type-options'), 'nosniff', path);
     assert.equal(headers.get('strict-transport-security'), null, 'without TLS a browser would never come back');
   }
+  const typeOf = async (path: string, accept: string): Promise<string> => {
+    const { status, headers } = await api.ask('GET', path, { headers: { accept } });
+    return `${status} ${headers.get('content-type')?.split(';')[0]}`;
+  };
+  assert.equal(await typeOf('/nothing', 'text/html'), '404 text/html', 'a mistyped URL opens the console');
+  assert.equal(await typeOf('/nothing', '*/*'), '404 application/problem+json');
+  assert.equal(await typeOf('/v1/nothing', 'text/html'), '404 application/problem+json');
 });
 
 test('where people come by TLS browsers never come without it again, and one page may be embedded once that is switched on', async () => {

@@ -45,7 +45,7 @@ const cases: readonly (readonly [changes: Record<string, unknown>, expected: str
   [{ unit: '°C' }, 'unit is "°C": write Cel'],
   [{ duration_s: -1 }, 'duration_s is -1: it must be at least 0'],
   [{ headline: '' }, 'headline is "": it must not be empty'],
-  [{ clear_limit: 31 }, 'clear_limit is 31: the clear limit must not lie beyond the limit'],
+  [{ clear_limit: 31 }, 'clear_limit is 31: the recovery threshold must be at most the threshold, 30'],
   [
     { mutes: [{ until: '2026-12-26T08:00:00' }] },
     'mutes[0].until is "2026-12-26T08:00:00": write a time with its offset, such as 2026-11-22T10:00:00Z',
@@ -102,7 +102,7 @@ test('what a rule needs beside types is said in words', () => {
     ],
     [
       told({ levels: [{ severity: 'Severe', limit: 40, clear_limit: 41 }] }),
-      'the clear limit must not lie beyond the limit',
+      'the recovery threshold must be at most the threshold, 40',
     ],
     [told({ ...deviation, short_s: undefined }), 'sta_lta requires short_s, and z_score does not allow it'],
     [told({ ...deviation, measure: 'z_score' }), 'sta_lta requires short_s, and z_score does not allow it'],
