@@ -42,7 +42,7 @@ scope.addEventListener('push', (event) => {
 
 const RENEW = {
   en: ['Alerts to this browser have stopped', 'Open Telltale to turn them on again.'],
-  es: ['Este navegador ha dejado de recibir alertas', 'Abre Telltale para activarlas de nuevo.'],
+  es: ['Este navegador ha dejado de recibir alertas', 'Abra Telltale para activarlas de nuevo.'],
 } as const;
 
 // A service worker has no session, so it cannot register the new subscription. The console does when it opens: see live/push.ts.

@@ -114,12 +114,22 @@ function SectionNav({ section }: { readonly section: NavSection | undefined }) {
   return (
     <nav class="section-nav" aria-label={all.frame[section ?? 'now']}>
       {pages.map(({ path, name }) => (
-        <a key={path} href={path} aria-current={path === pathname ? 'page' : undefined}>
+        <a
+          key={path}
+          ref={path === pathname ? revealTab : null}
+          href={path}
+          aria-current={path === pathname ? 'page' : undefined}
+        >
           {name}
         </a>
       ))}
     </nav>
   );
+}
+
+/** Centres the current tab in its row, which scrolls sideways on a phone. */
+function revealTab(tab: HTMLElement | null): void {
+  requestAnimationFrame(() => tab?.scrollIntoView({ block: 'nearest', inline: 'center' }));
 }
 
 function Clock() {

@@ -23,6 +23,7 @@ export function describeError(error: unknown): string {
   if (!(error instanceof ApiError)) return t.failed(error instanceof Error ? error.message : String(error));
   if (error.problem === undefined) return t.unreachable;
   if (error.problem.code === 'reauthentication-needed') return texts.value.profile.signInAgain;
+  if (error.problem.code === 'drill-at-night') return texts.value.drills.nightRejected(texts.value.drills.atNight);
   if (error.status === 404) return t.notFound;
   return error.status === 403 ? t.notAllowed : t.failed(error.message);
 }

@@ -33,5 +33,12 @@ export async function acknowledgeAlert(
     until === null
       ? t.acknowledgedByYou
       : t.acknowledgedByYouUntil(formatTimeOfDay(Date.parse(until), userLocale.value, 'minute'));
-  showToast(message, () => void callApi(alertSchema, path, { method: 'DELETE' }).then(onAlertChange, showErrorToast));
+  showToast(message, () => void unacknowledgeAlert(alert, onAlertChange));
+}
+
+export async function unacknowledgeAlert({ id }: Alert, onAlertChange: AlertListener): Promise<void> {
+  await callApi(alertSchema, `/v1/alerts/${id}/acknowledgement`, { method: 'DELETE' }).then(
+    onAlertChange,
+    showErrorToast,
+  );
 }

@@ -3,6 +3,7 @@ import { now } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { formatTimeOfDay, formatDay, roundDuration, type LocaleSettings } from '../format/times.ts';
 import { userLocale, texts, type Texts } from '../i18n/texts.ts';
+import { isRaiseTimeUnknown } from '../live/raise-time.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
 /** Describes the alert's state: resolved, cancelled, unacknowledged, or who acknowledged it. */
@@ -40,6 +41,9 @@ export function AlertBanner({
   const raisedMs = Date.parse(raisedAt);
   const isUnacknowledged = needsAcknowledgement(alert);
   const variant = alert.status === 'Actual' ? alert.severity.toLowerCase() : alert.status.toLowerCase();
+  const timeLabel = isRaiseTimeUnknown(alert)
+    ? t.alert.updatedAt
+    : t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt'];
   const isOld = now.value - raisedMs > 86_400_000;
   const clock = `${isOld ? `${formatDay(raisedMs, localeSettings, now.value)}, ` : ''}${formatTimeOfDay(raisedMs, localeSettings)}`;
   return (
@@ -52,8 +56,7 @@ export function AlertBanner({
         <span class={alert.state === 'active' ? 'on' : 'outcome'}>{describeAlertState(alert, t, localeSettings)}</span>
       )}
       <time dateTime={raisedAt}>
-        {t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt']} {clock},{' '}
-        <span class="nowrap">{t.ago(roundDuration((now.value - raisedMs) / 1000))}</span>
+        {timeLabel} {clock}, <span class="nowrap">{t.ago(roundDuration((now.value - raisedMs) / 1000))}</span>
       </time>
     </div>
   );

@@ -22,7 +22,7 @@ const MAX_STATIONS = 150;
 const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 'too-far', 'no-position']);
 
 /**
- * Summarises the quorum: `9 stations triggered; the fourth after 3.1 s.` Undefined for a single-device alert.
+ * Summarises the quorum: `9 stations triggered. The quorum of 4 was reached…` Undefined for a single-device alert.
  * @param alert if it has `witnesses`, the text also says how many stations were online (`agreement.listening` is not
  * that count)
  */
@@ -44,7 +44,7 @@ export function describeQuorum(
   if (tookS === null) return `${count}.`;
   // The API rounds to whole seconds if a triggered station is hidden: "3.0 s" would overstate the precision.
   const took = `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : 1)}${NBSP}s`;
-  return `${count}; ${t.earthquake.quorumReachedAfter(needed, took)}.`;
+  return `${count}. ${t.earthquake.quorumReachedAfter(needed, took)}`;
 }
 
 export function describePeakReading(

@@ -9,7 +9,7 @@ export function DisconnectedNotice() {
   const since = stream.state === 'disconnected' ? stream.since : null;
   return (
     <div class="empty" role="alert">
-      <h2>{t.disconnected}</h2>
+      <h2>{since === null ? t.notConnected : t.disconnected}</h2>
       <p>{since === null ? t.connecting : t.disconnectedSince(formatTimeOfDay(since, userLocale.value))}</p>
       <button class="btn" onClick={reconnectAlertStream}>
         {t.tryNow}

@@ -85,3 +85,9 @@ export function roundDuration(seconds: number): RoundedDuration {
   if (s < 36 * 3600) return { count: Math.round(s / 3600), unit: 'h' };
   return { count: Math.round(s / 86_400), unit: 'days' };
 }
+
+/** Like `roundDuration`, but never below the real duration, for statements such as "within 3 min". */
+export function roundDurationUp(seconds: number): RoundedDuration {
+  const { unit } = roundDuration(seconds);
+  return { count: Math.ceil(Math.max(0, seconds) / { s: 1, min: 60, h: 3600, days: 86_400 }[unit]), unit };
+}

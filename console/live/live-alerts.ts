@@ -5,6 +5,7 @@ import { alertStreamTokenSchema } from '../../contracts/api/sessions.ts';
 import { evictOldest } from '../../core/memory/evict-oldest.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
+import { withRaiseTime, type LatestAlertMessage } from './raise-time.ts';
 
 export type AlertStreamStatus =
   | { readonly state: 'connecting' }
@@ -21,7 +22,7 @@ export const alertChangeCount = signal(0);
 export const latestTransition = signal<AlertMessage | undefined>(undefined);
 
 /** The latest frame of each recent alert, for when the API cannot list alerts. It changes with `alertChangeCount`. */
-export const latestAlertMessages = new Map<string, AlertMessage>();
+export const latestAlertMessages = new Map<string, LatestAlertMessage>();
 const MAX_FRAMES = 1000;
 
 const CHANGE_THROTTLE_MS = 500;
@@ -87,9 +88,10 @@ export function connectAlertStream(): void {
     notifyChange();
   });
   stream.on('alert', (alert) => {
+    const latest = withRaiseTime(alert, latestAlertMessages.get(alert.alert_id));
     latestAlertMessages.delete(alert.alert_id);
     evictOldest(latestAlertMessages, MAX_FRAMES);
-    latestAlertMessages.set(alert.alert_id, alert);
+    latestAlertMessages.set(alert.alert_id, latest);
     latestTransition.value = alert;
     notifyChange();
   });

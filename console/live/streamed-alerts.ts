@@ -5,6 +5,7 @@ import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema } from '../../core/seismology/shaking.ts';
 import { pointToPosition } from '../components/arrivals.ts';
+import type { LatestAlertMessage } from './raise-time.ts';
 
 const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
 
@@ -15,7 +16,7 @@ const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
  */
 export function applyAlertMessages(
   listed: readonly Alert[],
-  frames: Iterable<AlertMessage>,
+  frames: Iterable<LatestAlertMessage>,
   nameOf: (device: string) => string,
   places: readonly Place[] = [],
 ): readonly Alert[] {
@@ -81,7 +82,7 @@ function describeEarthquake({ evidence }: AlertMessage, places: readonly Place[]
 }
 
 /** A frame has no place names, zone names or wave speeds. */
-function describeFrame(frame: AlertMessage, nameOf: (device: string) => string) {
+function describeFrame(frame: LatestAlertMessage, nameOf: (device: string) => string) {
   const { subject, position } = frame;
   return {
     id: frame.alert_id,
@@ -91,7 +92,8 @@ function describeFrame(frame: AlertMessage, nameOf: (device: string) => string) 
     device: frame.rule_kind === 'quorum' ? null : { id: subject, name: nameOf(subject) },
     position: position && { type: 'Point', coordinates: [position.lon, position.lat] },
     began_at: toIsoTime(frame.at_us),
-    raised_at: toIsoTime(frame.decided_us),
+    raised_at: toIsoTime(frame.raisedUs ?? frame.decided_us),
+    ...(frame.kind !== 'raised' && frame.raisedUs === undefined && { isRaiseTimeUnknown: true }),
     ...{ near: null, zones: [], ended_at: null, cause: null, wave: null },
     // Only the public view repeats the id as its subject.
     ...(subject === frame.alert_id && { warned_only: true }),

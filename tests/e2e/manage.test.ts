@@ -222,7 +222,9 @@ test('the audit says who changed what, from what to what', async () => {
   await browser.go(ana, '/security/audit');
   const subject = await ana.waitForSelector('input[aria-label^="Resource"]');
   await subject?.type('rule:too-warm\n');
-  await eventually(async () => assert.match(await textOf(ana, '.entry'), /admin.*rule\.change.*rule:too-warm.*limit/s));
+  await eventually(async () =>
+    assert.match(await textOf(ana, '.entry'), /admin.*rule:too-warm: changed.*rule\.change.*limit/s),
+  );
   assert.ok(!(await textOf(ana, 'ol')).includes('zone.add'));
   await assertForEverybody(ana);
 });

@@ -13,7 +13,6 @@ const CLASSES = [
   'Violent',
   'Extreme',
 ];
-const ORDINALS = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'ninth', 'tenth'];
 
 const className = (intensityClass: number): string => CLASSES[intensityClass - 1] ?? '';
 
@@ -56,9 +55,9 @@ export const earthquake = {
   magnitudeIs: (magnitude: string) => `Estimated at ${magnitude}`,
   stations: (count: number) => `${count} stations triggered`,
   stationsOf: (count: number, online: number, within: string) =>
-    `${count} of ${online} online stations within ${within} triggered and counted`,
-  quorumReachedAfter: (nth: number, time: string) =>
-    `the ${ORDINALS[nth - 1] ?? `last of the ${nth} required`} after ${time}`,
+    `${count} of ${online} online stations within ${within} triggered`,
+  quorumReachedAfter: (needed: number, time: string) =>
+    `The quorum of ${needed} was reached ${time} after the first trigger.`,
   alsoActive: 'Also active',
 };
 

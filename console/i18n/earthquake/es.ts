@@ -13,18 +13,6 @@ const CLASSES = [
   'Violenta',
   'Extrema',
 ];
-const ORDINALS = [
-  'primera',
-  'segunda',
-  'tercera',
-  'cuarta',
-  'quinta',
-  'sexta',
-  'séptima',
-  'octava',
-  'novena',
-  'décima',
-];
 
 const className = (intensityClass: number): string => CLASSES[intensityClass - 1] ?? '';
 const shaking = (intensityClass: number): string => `una sacudida ${className(intensityClass).toLowerCase()}`;
@@ -66,8 +54,8 @@ export const earthquake: typeof en.earthquake = {
   magnitudeIs: (magnitude) => `Estimado en ${magnitude}`,
   stations: (count) => `Se activaron ${count} estaciones`,
   stationsOf: (count, online, within) =>
-    `Se activaron y contaron ${count} de ${online} estaciones en línea en un radio de ${within}`,
-  quorumReachedAfter: (nth, time) => `la ${ORDINALS[nth - 1] ?? `última de las ${nth} necesarias`}, a los ${time}`,
+    `Se activaron ${count} de ${online} estaciones en línea en un radio de ${within}`,
+  quorumReachedAfter: (needed, time) => `El quórum de ${needed} se alcanzó ${time} después de la primera activación.`,
   alsoActive: 'También en curso',
 };
 

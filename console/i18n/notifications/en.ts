@@ -16,8 +16,9 @@ export const notifications = {
       `${delivered} of ${all} ${plural(all, 'notification', 'notifications')} delivered`,
     medianSuffix: (time: string) => `, median delay ${time}`,
     halfNotified: 'Half of the recipients notified',
-    scheduled: (count: number) =>
-      `${count} ${plural(count, 'notification is', 'notifications are')} scheduled for later.`,
+    scheduled: (count: number, what: string, when: string) =>
+      `${what} to ${count} ${plural(count, 'recipient', 'recipients')} scheduled for ${when}.`,
+    scheduledKinds: { escalation: 'Escalation', reminder: 'Reminder', summary: 'Daily summary', other: 'Notification' },
     none: 'No notifications sent',
     noneHint: 'No notification route matches this alert.',
     viewRoutes: 'View routes',
@@ -36,6 +37,11 @@ export const notifications = {
       count === 2
         ? 'Both channels are healthy.'
         : plural(count, 'The channel is healthy.', `All ${count} channels are healthy.`),
+    unusedCount: (count: number, all: number) =>
+      all === 1
+        ? 'The channel has not been used yet. Send a test.'
+        : `${count} of ${all} channels ${plural(count, 'has', 'have')} not been used yet. Send a test.`,
+    disabledCount: (count: number, all: number) => `${count} of ${all} ${plural(all, 'channel', 'channels')} disabled.`,
     failing: (count: number, all: number) =>
       `${count} of ${all} ${plural(all, 'channel', 'channels')} ${plural(count, 'is', 'are')} failing.`,
     heading: 'Channels',
@@ -257,6 +263,7 @@ export const notifications = {
     peopleHint: 'Usernames, separated by spaces. Leave empty for all operators.',
     when: 'Start time',
     whenHint: 'Leave empty to start now.',
+    nightRejected: (option: string) => `The drill would start at night. Select “${option}”, or choose another time.`,
     atNight: 'Allow sending at night',
     send: 'Start drill',
     exercise: 'Exercise',
@@ -287,8 +294,8 @@ export const notifications = {
     sensorsOnline: (devices: number) => `${devices} ${plural(devices, 'sensor', 'sensors')} online.`,
     loading: 'Checking for earthquakes…',
     offline: 'Sensor network offline',
-    impaired: 'Earthquake detection impaired',
-    impairedHint: 'Earthquakes may be missed or detected late. If you feel shaking, do not wait for an alert.',
+    undetected: 'Earthquake detection unavailable',
+    undetectedHint: 'Do not rely on this page for earthquake warnings. If you feel shaking, do not wait for an alert.',
     unverified: 'Detection status unknown',
     unverifiedHint:
       'We cannot confirm that earthquakes are being detected. If you feel shaking, do not wait for an alert.',

@@ -22,7 +22,7 @@ export const people: typeof english = {
   lastSeen: 'Último acceso',
   currentUserBadge: 'usted',
   authenticator: 'Autenticador',
-  noTwoFactor: 'Ninguno',
+  noTwoFactor: 'Sin activar',
   allZones: 'Todas las zonas',
   sameZonesAs: (account) => `mismas zonas que ${account}`,
   noZones: 'Ninguna zona',

@@ -5,7 +5,7 @@ import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { navigate } from '../../app/router.ts';
-import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
+import { acknowledgeAlert, unacknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
@@ -69,6 +69,7 @@ export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
         <p class="why">
           <b>{first}</b> {rest.join(' ')}
         </p>
+        {alert.state === 'active' && <p class="small soft">{t.alert.resolvesAutomatically}</p>}
         {alert.past === true && <p class="why">{t.sensorHealth.pastAlertHint}</p>}
         {wantsAcknowledge && isViewer && (
           <p class="why" role="status">
@@ -78,19 +79,25 @@ export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
       </div>
       {mayAct && (
         <div class="actions">
-          <span class="take">
-            <button
-              class="btn main"
-              onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, onAlertChange)}
-            >
-              {t.alert.acknowledge}
+          {alert.acknowledged === null ? (
+            <span class="take">
+              <button
+                class="btn main"
+                onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, onAlertChange)}
+              >
+                {t.alert.acknowledge}
+              </button>
+              <select ref={length} class="select" aria-label={t.alertPage.duration}>
+                <option value={HOUR_MS}>{t.alertPage.acknowledgeFor1h}</option>
+                <option value={8 * HOUR_MS}>{t.alertPage.acknowledgeFor8h}</option>
+                <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
+              </select>
+            </span>
+          ) : (
+            <button class="btn" onClick={() => void unacknowledgeAlert(alert, onAlertChange)}>
+              {t.alert.unacknowledge}
             </button>
-            <select ref={length} class="select" aria-label={t.alertPage.duration}>
-              <option value={HOUR_MS}>{t.alertPage.acknowledgeFor1h}</option>
-              <option value={8 * HOUR_MS}>{t.alertPage.acknowledgeFor8h}</option>
-              <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
-            </select>
-          </span>
+          )}
           {!alert.spans_other_zones && (
             <button class="btn" onClick={() => setCancelling(true)}>
               {t.alertPage.cancel}

@@ -87,8 +87,6 @@ function pointOf({ lat, lon }: { readonly lat: number; readonly lon: number }) {
   return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
 }
 
-const MINUTE_MS = 60_000;
-
 interface TimelineProps {
   readonly alert: AlertDetails;
   readonly deliveries: readonly Delivery[];
@@ -101,13 +99,11 @@ function AlertTimeline({ alert, deliveries }: TimelineProps) {
   return (
     <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), localeSettings)}>
       <ol class="line">
-        {events.map(({ atMs, text, more, isKey }, index) => {
-          const before = events[index - 1]?.atMs;
-          const isSameMinute = before !== undefined && Math.floor(before / MINUTE_MS) === Math.floor(atMs / MINUTE_MS);
+        {events.map(({ atMs, text, more, isKey }) => {
           const clock = formatTimeOfDay(atMs, localeSettings, 'tenth');
           return (
             <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
-              <time dateTime={new Date(atMs).toISOString()}>{isSameMinute ? clock.slice(-4) : clock}</time>
+              <time dateTime={new Date(atMs).toISOString()}>{clock}</time>
               <i />
               <span>
                 {text} {more !== undefined && <small>{more}</small>}

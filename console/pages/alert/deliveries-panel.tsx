@@ -1,5 +1,7 @@
 import type { Delivery } from '../../../contracts/api/notifications.ts';
 import { Panel, Table, ListRow } from '../../components/layout.tsx';
+import { serverNowMs } from '../../api/clock.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
@@ -17,7 +19,7 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
   const t = texts.value.deliveries;
   if (known === undefined) return null;
   const all = known.filter(isDeliveryDue);
-  const scheduled = known.filter(isDeliveryScheduled).length;
+  const scheduled = known.filter(isDeliveryScheduled);
   const missed = known
     .filter((delivery) => !isDeliveryScheduled(delivery))
     .filter(
@@ -35,7 +37,7 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
         </p>
       )}
       {all.length > 0 && <ByChannel deliveries={all} />}
-      {scheduled > 0 && <p class="body small soft">{t.scheduled(scheduled)}</p>}
+      <Scheduled deliveries={scheduled} />
       {missed.length > 0 && (
         <ul aria-label={t.failed}>
           {missed.slice(0, MAX_LISTED_FAILURES).map(({ id, recipient, channel, state, reason, attempts }) => (
@@ -55,6 +57,31 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
         </ul>
       )}
     </Panel>
+  );
+}
+
+/** One line per kind of notification and minute, earliest first. */
+function Scheduled({ deliveries }: { readonly deliveries: readonly Delivery[] }) {
+  const t = texts.value.deliveries;
+  const lines = new Map<string, { what: string; when: string; recipients: Set<string> }>();
+  const dueMs = ({ due_at: dueAt }: Delivery): number => Date.parse(dueAt ?? '');
+  for (const delivery of deliveries.toSorted((a, b) => dueMs(a) - dueMs(b))) {
+    const { purpose, recipient_key: recipient } = delivery;
+    const what =
+      t.scheduledKinds[purpose === 'escalation' || purpose === 'reminder' || purpose === 'summary' ? purpose : 'other'];
+    const when = formatDateTime(dueMs(delivery), userLocale.value, serverNowMs());
+    const line = lines.get(what + when) ?? { what, when, recipients: new Set<string>() };
+    line.recipients.add(recipient);
+    lines.set(what + when, line);
+  }
+  return (
+    <>
+      {[...lines].map(([key, { what, when, recipients }]) => (
+        <p key={key} class="body small soft">
+          {t.scheduled(recipients.size, what, when)}
+        </p>
+      ))}
+    </>
   );
 }
 

@@ -31,7 +31,7 @@ export function TriggeredStationsPanel({ alert, waveforms }: Props) {
           ? t.firstTriggeredStations(votes.length, all.length)
           : t.triggeredStationCount(votes.length)
       }
-      aside={first?.near && t.waveformWindow(Math.round(lengthS(first.near)), axesOf(first))}
+      aside={first?.near && t.waveformWindow(axesOf(first))}
     >
       <ol class="votes">
         {votes.map(({ id, name, order, severity }) => {
@@ -86,7 +86,10 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
   const endMs = fromMs + lengthS(near) * 1000;
   const clock = formatTimeOfDay(triggerMs, localeSettings, 'tenth');
   const bottom = TOP + (traces.length - 1) * LANE + 22;
-  const second = (ms: number): string => `${ms < 0 ? '−' : '+'}${Math.round(Math.abs(ms) / 1000)} s`;
+  const second = (ms: number): string => {
+    const seconds = Math.round(Math.abs(ms) / 1000);
+    return seconds === 0 ? '0 s' : `${ms < 0 ? '−' : '+'}${seconds} s`;
+  };
   return (
     <Plot label={t.traceLabel(witness.name ?? '', clock)} height={bottom + 20}>
       {(width) => {

@@ -201,13 +201,17 @@ function replaceAlert(active: AsyncResource<readonly Alert[]>, changed: Alert): 
 
 function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
   const t = texts.value.alerts;
-  return (
-    <EmptyState title={isFiltered ? t.noMatches : t.noneInPeriod}>
-      {isFiltered && (
-        <a class="btn" href="/alerts">
-          {t.showAll}
-        </a>
-      )}
+  return isFiltered ? (
+    <EmptyState title={t.noMatches}>
+      <a class="btn" href="/alerts">
+        {t.showAll}
+      </a>
+    </EmptyState>
+  ) : (
+    <EmptyState title={t.noActualInPeriod} hint={t.exercisesHidden}>
+      <a class="btn" href="/alerts?status=practice">
+        {t.showExercises}
+      </a>
     </EmptyState>
   );
 }

@@ -6,7 +6,8 @@ import { DateTime } from '../../components/badges.tsx';
 import { PageLayout } from '../../components/layout.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { diffFields, type FieldDifference } from '../rule/definition.ts';
+import { ChangedFields } from '../security/changed-fields.tsx';
+import { formatAuditAction, listAuditChanges } from '../security/describe-change.ts';
 import './audit.css';
 
 const PAGE_SIZE = 100;
@@ -56,14 +57,21 @@ export function AuditPage() {
 
 function Entry({ entry }: { readonly entry: AuditEntry }) {
   const { at, actor, via, from, action, subject } = entry;
+  const t = texts.value;
   const page = pageOf(subject);
+  const changes = listAuditChanges(entry, t.people.allZones, formatValue);
   return (
     <li class="entry">
       <DateTime at={at} />
       <b>{entry.token_name ?? actor.replace(/^operator:/, '')}</b>
       <div>
-        <span class="mono">{action}</span> {page === undefined ? subject : <a href={page}>{subject}</a>}
-        <Changes changes={changesOf(entry)} />
+        {page === undefined ? subject : <a href={page}>{subject}</a>}: {formatAuditAction(action, t.security.actions)}{' '}
+        <span class="mono quiet small">{action}</span>
+        {changes.length > 0 && (
+          <p class="changes">
+            <ChangedFields changes={changes} />
+          </p>
+        )}
       </div>
       <span class="quiet small">
         {via}
@@ -72,29 +80,6 @@ function Entry({ entry }: { readonly entry: AuditEntry }) {
     </li>
   );
 }
-
-/** Shows each changed field with its old value struck out, followed by the new value. */
-function Changes({ changes }: { readonly changes: readonly FieldDifference[] }) {
-  if (changes.length === 0) return null;
-  return (
-    <p class="changes">
-      {changes.map(({ path, before, after }) => (
-        <span key={path}>
-          {path.replaceAll('/', '.')} {hasValue(before) && <del>{formatValue(before)}</del>}
-          {hasValue(before) && hasValue(after) && ' → '}
-          {hasValue(after) && <ins>{formatValue(after)}</ins>}
-        </span>
-      ))}
-    </p>
-  );
-}
-
-/** The entry's changed fields, omitting those that are empty both before and after. */
-const changesOf = ({ before, after }: AuditEntry): readonly FieldDifference[] =>
-  diffFields(before ?? {}, after ?? {}).filter((each) => hasValue(each.before) || hasValue(each.after));
-
-const hasValue = (value: unknown): boolean =>
-  value !== undefined && value !== null && !(Array.isArray(value) && value.length === 0);
 
 const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 

@@ -17,6 +17,16 @@ import './channels.css';
 
 const REFRESH_INTERVAL_MS = 5000;
 
+/** Channels count as healthy only after a delivery. */
+function summariseChannels(channels: readonly Channel[]): string {
+  const t = texts.value.channels;
+  const count = (wanted: Channel['state']): number => channels.filter(({ state }) => state === wanted).length;
+  const failing = channels.filter(({ failing_since: since }) => since !== null).length;
+  if (failing > 0) return t.failing(failing, channels.length);
+  if (count('untried') > 0) return t.unusedCount(count('untried'), channels.length);
+  return count('disabled') > 0 ? t.disabledCount(count('disabled'), channels.length) : t.healthy(channels.length);
+}
+
 export function ChannelsPage() {
   const t = texts.value.channels;
   const isAdmin = currentUser.value?.role === 'admin';
@@ -29,16 +39,13 @@ export function ChannelsPage() {
   const [secret, setSecret] = useState<string | null>(null);
   useDocumentTitle(t.title);
   const allChannels = channels.data.value?.items;
-  const failing = allChannels?.filter(({ failing_since: since }) => since !== null).length ?? 0;
   return (
     <main id="main" class="channels" tabIndex={-1}>
       <div class="page">
         <header class="page-head">
           <h1>{t.title}</h1>
           {allChannels !== undefined && allChannels.length > 0 && (
-            <span class="soft">
-              {failing === 0 ? t.healthy(allChannels.length) : t.failing(failing, allChannels.length)}
-            </span>
+            <span class="soft">{summariseChannels(allChannels)}</span>
           )}
         </header>
         <Panel

@@ -13,6 +13,9 @@ const FOOT_PX = 30;
 const DOT_PX = 5;
 const DOT_SPACING_PX = 12;
 const NARROW_PX = 600;
+/** Room for the labels "median" and "no response" side by side. */
+const TOP_LABELS_PX = 150;
+const NARROW_MARKS_S = [5, 30, 300, 3600];
 
 /**
  * Plots each participant's response time as a dot, by channel. The time axis is logarithmic because the first seconds
@@ -39,19 +42,21 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
         const foot = height - FOOT_PX;
         return (
           <>
-            {MARKS_S.filter((s) => s < endS && (!isNarrow || s !== 10)).map((s) => (
-              <g key={s}>
-                <path class="grid" d={`M${x(s)} ${TOP_PX}V${foot}`} />
-                <text x={x(s)} y={height - 8} text-anchor="middle">
-                  {texts.value.span(roundDuration(s))}
-                </text>
-              </g>
-            ))}
+            {(isNarrow ? NARROW_MARKS_S : MARKS_S)
+              .filter((s) => s < endS)
+              .map((s) => (
+                <g key={s}>
+                  <path class="grid" d={`M${x(s)} ${TOP_PX}V${foot}`} />
+                  <text x={x(s)} y={height - 8} text-anchor="middle">
+                    {texts.value.span(roundDuration(s))}
+                  </text>
+                </g>
+              ))}
             {previous !== null && <path class="before" d={`M${x(previous.half_within_s)} ${TOP_PX}V${foot}`} />}
             {medianS !== null && (
               <>
                 <path class="half" d={`M${x(medianS)} ${TOP_PX}V${foot}`} />
-                <text class="half-word" x={x(medianS) - 4} y={TOP_PX - 10}>
+                <text class="half-word" x={Math.min(x(medianS) - 4, width - TOP_LABELS_PX)} y={TOP_PX - 10}>
                   {t.median}
                 </text>
               </>

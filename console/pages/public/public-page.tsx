@@ -95,7 +95,7 @@ export function PublicPage() {
     loading: '',
     unavailable: t.publicPage.unavailableHint,
     offline: t.publicPage.offlineHint,
-    impaired: t.publicPage.impairedHint,
+    undetected: t.publicPage.undetectedHint,
     unverified: t.publicPage.unverifiedHint,
     quiet: t.publicPage.sensorsOnline(page?.stations_online ?? 0),
   }[network];

@@ -7,11 +7,11 @@ const STALE_AFTER_MS = 10_000;
 /** How long a cancellation stays on the page, for residents who saw the alert. */
 const SHOW_CANCELLED_MS = 15 * 60_000;
 
-const BY_DETECTION = { available: 'quiet', unavailable: 'impaired', unknown: 'unverified' } as const;
+const BY_DETECTION = { available: 'quiet', unavailable: 'undetected', unknown: 'unverified' } as const;
 
 export interface PublicStatus {
   /** Only `quiet` may be shown as "no earthquake". */
-  readonly network: 'loading' | 'unavailable' | 'offline' | 'impaired' | 'unverified' | 'quiet';
+  readonly network: 'loading' | 'unavailable' | 'offline' | 'undetected' | 'unverified' | 'quiet';
   /** Shown whatever the state of the network: an earthquake can take the sensors or the server down. */
   readonly earthquake: PublicAlert | undefined;
 }

@@ -11,6 +11,7 @@ import { navigate } from '../../app/router.ts';
 import { showToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Field } from '../../components/form.tsx';
+import { capitalise } from '../../live/health.ts';
 import { texts } from '../../i18n/texts.ts';
 import { BacktestPanel } from './backtest-panel.tsx';
 import type { RuleDraft, FieldDifference } from './definition.ts';
@@ -147,7 +148,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
           {check !== undefined && check.warnings.length > 0 && (
             <ul class="panel warnings" role="status">
               {check.warnings.map((warning) => (
-                <li key={warning}>{warning}</li>
+                <li key={warning}>{capitalise(warning)}.</li>
               ))}
             </ul>
           )}

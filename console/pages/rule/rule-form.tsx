@@ -3,6 +3,7 @@ import { SeverityBadge } from '../../components/badges.tsx';
 import { Form, Select, SelectField, Checkbox } from '../../components/form.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { unitSymbol } from '../../format/measures.ts';
+import { capitalise } from '../../live/health.ts';
 import { texts } from '../../i18n/texts.ts';
 import { isJsonEqual, getField, withField, type RuleDraft } from './definition.ts';
 import {
@@ -97,7 +98,11 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
   const fields = RULE_FIELDS_BY_KIND[kind] ?? [];
-  const errorAt = (path: string) => errors.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
+  const errorAt = (path: string) => {
+    const detail = errors.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
+    // The message appears under its field, so the JSON name and a numeric value are redundant.
+    return detail?.replace(/^\S+ is -?[\d.]+: (.*)/s, (_, advice: string) => capitalise(advice));
+  };
   const row = (field: RuleField) => (
     <LabelledField
       key={field.path}

@@ -1,4 +1,5 @@
 import type { AuditEntry } from '../../../contracts/api/audit.ts';
+import { diffFields } from '../rule/definition.ts';
 
 /** Describes audit log entries for display. This module must not use the DOM. */
 
@@ -13,7 +14,49 @@ export const isConfigurationChange = ({ action }: Pick<AuditEntry, 'action'>): b
  */
 export function formatAuditSubject(subject: string, nouns: Readonly<Record<string, string | undefined>>): string {
   const [kind = '', id = ''] = subject.split(/:(.*)/s);
-  return `${nouns[kind] ?? kind} ${id}`.trim();
+  return `${nouns[kind] ?? kind} ${UUID.test(id) ? id.slice(0, 8) : id}`.trim();
+}
+
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/** @param verbs localised phrases, by complete action (`key.add`) or by its last part (`add`) */
+export function formatAuditAction(action: string, verbs: Readonly<Record<string, string | undefined>>): string {
+  return verbs[action] ?? verbs[action.slice(action.indexOf('.') + 1)] ?? action;
+}
+
+/** Bookkeeping fields. The API and `telltale audit` still return them. */
+const INTERNAL_FIELDS = /^(cursor|decided_at|delivery|comment|id)$/;
+const UNIT_SUFFIX = /_(s|ms|m|km)$/;
+
+export interface AuditChange {
+  readonly name: string;
+  readonly before: string | undefined;
+  readonly after: string | undefined;
+}
+
+/**
+ * The entry's changed fields for display: `duration_s` becomes "duration", with values such as "900 s".
+ * @param allZones the label for `zones: null`
+ */
+export function listAuditChanges(
+  { action, before, after }: Pick<AuditEntry, 'action' | 'before' | 'after'>,
+  allZones: string,
+  format: (value: unknown) => string = formatAuditValue,
+): readonly AuditChange[] {
+  if (action === 'audit.read') return [];
+  return diffFields(before ?? {}, after ?? {})
+    .filter(({ path }) => !INTERNAL_FIELDS.test(path) && !(path === 'version' && action.startsWith('alert.')))
+    .map(({ path, before: was, after: is }) => {
+      const unit = UNIT_SUFFIX.exec(path)?.[1];
+      const show = (value: unknown): string | undefined => {
+        if (value === null && path === 'zones' && /^(account|invitation|channel)\./.test(action)) return allZones;
+        if (value === undefined || value === null || value === '' || (Array.isArray(value) && value.length === 0))
+          return undefined;
+        return typeof value === 'number' && unit !== undefined ? `${value} ${unit}` : format(value);
+      };
+      return { name: path.replace(UNIT_SUFFIX, '').replaceAll(/[/_]/g, ' '), before: show(was), after: show(is) };
+    })
+    .filter((change) => change.before !== undefined || change.after !== undefined);
 }
 
 const PAGES: Readonly<Record<string, ((id: string) => string) | undefined>> = {

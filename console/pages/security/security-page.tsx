@@ -22,9 +22,15 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { texts, type Texts, userLocale } from '../../i18n/texts.ts';
 import { exportRequests } from '../requests/export-requests.ts';
-import { diffFields } from '../rule/definition.ts';
+import { ChangedFields } from './changed-fields.tsx';
 import { AnomaliesPanel } from './anomalies-panel.tsx';
-import { isConfigurationChange, auditSubjectPath, formatAuditSubject, formatAuditValue } from './describe-change.ts';
+import {
+  isConfigurationChange,
+  auditSubjectPath,
+  formatAuditAction,
+  formatAuditSubject,
+  listAuditChanges,
+} from './describe-change.ts';
 import { TrafficPanel } from './traffic-panel.tsx';
 import './security.css';
 
@@ -53,32 +59,22 @@ function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }
 
 function Change({ entry }: { readonly entry: AuditEntry }) {
   const t = texts.value.security;
-  const { at, actor, subject, before, after } = entry;
+  const { at, actor, action, subject } = entry;
   const page = auditSubjectPath(subject);
   return (
     <li class="change">
       <DateTime at={at} />
       <span class="who">{entry.token_name ?? actor.replace(/^operator:/, '')}</span>
       <div>
-        {formatAuditSubject(subject, t.resourceTypes)}
-        {after === null && <span class="soft"> {t.deleted}</span>}
+        {formatAuditSubject(subject, t.resourceTypes)}: {formatAuditAction(action, t.actions)}
         <span class="diff">
-          {diffFields(before ?? {}, after ?? {})
-            .slice(0, MAX_FIELDS)
-            .map(({ path: name, before: was, after: is }) => (
-              <span key={name}>
-                {name.replaceAll('/', ' ').replaceAll('_', ' ')} {hasValue(was) && <del>{formatAuditValue(was)}</del>}{' '}
-                {hasValue(is) && <ins>{formatAuditValue(is)}</ins>}
-              </span>
-            ))}
+          <ChangedFields changes={listAuditChanges(entry, texts.value.people.allZones).slice(0, MAX_FIELDS)} />
         </span>
       </div>
       {page !== undefined && <a href={page}>{t.open}</a>}
     </li>
   );
 }
-
-const hasValue = (value: unknown): boolean => value !== undefined && value !== null;
 
 /** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
 function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditIntegrity }) {

@@ -11,7 +11,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { formatCsv } from '../../format/csv.ts';
 import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
-import { formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
+import { formatLongDay, formatDateTime, roundDuration, roundDurationUp } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { StatisticsTimeline } from './statistics-timeline.tsx';
 import './statistics.css';
@@ -159,7 +159,7 @@ function describeAlerts({ totals, acknowledged }: StatisticsResponse, t: Texts):
   const { alerts, slowest_s: slowestS } = acknowledged;
   // State the acknowledgement time only if every alert was acknowledged; otherwise it would hide the missed ones.
   if (count === 0 || alerts < count || slowestS === null) return t.statistics.alerts(count);
-  return t.statistics.alertsAcknowledged(count, t.span(roundDuration(slowestS)));
+  return t.statistics.alertsAcknowledged(count, t.span(roundDurationUp(slowestS)));
 }
 
 function describeNotificationDelay({ told: { median_s: medianS } }: StatisticsResponse, t: Texts): string {

@@ -30,27 +30,27 @@ const en = {
 const es: typeof en = {
   invitation: (username) => ({
     title: 'Te invitan a Telltale',
-    text: `Tu nombre de usuario es ${username}. Abre el enlace para iniciar sesión y elegir una contraseña. Funciona una vez, durante tres días.`,
+    text: `Su nombre de usuario es ${username}. Abra el enlace para iniciar sesión y elegir una contraseña. Funciona una vez, durante tres días.`,
     action: 'Iniciar sesión',
   }),
   recovery: (username) => ({
-    title: 'Restablece tu contraseña de Telltale',
-    text: `Abre el enlace para elegir una contraseña nueva para la cuenta ${username}. Funciona una vez, durante una hora. Si no lo has solicitado, ignora este correo: tu contraseña no ha cambiado.`,
+    title: 'Restablezca su contraseña de Telltale',
+    text: `Abra el enlace para elegir una contraseña nueva para la cuenta ${username}. Funciona una vez, durante una hora. Si no lo ha solicitado, ignore este correo: su contraseña no ha cambiado.`,
     action: 'Restablecer contraseña',
   }),
   newCountry: (country) => ({
-    title: `Tu cuenta se ha usado desde ${country}`,
-    text: 'Si has sido tú, no tienes que hacer nada. Si no, abre el enlace y elige una contraseña nueva; se cerrarán las demás sesiones. El enlace funciona una vez, durante una hora.',
+    title: `Su cuenta se ha usado desde ${country}`,
+    text: 'Si ha sido usted, no tiene que hacer nada. Si no, abra el enlace y elija una contraseña nueva; se cerrarán las demás sesiones. El enlace funciona una vez, durante una hora.',
     action: 'Restablecer contraseña',
   }),
   confirmEmail: (username) => ({
-    title: 'Confirma tu correo electrónico',
-    text: `Se ha indicado esta dirección para la cuenta ${username} de Telltale. Para recibir aquí alertas y enlaces de restablecimiento, abre el enlace en los próximos tres días e inicia sesión con esa cuenta. Si la cuenta no es tuya, ignora este correo.`,
+    title: 'Confirme su correo electrónico',
+    text: `Se ha indicado esta dirección para la cuenta ${username} de Telltale. Para recibir aquí alertas y enlaces de restablecimiento, abra el enlace en los próximos tres días e inicie sesión con esa cuenta. Si la cuenta no es suya, ignore este correo.`,
     action: 'Confirmar dirección',
   }),
   emailChange: (username) => ({
     title: 'Solicitud de cambio de correo electrónico',
-    text: `Alguien ha solicitado cambiar el correo de tu cuenta ${username} de Telltale. Si no has sido tú, restablece tu contraseña y avisa ahora a un administrador.`,
+    text: `Alguien ha solicitado cambiar el correo de su cuenta ${username} de Telltale. Si no ha sido usted, restablezca su contraseña y avise ahora a un administrador.`,
   }),
 };
 

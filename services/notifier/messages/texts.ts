@@ -49,8 +49,8 @@ const es: typeof en = {
   confirmReceipt: 'Confirmar recepción',
   details: 'Ver detalles',
   sentAt: (time) => `Enviado a las ${time}.`,
-  notUpdated: 'Este correo no se actualiza: abre el enlace para ver el estado actual.',
-  routeReason: (route) => `Lo recibes por la ruta de notificación «${route}».`,
+  notUpdated: 'Este correo no se actualiza: abra el enlace para ver el estado actual.',
+  routeReason: (route) => `Lo recibe por la ruta de notificación «${route}».`,
   unsubscribe: 'Cancelar la suscripción',
   summary: (count) => (count === 1 ? '1 alerta' : `${count} alertas`),
   andMore: (title, count) => `${title}, y ${count} ${count === 1 ? 'alerta' : 'alertas'} más`,
@@ -58,10 +58,10 @@ const es: typeof en = {
   testMessage: 'Este es un mensaje de prueba. El canal funciona.',
   subscription: (place, condition) => ({
     title: `Terremotos cerca de ${place}`,
-    text: `Se ha indicado esta dirección para recibir avisos de terremotos ${condition ?? `cerca de ${place}`}. Confirma la suscripción para activarlos. Si no lo has solicitado, ignora este correo: no se activará la suscripción.`,
+    text: `Se ha indicado esta dirección para recibir avisos de terremotos ${condition ?? `cerca de ${place}`}. Confirme la suscripción para activarlos. Si no lo ha solicitado, ignore este correo: no se activará la suscripción.`,
     action: 'Confirmar suscripción',
   }),
-  drill: 'Esto es un simulacro. Confirma que has recibido este mensaje.',
+  drill: 'Esto es un simulacro. Confirme que ha recibido este mensaje.',
 };
 
 /** Labels and notices. Sentences about an alert are in alert-texts.ts. */

@@ -85,7 +85,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await page.goto(origin + link);
   await says(page, 'Acknowledge “Too warm at Freezer”?');
   await says(page, '1 of 1 notification delivered');
-  await says(page, '1 notification is scheduled for later.');
+  await says(page, 'Escalation to 1 recipient scheduled for ');
   assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: null }]);
   await page.locator('dialog button.main').click();
   await eventually(async () => {

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { en } from '../../../console/i18n/en.ts';
+import { es } from '../../../console/i18n/es.ts';
 import {
+  formatAuditAction,
+  listAuditChanges,
   isConfigurationChange,
   auditSubjectPath,
   formatAuditSubject,
   formatAuditValue,
 } from '../../../console/pages/security/describe-change.ts';
-import { en } from '../../../console/i18n/en.ts';
-import { es } from '../../../console/i18n/es.ts';
+import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 
 test('a change says what was changed, and where it is changed again', () => {
   assert.equal(formatAuditSubject('rule:strong-motion', en.security.resourceTypes), 'Rule strong-motion');
@@ -29,4 +32,20 @@ test('a member is a few words', () => {
   assert.equal(formatAuditValue(0.15), '0.15');
   assert.equal(formatAuditValue('2026-12-23T01:36:41.573Z'), '2026-12-23 01:36 UTC');
   assert.equal(formatAuditValue({ text: 'x'.repeat(100) }).length, 61);
+});
+
+test('every audit action has a phrase in both languages', () => {
+  for (const { security } of [en, es])
+    assert.deepEqual(
+      AUDIT_ACTIONS.filter((action) => formatAuditAction(action, security.actions) === action),
+      [],
+    );
+});
+
+test('changes show units, and omit empty and internal fields', () => {
+  const after = { duration_s: 0, note: null, cursor: '1-0', zones: null };
+  assert.deepEqual(listAuditChanges({ action: 'account.change', before: { duration_s: 900 }, after }, 'All zones'), [
+    { name: 'duration', before: '900 s', after: '0 s' },
+    { name: 'zones', before: undefined, after: 'All zones' },
+  ]);
 });

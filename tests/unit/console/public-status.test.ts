@@ -20,9 +20,9 @@ test('the public page says "no earthquake" only from fresh data with sensors onl
   assert.equal(derivePublicStatus(page, 11_000, false).network, 'unavailable');
   assert.equal(derivePublicStatus(page, 2000, true).network, 'unavailable');
   assert.equal(derivePublicStatus({ ...page, stations_online: 0 }, 2000, false).network, 'offline');
-  assert.equal(derivePublicStatus({ ...page, detection: 'unavailable' }, 2000, false).network, 'impaired');
+  assert.equal(derivePublicStatus({ ...page, detection: 'unavailable' }, 2000, false).network, 'undetected');
   const frozenWorker = { ...page, online: 0, stations_online: null, detection: 'unavailable' } as const;
-  assert.equal(derivePublicStatus(frozenWorker, 2000, false).network, 'impaired');
+  assert.equal(derivePublicStatus(frozenWorker, 2000, false).network, 'undetected');
   assert.equal(derivePublicStatus({ ...page, detection: 'unknown' }, 2000, false).network, 'unverified');
 });
 

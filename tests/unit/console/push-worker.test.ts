@@ -27,5 +27,5 @@ test('a push uses its tag and requireInteraction, and its id if an older notifie
 });
 
 test('a replaced subscription asks the user to open the console', () => {
-  assert.match(String(shownFor('pushsubscriptionchange')['body']), /^Abre Telltale/);
+  assert.match(String(shownFor('pushsubscriptionchange')['body']), /^Abra Telltale/);
 });

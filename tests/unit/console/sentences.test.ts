@@ -22,7 +22,10 @@ const QUAKE = {
 
 test('a quorum is a sentence', () => {
   assert.equal(formatAlertTitle(QUAKE, en), 'Earthquake near Pinotepa Nacional');
-  assert.equal(said(describeQuorum(QUAKE, en, 'en-GB')), '3 stations triggered; the third after 11.4 s.');
+  assert.equal(
+    said(describeQuorum(QUAKE, en, 'en-GB')),
+    '3 stations triggered. The quorum of 3 was reached 11.4 s after the first trigger.',
+  );
   assert.equal(said(describePeakReading(QUAKE, en, 'en-GB')), 'Peak at Ometepec: 1.9 m/s².');
   const witness = (reason: NoTriggerReason): StationEvidence => ({
     ...{ id: null, name: null, position: null, distance_m: null, vote: null },
@@ -34,9 +37,12 @@ test('a quorum is a sentence', () => {
   };
   assert.equal(
     said(describeQuorum(town, en, 'en-GB')),
-    '9 of 10 online stations within 40 km triggered and counted; the fourth after 3.1 s.',
+    '9 of 10 online stations within 40 km triggered. The quorum of 4 was reached 3.1 s after the first trigger.',
   );
-  assert.equal(said(describeQuorum(QUAKE, es, 'es')), 'Se activaron 3 estaciones; la tercera, a los 11,4 s.');
+  assert.equal(
+    said(describeQuorum(QUAKE, es, 'es')),
+    'Se activaron 3 estaciones. El quórum de 3 se alcanzó 11,4 s después de la primera activación.',
+  );
 });
 
 test('an exercise says so before anything else', () => {

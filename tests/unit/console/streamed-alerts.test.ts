@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AlertMessage } from '../../../clients/js/src/index.ts';
+import { isRaiseTimeUnknown, withRaiseTime } from '../../../console/live/raise-time.ts';
 import { applyAlertMessages } from '../../../console/live/streamed-alerts.ts';
 import { alertSchema } from '../../../contracts/api/alerts.ts';
 import { createTransition } from '../../support/alert-requests.ts';
@@ -34,4 +35,13 @@ test('without the API an earthquake still gets its magnitude and countdowns from
   const { shaking, places: [place] = [] } = alertSchema.parse(alert);
   assert.deepEqual([shaking?.magnitude, place?.name], [7, 'School']);
   assert.equal(Math.round((Date.parse(place?.arrives_at ?? '') - 1e12) / 1000), 30);
+});
+
+test('an update never counts as the time at which an unlisted alert was raised', () => {
+  const raised = withRaiseTime(frame('raised', 1, { decided_us: 1_000_000 }), undefined);
+  const update = frame('updated', 2, { decided_us: 9_000_000 });
+  const shown = [withRaiseTime(update, raised), withRaiseTime(update, undefined)]
+    .flatMap((message) => applyAlertMessages([], [message], nameOf))
+    .map((alert) => (isRaiseTimeUnknown(alert) ? 'unknown' : alert.raised_at));
+  assert.deepEqual(shown, ['1970-01-01T00:00:01.000Z', 'unknown']);
 });
