@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { successResult } from '../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../core/result.ts';
 import { bumpRegistryVersion, bumpPermissionsVersion } from '../platform/postgres/registry-version.ts';
 import type { Actor, Role } from './actor.ts';
 import { changeWithAudit, type AuditedChange } from './change-with-audit.ts';

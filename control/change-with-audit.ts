@@ -1,5 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
-import { successResult } from '../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../core/result.ts';
 import { inTransaction } from '../platform/postgres/transaction.ts';
 import { checkRole, type Actor, type Role } from './actor.ts';
 import { appendAudit } from './security/audit/append-audit.ts';

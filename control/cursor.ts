@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { successResult } from '../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../core/result.ts';
 import { type Outcome, rejectField } from './outcome.ts';
 
 export function encodePageCursor(sortKey: readonly (string | number)[]): string {

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
-import { successResult, failureResult, type Result } from '../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../core/result.ts';
 import { explainInputIssue } from './explain-input-issue.ts';
 
 export interface FieldError {

@@ -1,7 +1,7 @@
 import { encode, Tagged } from 'cborg';
 import { z } from 'zod';
 import { parseNonce } from '../../core/identity/nonce.ts';
-import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/result.ts';
 import { parseCbor } from './cbor.ts';
 import {
   SENML_CBOR,

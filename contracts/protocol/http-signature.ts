@@ -1,6 +1,6 @@
 import { parseNonce, type Nonce } from '../../core/identity/nonce.ts';
 import { parseSigningKeyName, type SigningKeyName } from '../../core/identity/ids.ts';
-import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/result.ts';
 import {
   parseClaimedKeyAndTime,
   type UnverifiedEnvelope,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseNonce } from '../../core/identity/nonce.ts';
-import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/result.ts';
 import { hasDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 import {
   SENML_CBOR,

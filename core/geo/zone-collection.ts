@@ -1,4 +1,4 @@
-import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../result.ts';
 import { explainUnsupportedCrs } from './coordinate-system.ts';
 import { geoJsonField } from './geojson-field.ts';
 import type { ZoneArea } from './zone-area.ts';

@@ -1,4 +1,4 @@
-import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../result.ts';
 
 const MAX_NAME_LENGTH = 100;
 /** Control characters, line breaks and bidirectional overrides, which would corrupt the surrounding line. */

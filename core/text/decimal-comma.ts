@@ -1,4 +1,4 @@
-import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../result.ts';
 
 const PLAIN = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 const WITH_COMMA = /^[+-]?\d+,\d+$/;

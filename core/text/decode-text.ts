@@ -1,4 +1,4 @@
-import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../result.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 

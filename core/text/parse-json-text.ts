@@ -1,4 +1,4 @@
-import { successResult, failureResult, type Result } from '../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../result.ts';
 
 /** Quoted excerpts are kept shorter than any secret. */
 const MAX_EXCERPT_LENGTH = 10;

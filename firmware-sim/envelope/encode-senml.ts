@@ -1,4 +1,4 @@
-import { powerOfTen } from '../../core/telemetry/probe-result-store.ts';
+import { powerOfTen } from '../../core/telemetry/decimal.ts';
 import { toCompactRecords } from '../../core/telemetry/senml/compact.ts';
 import type { Pack } from '../pack.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { p256 } from '@noble/curves/nist.js';
 import { parseKeyThumbprint, type KeyThumbprint } from '../../core/identity/ids.ts';
-import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/result.ts';
 
 const SPKI_PREFIX = Buffer.from('3059301306072a8648ce3d020106082a8648ce3d030107034200', 'hex');
 

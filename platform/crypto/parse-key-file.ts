@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, X509Certificate, type KeyObject } from 'node:crypto';
 import { z } from 'zod';
 import { decodeText } from '../../core/text/decode-text.ts';
-import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/result.ts';
 import { parsePublicKey } from './p256-key.ts';
 
 const publicJwkSchema = z.object({ kty: z.string(), crv: z.string(), x: z.string(), y: z.string() });

@@ -1,6 +1,6 @@
 import ipaddr from 'ipaddr.js';
 import { Reader, type Response } from 'mmdb-lib';
-import { successResult, failureResult, type Result } from '../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../core/result.ts';
 
 export interface GeoIpLocation {
   /** ISO 3166-1 alpha-2 code. */

@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { failureResult } from '../../core/mqtt-closed-loop-load.ts';
+import { failureResult } from '../../core/result.ts';
 import { explainFileReadError } from '../files/read-text-file.ts';
 import type { Logger } from '../log/logger.ts';
 import {

@@ -4,7 +4,7 @@ import type {
   ClaimedKeyAndTime,
 } from '../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceId } from '../../core/identity/ids.ts';
-import type { Result } from '../../core/mqtt-closed-loop-load.ts';
+import type { Result } from '../../core/result.ts';
 
 /**
  * The claimed sender: the holder of an API key, or the client that the broker allowed to publish on a device's topic.

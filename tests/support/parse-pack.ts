@@ -1,4 +1,4 @@
-import type { Result } from '../../core/mqtt-closed-loop-load.ts';
+import type { Result } from '../../core/result.ts';
 import type { Reading, ReadingWarning } from '../../core/telemetry/reading.ts';
 import { resolveSenmlPack } from '../../core/telemetry/senml/resolve-pack.ts';
 import type { PackContext, PackValidationError, ResolvedSenmlPack } from '../../core/telemetry/senml/resolver.ts';

@@ -1,4 +1,4 @@
-import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/result.ts';
 import type { CsvNumberParser } from '../../../core/text/decimal-comma.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 

@@ -14,7 +14,7 @@ import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { addCommentSchema, AlertComment } from '../../../contracts/api/alerts.ts';
 import type { z } from 'zod';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';

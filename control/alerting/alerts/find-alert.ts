@@ -3,7 +3,7 @@ import type { AlertDetails, AlertTransition } from '../../../contracts/api/alert
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';

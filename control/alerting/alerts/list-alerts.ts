@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Alert, DailyAlertCounts, alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { createZonedCalendar } from '../../../core/time/zoned-calendar.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';

@@ -1,7 +1,7 @@
 import { hasAlertEnded, type LatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { AlertNote } from '../../../contracts/operations/alerts.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';

@@ -2,7 +2,7 @@ import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../con
 import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { isInScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import type { Outcome } from '../../outcome.ts';

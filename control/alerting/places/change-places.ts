@@ -3,7 +3,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { MAX_NAMED_PLACES, type PlaceInput } from '../../../contracts/operations/places.ts';
 import { makeZoneId } from '../../../core/geo/zone-name.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
-import { successResult, failureResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult } from '../../../core/result.ts';
 import { checkGlobalAccess, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';

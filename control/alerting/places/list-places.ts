@@ -4,7 +4,7 @@ import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { visiblePlaces, type NamedPlace } from '../../../core/places/place.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { MuteRequest } from '../../../contracts/operations/rules.ts';
 import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-issue.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { rejectWith, type Outcome, type FieldError } from '../../outcome.ts';
 
 /** One item of the output of `listRules`. */

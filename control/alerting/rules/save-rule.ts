@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 /** An unvalidated rule definition, possibly written by another release. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { RULE_EXTENSION_FIELDS, splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Outcome } from '../../outcome.ts';

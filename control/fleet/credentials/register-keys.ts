@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { type ApiKeyRegistration, writeApiKeys } from './write-api-keys.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { createApiKey, parseApiKey } from '../../../core/identity/api-key.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { parseDeviceKeyId } from '../../../core/identity/ids.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
 import { parsePublicKeyFile } from '../../../platform/crypto/parse-key-file.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

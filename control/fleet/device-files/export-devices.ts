@@ -1,5 +1,5 @@
 import { DEVICE_CSV_COLUMNS, type DeviceExportFormat } from '../../../contracts/api/device-files.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

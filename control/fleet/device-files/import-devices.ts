@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ImportRowError, DeviceImportResult } from '../../../contracts/api/device-files.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { checkRole, type Actor, deviceVisibleSql } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';

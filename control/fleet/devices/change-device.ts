@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { DeviceUpdate } from '../../../contracts/operations/device.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -2,7 +2,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';

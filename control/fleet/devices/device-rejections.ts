@@ -1,6 +1,6 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';

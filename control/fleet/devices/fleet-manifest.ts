@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { deviceNameSchema, tagSchema } from '../../../contracts/operations/fields.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { parseApiKeyText } from '../credentials/write-api-keys.ts';
 import { parseKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';

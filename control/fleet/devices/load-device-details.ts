@@ -1,6 +1,6 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/write-api-keys.ts';
 import { diffFields, deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';

@@ -9,7 +9,7 @@ import type {
   DeviceListItem,
 } from '../../../contracts/api/devices.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';

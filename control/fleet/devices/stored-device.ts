@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { failureResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { failureResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { rejectWith, type OperationError } from '../../outcome.ts';
 

@@ -1,4 +1,4 @@
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

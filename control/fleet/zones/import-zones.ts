@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { type ParsedZone, parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';

@@ -1,6 +1,6 @@
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Zone, ZoneWithArea } from '../../../contracts/api/zones-and-rules.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

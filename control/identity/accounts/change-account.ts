@@ -1,5 +1,5 @@
 import type { AccountUpdate } from '../../../contracts/operations/account.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

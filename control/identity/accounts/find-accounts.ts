@@ -1,4 +1,4 @@
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import {

@@ -1,5 +1,5 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { accountActor, openSession, type OpenedSession, type SignInSource } from '../sessions/open-session.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
 import type { NewAccount } from '../../../contracts/operations/account.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { type AuditedChange, changeWithAudit } from '../../change-with-audit.ts';

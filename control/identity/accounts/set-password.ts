@@ -1,5 +1,5 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

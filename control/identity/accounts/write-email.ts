@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';
 import { revokeSignInLinks } from './create-sign-in-link.ts';

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { sessionListSchema } from '../../../contracts/api/sessions.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';

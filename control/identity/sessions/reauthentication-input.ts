@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { CurrentUser } from '../../../contracts/api/sessions.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import type { AccountRecord } from '../accounts/stored-account.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { decideTokenRotation } from '../../../core/access/refresh-rotation.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { insertSignInLink } from '../accounts/create-sign-in-link.ts';
 import { registerAccount, type AccountRegistration } from '../accounts/register-account.ts';

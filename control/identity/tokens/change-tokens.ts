@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import type { ApiToken } from '../../../contracts/api/tokens.ts';
 import type { NewApiToken } from '../../../contracts/operations/tokens.ts';
 import { randomBase62 } from '../../../core/identity/random-base62.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
 import { accountNotFound } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import type { ApiToken } from '../../../contracts/api/tokens.ts';
 import { coversZonesSql, type ZoneScope } from '../../zone-scope.ts';
 import { z } from 'zod';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';

@@ -6,7 +6,7 @@ import {
   type NewChannel,
   SECRET_FIELDS_BY_CHANNEL_TYPE,
 } from '../../../contracts/operations/channels.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { checkZonesExist, checkZonesGrantable } from '../../identity/accounts/account-permissions.ts';
 import type { Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -1,6 +1,6 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { SECRET_FIELDS_BY_CHANNEL_TYPE } from '../../../contracts/operations/channels.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';

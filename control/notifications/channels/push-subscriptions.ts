@@ -6,7 +6,7 @@ import {
   type NewWebPushSubscription,
   type WebPushSubscription,
 } from '../../../contracts/operations/channels.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { deliveriesQuerySchema, Delivery } from '../../../contracts/api/notifications.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { spansOtherZones } from '../../alerting/alerts/spans-other-zones.ts';
 import { alertVisibleSql, findStoredAlert } from '../../alerting/alerts/stored-alert.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { NewDrill } from '../../../contracts/operations/drills.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';

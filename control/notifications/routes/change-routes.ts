@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { NewNotificationRoute, NotificationRoute } from '../../../contracts/operations/routes.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';

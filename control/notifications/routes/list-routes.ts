@@ -2,7 +2,7 @@ import type { ListedRoute } from '../../../contracts/api/notifications.ts';
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
 import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';

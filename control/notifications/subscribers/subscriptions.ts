@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import type { NewSubscription } from '../../../contracts/operations/subscriptions.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { findNearestTown } from '../../alerting/places/gazetteer.ts';

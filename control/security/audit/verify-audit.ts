@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { auditIntegritySchema, type AuditIntegrity } from '../../../contracts/api/security.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor, SYSTEM_ACTOR } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';

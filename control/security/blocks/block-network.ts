@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import { newIpBlockSchema } from '../../../contracts/operations/blocks.ts';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import type { SourceBlockChange } from '../../../contracts/redis/source-block.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';

@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/result.ts';
 
 /** Blocking a shorter prefix than this is usually a mistake and needs confirmation. */
 const MIN_PREFIX_BITS = { ipv4: 8, ipv6: 16 } as const;

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { checkRole, type Actor } from '../../actor.ts';

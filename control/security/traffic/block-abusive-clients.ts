@@ -8,7 +8,7 @@ import {
   type ClientRejections,
 } from '../../../core/access/client-anomalies.ts';
 import { nextBlockPeriod, type BlockBackoffPolicy, type BlockPeriod } from '../../../core/limits/block-period.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';

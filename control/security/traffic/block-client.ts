@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { NewClientBlock, ClientBlock } from '../../../contracts/api/security.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { securityEventListItemSchema, securityEventQuerySchema } from '../../../contracts/api/security.ts';
 import type { PageOf } from '../../../contracts/api/common.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';

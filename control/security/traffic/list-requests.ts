@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { LoggedRequest, RequestLogFilter } from '../../../contracts/api/security.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { formatCsvLine } from '../../../core/text/format-csv.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';

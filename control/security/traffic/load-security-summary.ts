@@ -1,6 +1,6 @@
 import type { SecurityAnomaly, SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
 import { CLIENT_ANOMALY_KINDS } from '../../../core/access/client-anomalies.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';

@@ -1,5 +1,5 @@
 import type { ActiveSession } from '../../../contracts/api/security.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { accountNotFound, subjectOfAccount } from '../../identity/accounts/stored-account.ts';

@@ -1,4 +1,4 @@
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { queueAccountEmail } from '../../identity/accounts/account-email.ts';
 import { subjectOfAccount } from '../../identity/accounts/stored-account.ts';

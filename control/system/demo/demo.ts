@@ -8,7 +8,7 @@ import {
   type DemoStatus,
 } from '../../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from '../../alerting/rules/rule-extensions.ts';
 import { writeRules } from '../../alerting/rules/write-rules.ts';

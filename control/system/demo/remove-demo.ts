@@ -1,5 +1,5 @@
 import type { DemoRemoval } from '../../../contracts/api/demo.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

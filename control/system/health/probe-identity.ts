@@ -1,7 +1,7 @@
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { z } from 'zod';
 import { PROBE_DEVICE_ID, PROBE_KEY_ID } from '../../../contracts/redis/probe-device.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';

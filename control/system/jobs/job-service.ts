@@ -6,7 +6,7 @@ import {
   type JobKind,
   type JobState,
 } from '../../../contracts/api/jobs.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { Job as QueuedJob, JobsOptions, Queue } from '../../../platform/jobs/job-queues.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { rejectWith, type Outcome } from '../../outcome.ts';

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import {
   listPartitions,
   type Partition,

@@ -4,7 +4,7 @@ import type { CoverageReport } from '../../../contracts/api/coverage.ts';
 import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { QUARTER_HOUR_S } from '../../../contracts/redis/ingest-counts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { createZonedCalendar, bucketSizeForRange, type ZonedCalendar } from '../../../core/time/zoned-calendar.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';

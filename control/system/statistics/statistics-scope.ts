@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';

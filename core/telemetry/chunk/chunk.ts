@@ -16,7 +16,7 @@
  *
  *     time(i) = first + floor((last - first) * i / (samples - 1)) + remainder(i)
  */
-import { MAX_DECIMALS, powerOfTen } from '../probe-result-store.ts';
+import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { packedLength, readInt32, unpackBits } from './bit-packing.ts';
 

@@ -1,4 +1,4 @@
-import { MAX_DECIMALS, powerOfTen } from '../probe-result-store.ts';
+import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { bitWidth, packBits, packedLength, writeInt32 } from './bit-packing.ts';
 import {

@@ -2,7 +2,7 @@
  * The compact waveform record: `vi_` holds a metric's samples as integers, `e_` their power of ten, and `dt_` the
  * seconds between them. The labels end in `_`, so servers that do not know them reject the pack (RFC 8428 section 4.4).
  */
-import { MAX_DECIMALS, powerOfTen } from '../probe-result-store.ts';
+import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import type { SenmlRecord } from './record.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { failureResult, type Result } from '../../mqtt-closed-loop-load.ts';
+import { failureResult, type Result } from '../../result.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { explainFieldTypeError } from './errors/field-type-error.ts';
 import { SenmlRecord } from './record.ts';

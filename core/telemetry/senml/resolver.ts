@@ -1,5 +1,5 @@
 import type { DeviceId } from '../../identity/ids.ts';
-import { successResult, failureResult, type Result } from '../../mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../result.ts';
 import type { PackColumns } from '../chunk/pack-columns.ts';
 import { isValidCoordinate, LatLonPairer, coordinateKindOf } from '../position-record.ts';
 import { MAX_READINGS_PER_PACK, parseMetricName, type ReadingWarning } from '../reading.ts';

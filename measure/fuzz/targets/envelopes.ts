@@ -17,7 +17,7 @@ import {
   formatJwsSigningInput,
   parseJwsEnvelope,
 } from '../../../contracts/protocol/jws-envelope.ts';
-import type { Result } from '../../../core/mqtt-closed-loop-load.ts';
+import type { Result } from '../../../core/result.ts';
 import { coseVector, envelopeVector } from '../../../tests/support/vectors.ts';
 import { cborHead, cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
 import { jsonObjects } from '../arbitraries/json-text.ts';

@@ -4,7 +4,7 @@ import { placeInputSchema } from '../../../contracts/operations/places.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { PlaceDirectory, toApiPlace, listNamedPlaces } from '../../../control/alerting/places/list-places.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { slugIdParams } from '../fleet/zone-routes.ts';
 

@@ -18,7 +18,7 @@ import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { checkRule, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';

@@ -11,7 +11,7 @@ import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { importZoneFile, importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
 import { slugIdParams } from './zone-routes.ts';

@@ -21,7 +21,7 @@ import {
 } from '../../../control/notifications/routes/list-routes.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';

@@ -4,7 +4,7 @@ import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 import { readAudit } from '../../../control/security/audit/list-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { loadTokenNames } from '../../../control/identity/tokens/token-names.ts';
 

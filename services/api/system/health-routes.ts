@@ -3,7 +3,7 @@ import { systemProblemsSchema } from '../../../contracts/api/platform.ts';
 import { probeStatusSchema } from '../../../contracts/api/probe.ts';
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse, toProbeStatus, toPlatformProblems } from '../../../control/system/health/present.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 
 const COMMON = { method: 'GET', tag: 'Platform', needs: 'viewer', scope: 'zone' } as const;

@@ -1,6 +1,6 @@
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
-import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/result.ts';
 import type { IngestOutcomeRecorder } from '../outcome-recorder.ts';
 import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type Rejected } from '../outcome.ts';
 import { BodyCollector } from './body-collector.ts';

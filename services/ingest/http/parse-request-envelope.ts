@@ -9,7 +9,7 @@ import {
 import { parseHttpEnvelope } from '../../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE, parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
-import type { Result } from '../../../core/mqtt-closed-loop-load.ts';
+import type { Result } from '../../../core/result.ts';
 import type { RequestHeaders } from '../http-request.ts';
 
 /** Where a request carries its signature: in HTTP headers, or inside a self-contained JWS or COSE body. */

@@ -1,7 +1,7 @@
 import type { HttpRequest } from '../../../platform/http/uws.ts';
 import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
-import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/result.ts';
 import type { RequestHeaders } from '../http-request.ts';
 
 export type HeadersResult = Result<RequestHeaders, { readonly code: ProblemCode; readonly detail: string }>;

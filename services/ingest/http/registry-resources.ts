@@ -1,7 +1,7 @@
 import { MAX_REGISTRY_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
 import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
 import type { RegistryRequestKind } from '../../../contracts/redis/registry-request.ts';
-import { successResult, failureResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult } from '../../../core/result.ts';
 import { rejectedOutcome } from '../outcome.ts';
 import type { EnrolmentHandler } from '../registry-requests/enrolment-handler.ts';
 import type { KeyRotationHandler } from '../registry-requests/key-rotation-handler.ts';

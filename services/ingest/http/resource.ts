@@ -1,4 +1,4 @@
-import type { Result } from '../../../core/mqtt-closed-loop-load.ts';
+import type { Result } from '../../../core/result.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
 import type { HttpOutcome, Rejected } from '../outcome.ts';
 

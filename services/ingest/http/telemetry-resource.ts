@@ -1,5 +1,5 @@
 import { MAX_PACK_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
-import { successResult, failureResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult } from '../../../core/result.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import { rejectedOutcome } from '../outcome.ts';
 import { ACCEPTED_MEDIA_TYPES, envelopeFormatOf, parseRequestEnvelope } from './parse-request-envelope.ts';

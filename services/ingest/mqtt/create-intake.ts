@@ -3,7 +3,7 @@ import type { UnverifiedEnvelope, EnvelopeRejection } from '../../../contracts/p
 import { MAX_PACK_CONTENT_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
-import { failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { failureResult, type Result } from '../../../core/result.ts';
 import { serviceUnavailable, type IngestOutcome } from '../outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { IngestConfig } from '../config.ts';

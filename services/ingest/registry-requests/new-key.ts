@@ -1,5 +1,5 @@
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
-import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/result.ts';
 import { rejectedOutcome, type Rejected } from '../outcome.ts';
 
 /** A device's new P-256 public key in canonical encoding. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { successResult, failureResult, type Result } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult, failureResult, type Result } from '../../../core/result.ts';
 import { rejectedOutcome, type Rejected } from '../outcome.ts';
 import { explainInvalidJson, parseJson } from '../parse-json.ts';
 

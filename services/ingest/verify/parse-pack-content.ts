@@ -1,6 +1,6 @@
 import { SENML_CBOR, type PackMediaType } from '../../../contracts/protocol/unverified-envelope.ts';
 import { parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
-import type { Result } from '../../../core/mqtt-closed-loop-load.ts';
+import type { Result } from '../../../core/result.ts';
 import { scanSenmlCbor } from '../../../core/telemetry/senml/cbor-scanner.ts';
 import { scanSenmlJson } from '../../../core/telemetry/senml/json-scanner.ts';
 import { resolveSenmlPack } from '../../../core/telemetry/senml/resolve-pack.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 import { StorageWatermark } from '../persist/storage-watermark.ts';
 import { deleteDemoAlerts, trimDemoAlerts } from './demo-alerts.ts';
 import { deleteDemoSeries, trimDemoSeries } from './demo-series.ts';

@@ -9,7 +9,7 @@ import { toSenmlValue } from '../../../cli/fleet/send/parse-value.ts';
 import { unwrapOutcome } from '../../../cli/unwrap-outcome.ts';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { parseInput } from '../../../control/outcome.ts';
-import { successResult } from '../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../core/result.ts';
 
 const measured = (value: string, unit?: string, isText = false) =>
   toSenmlValue({ device: 'dev-1', metric: 'temp', value, unit }, isText);

@@ -19,7 +19,7 @@ import {
   decideReauthentication,
   findRecentSignIn,
 } from '../../../../control/identity/sessions/reauthentication-input.ts';
-import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/result.ts';
 import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import { limitPasswordGuesses } from '../../access/limit-password-guesses.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';

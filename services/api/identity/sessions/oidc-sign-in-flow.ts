@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { signUpWithSsoSchema } from '../../../../contracts/api/sessions.ts';
 import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
 import type { SsoIdentity } from '../../../../control/identity/sso/stored-identity.ts';
-import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/result.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { HttpOnlyCookie } from '../../http/http-only-cookie.ts';

@@ -12,7 +12,7 @@ import {
   confirmSubscription,
   requestEmailSubscription,
 } from '../../../../control/notifications/subscribers/subscriptions.ts';
-import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/result.ts';
 import type { OperationRouter } from '../../http/operation.ts';
 import type { PublicPageCache } from './page-cache.ts';
 

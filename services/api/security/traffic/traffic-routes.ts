@@ -20,7 +20,7 @@ import { loadSecuritySummary } from '../../../../control/security/traffic/load-s
 import { endAccountSessions, listOpenSessions } from '../../../../control/security/traffic/open-sessions.ts';
 import { exportRequests, listRequests } from '../../../../control/security/traffic/list-requests.ts';
 import { listSecurityEvents } from '../../../../control/security/traffic/list-events.ts';
-import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/result.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
 import type { OperationRouter } from '../../http/operation.ts';

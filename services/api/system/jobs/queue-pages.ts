@@ -11,7 +11,7 @@ import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only
 import { checkAccess, registerWithAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
 import { z } from 'zod';
 import { rejectWith } from '../../../../control/outcome.ts';
-import { successResult } from '../../../../core/mqtt-closed-loop-load.ts';
+import { successResult } from '../../../../core/result.ts';
 
 const require = createRequire(import.meta.url);
 
