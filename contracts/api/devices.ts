@@ -171,8 +171,11 @@ export const readingsResponseSchema = z.object({
     z.object({
       metric: z.string(),
       unit: z.string().nullable(),
-      /** Milliseconds after `from`, ascending. */
-      at_ms: z.array(z.number()),
+      at_ms: z
+        .array(z.number())
+        .describe(
+          'Milliseconds after `from`, ascending. Minute and hour buckets are included if they start in the time range.',
+        ),
       min: z.array(z.number().nullable()),
       max: z.array(z.number().nullable()),
       mean: z.array(z.number().nullable()),

@@ -37,19 +37,26 @@ const DECIMAL_FRACTION: NonNullable<DecodeOptions['tags']> = {
   },
 };
 
-/** Decodes the typed arrays of `vi_`. An oversized one is cut just past the limit, which is enough to reject it. */
-const typedArray =
-  (sampleBytes: 2 | 4) =>
-  (decodeContent: () => unknown): number[] => {
-    const bytes = decodeContent();
-    if (!(bytes instanceof Uint8Array) || bytes.length % sampleBytes !== 0) throw new Error('not a typed array');
-    const count = Math.min(bytes.length / sampleBytes, MAX_READINGS_PER_PACK + 1);
-    return [...decodeTypedArray(bytes, sampleBytes, new Float64Array(count))];
-  };
+/** The typed arrays of RFC 8746. */
+const TYPED_ARRAY_TAGS = Array.from({ length: 24 }, (_, index) => 64 + index);
+
+/**
+ * Decodes a typed array for `vi_`. An oversized one is cut just past the limit, which is enough to reject it. Unsupported
+ * ones stay bytes, so that validation can name the field and the supported tags.
+ */
+function decodeSamples(tag: number, bytes: unknown): number[] | Uint8Array {
+  if (!(bytes instanceof Uint8Array)) throw new Error('a typed array must be a byte string');
+  const sampleBytes = SAMPLE_BYTES_BY_TAG.get(tag);
+  if (sampleBytes === undefined || bytes.length % sampleBytes !== 0) return bytes;
+  const count = Math.min(bytes.length / sampleBytes, MAX_READINGS_PER_PACK + 1);
+  return [...decodeTypedArray(bytes, sampleBytes, new Float64Array(count))];
+}
 
 const TAGS: NonNullable<DecodeOptions['tags']> = {
   ...DECIMAL_FRACTION,
-  ...Object.fromEntries([...SAMPLE_BYTES_BY_TAG].map(([tag, sampleBytes]) => [tag, typedArray(sampleBytes)])),
+  ...Object.fromEntries(
+    TYPED_ARRAY_TAGS.map((tag) => [tag, (content: () => unknown) => decodeSamples(tag, content())]),
+  ),
 };
 
 /**

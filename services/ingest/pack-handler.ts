@@ -135,7 +135,7 @@ function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: numbe
     case 'nonce-too-old':
       return rejectedOutcome(admission);
     case 'unit-conflict':
-      return invalidPack('a metric was just registered with another unit');
+      return invalidPack('a metric has another unit than in its first reading');
     case 'too-many-metrics':
       return invalidPack(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics`);
     case 'backlog-full':

@@ -4,5 +4,5 @@ import { formatBytes } from '../retention/format-size.ts';
 export function describeSavings({ rowBytes, chunkBytes }: ChunkSavings): string {
   if (rowBytes === 0) return 'there are no readings from the last 24 hours to estimate savings from';
   if (chunkBytes > 0.95 * rowBytes) return 'enabling them would save little, because devices send few waveforms';
-  return `the readings of the last 24 hours take about ${formatBytes(rowBytes)} as rows, and would take about ${formatBytes(chunkBytes)} with chunks`;
+  return `the readings of the last 24 hours need about ${formatBytes(rowBytes)} as rows, or about ${formatBytes(chunkBytes)} with chunks`;
 }

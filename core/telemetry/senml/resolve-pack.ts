@@ -35,7 +35,10 @@ const recordSchema = z
     s: z.number(),
     t: z.number(),
     ut: z.number(),
-    vi_: z.custom<unknown[]>(Array.isArray, 'vi_ must be an array of integers; in CBOR, tags 77 and 78 also work'),
+    vi_: z.custom<unknown[]>(
+      Array.isArray,
+      'vi_ must be an array of integers; in CBOR, also whole 16-bit samples with tag 77 or 32-bit samples with tag 78',
+    ),
     e_: z.number(),
     dt_: z.number(),
   })

@@ -104,8 +104,5 @@ test('doctor estimates what chunks would save from the stored waveforms', async 
   await store.store(
     evenTimes(startUs, 30, 1e6).map((us) => rowPack({ device: 'fast', metrics: AXES, timesUs: evenTimes(us, 100) })),
   );
-  assert.match(
-    (await checkChunks(stores.database)).found,
-    /about 1\.3 MB as rows, and would take about 1\d\.\d kB with chunks/,
-  );
+  assert.match((await checkChunks(stores.database)).found, /about 1\.3 MB as rows, or about 1\d\.\d kB with chunks/);
 });

@@ -56,6 +56,13 @@ test('malformed waveforms are rejected with a pointer to the field', () => {
   }
 });
 
+test('a typed array of another kind, or with half a sample, is rejected with the supported tags', () => {
+  for (const array of ['d8494400010002', 'd855440000803f', 'd84d43010002']) {
+    const [error] = read(Buffer.from(`81a20061786376695f${array}`, 'hex'), SENML_CBOR).errors ?? [];
+    assert.match(`${error?.pointer} ${error?.detail}`, /^\/0\/vi_ .*tag 77.*tag 78/);
+  }
+});
+
 test('more than 1,000 samples are rejected by their count, without reading them', () => {
   const detail = 'a pack has at most 1000 readings, counting each sample: send several packs';
   const record = (n: string, length: number) => ({ n, dt_: 0.001, vi_: Array.from({ length }, () => 1) });
