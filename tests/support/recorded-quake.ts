@@ -41,7 +41,7 @@ export function* recordedReadings(replay: Replay): Generator<AcknowledgedReading
       for (const [index, gal] of record[axis].entries()) {
         const recordedUs = lastUs - Math.round(((record[axis].length - 1 - index) * 1e6) / record.sr);
         const timeUs = replay.start_us + Math.round((recordedUs - replay.origin_us) / replay.speed);
-        yield { device: `openeew-${record.device_id}`, metric: `acc_${axis}`, timeUs, value: gal / 100 };
+        yield { device: `openeew-${record.device_id}`, metric: `acc_${axis}`, timeUs, value: Number(`${gal}e-2`) };
       }
     }
   }
