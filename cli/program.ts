@@ -27,7 +27,7 @@ import { addSecretCommands } from './security/secrets/commands.ts';
 import { addSendCommands } from './fleet/send/commands.ts';
 import { currentCommandIo } from './terminal.ts';
 import { addStartCommand } from './system/start/commands.ts';
-import { addTokenCommands } from './identity/tokens/commands.ts';
+import { addAlertTokenCommands } from './identity/tokens/commands.ts';
 import { addPlaceCommands } from './alerting/places/commands.ts';
 import { addZoneCommands } from './fleet/zones/commands.ts';
 
@@ -71,7 +71,7 @@ export function createProgram(): Command {
   addAccountCommands(program);
   addInvitationCommands(program);
   addApiTokenCommands(program);
-  addTokenCommands(program);
+  addAlertTokenCommands(program);
   addBrokerLoginCommands(program);
   addSecretCommands(program);
   addMigrationCommands(program);

@@ -1,4 +1,4 @@
-import { formatRuleErrors, parseNewRules, parseRules } from '../control/alerting/rules/parse-rules.ts';
+import { formatRuleErrors, parseRulesStrict, parseRules } from '../control/alerting/rules/parse-rules.ts';
 import type { Outcome } from '../control/outcome.ts';
 import type { Rule } from '../core/detection/rules/rule.ts';
 import { readJsonFile } from '../platform/files/read-json-file.ts';
@@ -11,8 +11,8 @@ export function readRules(file: string): readonly Rule[] {
 }
 
 /** Reads a rules file with the stricter validation for rules that are about to be applied. */
-export function readNewRules(file: string): readonly Rule[] {
-  return unwrapRules(file, parseNewRules(readJsonFile(file)));
+export function readRulesToApply(file: string): readonly Rule[] {
+  return unwrapRules(file, parseRulesStrict(readJsonFile(file)));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { withSettingsFile } from '../platform/config/settings-file.ts';
+import { mergeSettingsFile } from '../platform/config/settings-file.ts';
 import type { EnvironmentVariables } from '../platform/config/read-values.ts';
 
 interface Output {
@@ -31,7 +31,7 @@ const environments = new WeakMap<CommandIo, EnvironmentVariables>();
 /** The command's environment, completed from the settings file. The file is read on first use, so help never needs it. */
 export function commandEnvironment(): EnvironmentVariables {
   const current = currentCommandIo();
-  const env = environments.get(current) ?? withSettingsFile(current.env);
+  const env = environments.get(current) ?? mergeSettingsFile(current.env);
   environments.set(current, env);
   return env;
 }

@@ -5,7 +5,7 @@ import { render } from 'preact';
 import './styles/tokens.css';
 import './styles/components.css';
 import './styles/layout.css';
-import { hasSession } from './api/session.ts';
+import { hasStoredSession } from './api/session.ts';
 import { App } from './app/app.tsx';
 import { findPage } from './app/pages.tsx';
 import { interceptLinks } from './app/router.ts';
@@ -14,5 +14,5 @@ const root = document.querySelector('#app');
 if (root === null) throw new Error('index.html has no #app element');
 interceptLinks();
 // Load the page's code while the session is being restored.
-if (hasSession()) findPage(location.pathname)?.Page.preload();
+if (hasStoredSession()) findPage(location.pathname)?.Page.preload();
 render(<App />, root);

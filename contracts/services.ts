@@ -25,7 +25,7 @@ const ENTRIES = {
 
 export type ServiceName = keyof typeof ENTRIES;
 
-export interface Service extends ServiceEntry {
+export interface ServiceDescriptor extends ServiceEntry {
   readonly name: ServiceName;
   /** Path of the entry point in the build output. */
   readonly program: string;
@@ -35,7 +35,7 @@ export interface Service extends ServiceEntry {
 export const SERVICE_NAMES = Object.keys(ENTRIES) as readonly ServiceName[];
 
 export const SERVICES = Object.fromEntries(
-  SERVICE_NAMES.map((name): [ServiceName, Service] => [
+  SERVICE_NAMES.map((name): [ServiceName, ServiceDescriptor] => [
     name,
     {
       ...ENTRIES[name],
@@ -44,20 +44,20 @@ export const SERVICES = Object.fromEntries(
       settingsPrefix: `TELLTALE_${name.toUpperCase()}_`,
     },
   ]),
-) as { readonly [Name in ServiceName]: Service & Omit<(typeof ENTRIES)[Name], 'needs'> };
+) as { readonly [Name in ServiceName]: ServiceDescriptor & Omit<(typeof ENTRIES)[Name], 'needs'> };
 
 /** The services that readings and alerts pass through. */
 export const DATA_PLANE_SERVICES: readonly ServiceName[] = SERVICE_NAMES.filter(
   (name) => SERVICES[name].plane === 'data',
 );
 
-export function mapServices<Value>(map: (service: Service) => Value): Readonly<Record<ServiceName, Value>> {
+export function mapServices<Value>(map: (service: ServiceDescriptor) => Value): Readonly<Record<ServiceName, Value>> {
   return Object.fromEntries(SERVICE_NAMES.map((name) => [name, map(SERVICES[name])])) as Record<ServiceName, Value>;
 }
 
 /** Default of every listening port, by the name of its setting. */
 export const SERVICE_PORTS: Readonly<Record<string, number>> = Object.fromEntries(
-  Object.values<Service>(SERVICES).flatMap(({ settingsPrefix, port, adminPort }) => [
+  Object.values<ServiceDescriptor>(SERVICES).flatMap(({ settingsPrefix, port, adminPort }) => [
     ...(port === undefined ? [] : [[`${settingsPrefix}PORT`, port] as const]),
     [`${settingsPrefix}ADMIN_PORT`, adminPort] as const,
   ]),

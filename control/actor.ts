@@ -1,5 +1,5 @@
 import { ROLES, type Role } from '../core/roles.ts';
-import { rejectWith, type OperationError } from './outcome.ts';
+import { errorOutcome, type OperationError } from './outcome.ts';
 
 export type { Role };
 
@@ -27,13 +27,13 @@ export const hasRole = ({ role }: Pick<Actor, 'role'>, needed: Role): boolean =>
 /** Returns a `forbidden` error unless the actor has at least the given role. */
 export function checkRole(role: Role, actor: Pick<Actor, 'name' | 'role'>): OperationError | undefined {
   if (hasRole(actor, role)) return undefined;
-  return rejectWith('forbidden', `this needs the role ${role}, and ${actor.name} is ${actor.role}`).error;
+  return errorOutcome('forbidden', `this needs the role ${role}, and ${actor.name} is ${actor.role}`).error;
 }
 
 /** Returns a `forbidden` error unless the actor has access to all zones. */
-export function checkGlobalAccess({ name, zones }: Pick<Actor, 'name' | 'zones'>): OperationError | undefined {
+export function checkAllZonesAccess({ name, zones }: Pick<Actor, 'name' | 'zones'>): OperationError | undefined {
   if (zones === null) return undefined;
-  return rejectWith('forbidden', `this needs access to all zones, which ${name} does not have: ask a global admin`)
+  return errorOutcome('forbidden', `this needs access to all zones, which ${name} does not have: ask a global admin`)
     .error;
 }
 

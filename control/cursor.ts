@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { successResult } from '../core/result.ts';
-import { type Outcome, rejectField } from './outcome.ts';
+import { type Outcome, fieldErrorOutcome } from './outcome.ts';
 
 export function encodePageCursor(sortKey: readonly (string | number)[]): string {
   return Buffer.from(JSON.stringify(sortKey)).toString('base64url');
@@ -15,7 +15,7 @@ export function decodePageCursor<T extends z.ZodType>(
   try {
     return successResult(schema.parse(JSON.parse(Buffer.from(text, 'base64url').toString())));
   } catch {
-    return rejectField('after', 'is not the "next" of a page of this list');
+    return fieldErrorOutcome('after', 'is not the "next" of a page of this list');
   }
 }
 

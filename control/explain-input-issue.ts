@@ -23,7 +23,7 @@ function explainBound(comparison: string, bound: number | bigint, origin: string
 }
 
 /** Replaces zod's default messages with predicates that follow the field name: "limit must be at least 1". */
-export const explainInputIssue: z.core.$ZodErrorMap = (issue) => {
+export const inputErrorMap: z.core.$ZodErrorMap = (issue) => {
   if (issue.input === undefined && issue.code !== 'custom') return 'is missing';
   switch (issue.code) {
     case 'invalid_type':

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
 import { successResult, failureResult, type Result } from '../core/result.ts';
-import { explainInputIssue } from './explain-input-issue.ts';
+import { inputErrorMap } from './explain-input-issue.ts';
 
 export interface FieldError {
   /** JSON pointer (RFC 6901), such as `/tags/0`. */
@@ -25,7 +25,7 @@ export interface OperationError {
 /** An operation's result or its expected error. Unexpected errors are thrown. */
 export type Outcome<T> = Result<T, OperationError>;
 
-export function rejectWith(
+export function errorOutcome(
   code: OperationErrorCode,
   detail: string,
   errors?: readonly FieldError[],
@@ -34,15 +34,15 @@ export function rejectWith(
 }
 
 /** A validation error in one top-level input field. @param detail the message without the field name */
-export const rejectField = (field: string, detail: string) =>
-  rejectWith('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
+export const fieldErrorOutcome = (field: string, detail: string) =>
+  errorOutcome('schema-invalid', `${field} ${detail}`, [{ pointer: `/${field}`, detail }]);
 
 /** Validates input against a schema from contracts/operations, so that the API and the CLI report the same errors. */
 export function parseInput<T extends z.ZodType>(schema: T, input: unknown): Outcome<z.output<T>> {
-  const parsed = schema.safeParse(input, { error: explainInputIssue });
+  const parsed = schema.safeParse(input, { error: inputErrorMap });
   if (parsed.success) return successResult(parsed.data);
   const errors = parsed.error.issues.map(({ path, message }) => ({ pointer: pointerOf(path), detail: message }));
-  return rejectWith('schema-invalid', errors.map(describe).join('; '), errors);
+  return errorOutcome('schema-invalid', errors.map(describe).join('; '), errors);
 }
 
 function describe({ pointer, detail }: FieldError): string {

@@ -3,7 +3,7 @@ import { ATTACK_CHOICES } from './attack/attack-kind.ts';
 import { writeManifest } from './commands/manifest.ts';
 import { manifestOptionsSchema, parseOptions, runOptionsSchema } from './commands/option-values.ts';
 import { runSimulation } from './commands/run.ts';
-import { SCENARIOS } from './scenarios/scenario-names.ts';
+import { SCENARIO_NAMES } from './scenarios/scenario-names.ts';
 import { UsageError } from './usage-error.ts';
 
 const USAGE_EXIT_CODE = 2;
@@ -79,7 +79,7 @@ function createProgram(onDone: (exitCode: number) => void): Command {
     command
       .option('--fleet <dir>', 'folder that stores fleets between runs (default: .telltale/fleets)')
       .option('--seed <n>', 'random seed for locations, noise and quakes (default: 1)')
-      .option('--scenario <name>', `scenario to simulate: ${SCENARIOS.join(', ')} (default: calm)`)
+      .option('--scenario <name>', `scenario to simulate: ${SCENARIO_NAMES.join(', ')} (default: calm)`)
       .option('--attack <kind>', `attacks to simulate: ${ATTACK_CHOICES.join(', ')} (default: none)`);
   }
   return program;

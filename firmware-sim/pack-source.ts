@@ -3,7 +3,7 @@ import type { Quake } from './ground-motion/quake.ts';
 
 export type SampleCallback = (deviceIndex: number, samples: readonly AccelerationSample[]) => void;
 
-export interface PackSource {
+export interface SampleSource {
   readonly name: string;
   /** Undefined for an unlimited run. */
   readonly expectedPacks: number | undefined;

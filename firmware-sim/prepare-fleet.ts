@@ -3,16 +3,16 @@ import type { AttackChoice } from './attack/attack-kind.ts';
 import { planAttackers, type PlannedAttacker } from './attack/plan-attackers.ts';
 import { scanRecording, type RecordingMetadata } from './replay/scan-recording.ts';
 import { hasSybilAttack } from './scenarios/field/field-scenario.ts';
-import { sybilSites } from './scenarios/field/sybil-sites.ts';
+import { sybilSiteIndexes } from './scenarios/field/sybil-sites.ts';
 import type { DevicePlacement } from './fleet/create-device.ts';
-import { openFleet, type Fleet } from './fleet/fleet.ts';
+import { openFleetStore, type FleetStore } from './fleet/fleet.ts';
 import type { FleetDevice } from './fleet/fleet-device.ts';
 import { placeDemoFleet } from './fleet/place-demo-fleet.ts';
 import { placeReplayFleet } from './fleet/place-replay-fleet.ts';
 import { placeScenarioFleet } from './fleet/place-scenario-fleet.ts';
 
 export interface PreparedFleet<Survey> {
-  readonly fleet: Fleet;
+  readonly fleet: FleetStore;
   readonly devices: readonly FleetDevice[];
   /** Display names, by device id. */
   readonly names: ReadonlyMap<string, string | undefined>;
@@ -46,9 +46,9 @@ export function prepareScenarioFleet({
   attack,
 }: ScenarioFleetOptions): PreparedFleet<undefined> {
   const stations = scenario === 'demo' ? placeDemoFleet(deviceCount) : undefined;
-  const sybils = hasSybilAttack(scenario) ? sybilSites(seed, deviceCount) : undefined;
+  const sybils = hasSybilAttack(scenario) ? sybilSiteIndexes(seed, deviceCount) : undefined;
   const square = placeScenarioFleet(deviceCount, seed, sybils);
-  const fleet = openFleet(join(folder, 'sim.json'));
+  const fleet = openFleetStore(join(folder, 'sim.json'));
   const isKnown = (placements: readonly DevicePlacement[]): boolean => placements.some(({ id }) => fleet.has(id));
   // A demo installed by an earlier release has registered the square fleet, which would go offline if it were replaced.
   const placements = stations !== undefined && (isKnown(stations) || !isKnown(square)) ? stations : square;
@@ -63,11 +63,11 @@ export async function prepareReplayFleet({
 }: ReplayFleetOptions): Promise<PreparedFleet<RecordingMetadata>> {
   const survey = await scanRecording(path);
   const placements = placeReplayFleet(path, survey.deviceIds);
-  const fleet = openFleet(join(folder, 'openeew.json'));
+  const fleet = openFleetStore(join(folder, 'openeew.json'));
   return { fleet, ...addDevices(fleet, placements, attack), survey };
 }
 
-function addDevices(fleet: Fleet, placements: readonly DevicePlacement[], attack: AttackChoice) {
+function addDevices(fleet: FleetStore, placements: readonly DevicePlacement[], attack: AttackChoice) {
   const attackers = planAttackers(attack, placements.length);
   const added = fleet.ensureDevices([...placements, ...placeAttackedFleet(attackers)]);
   return {

@@ -1,38 +1,38 @@
 import { setMaxListeners } from 'node:events';
-import type { AttackTally } from './attack/attack-tally.ts';
+import type { AttackCounters } from './attack/attack-tally.ts';
 import { AttackCampaign } from './attack/campaign.ts';
 import type { PlannedAttacker } from './attack/plan-attackers.ts';
 import { DeviceClock } from './device/device-clock.ts';
 import { Outbox } from './device/outbox.ts';
 import { SimulatedDevice } from './device/simulated-device.ts';
 import { createSigner } from './envelope/create-signer.ts';
-import type { Encoding } from './envelope/encoding.ts';
+import type { EnvelopeEncoding } from './envelope/encoding.ts';
 import type { PackSigner } from './envelope/envelope.ts';
-import type { Fleet } from './fleet/fleet.ts';
+import type { FleetStore } from './fleet/fleet.ts';
 import type { FleetDevice } from './fleet/fleet-device.ts';
 import type { NonceCounter } from './fleet/nonce-counter.ts';
-import { reserveNonces } from './fleet/reserve-nonces.ts';
-import type { PackSource } from './pack-source.ts';
-import { pause } from './pause.ts';
+import { createNonceCounters } from './fleet/reserve-nonces.ts';
+import type { SampleSource } from './pack-source.ts';
+import { abortableSleep } from './pause.ts';
 import { showProgress } from './report/progress.ts';
 import { summariseRun, type RunSummary } from './report/summary.ts';
-import type { DeliveryTally } from './report/tally.ts';
+import type { DeliveryCounters } from './report/tally.ts';
 import { createTransportFactory, type TransportFactory, type TransportOptions } from './transport/open-transports.ts';
 import type { Transport } from './transport/transport.ts';
 
 export interface FleetRunOptions {
-  readonly fleet: Fleet;
+  readonly fleet: FleetStore;
   readonly devices: readonly FleetDevice[];
   readonly attackers: readonly PlannedAttacker[];
   /** The device of each attacker, in the same order. */
   readonly reserved: readonly FleetDevice[];
-  readonly source: PackSource;
+  readonly source: SampleSource;
   /** Maximum readings per pack; unlimited if undefined. */
   readonly packReadings?: number | undefined;
-  readonly tally: DeliveryTally;
-  readonly attackTally: AttackTally;
+  readonly tally: DeliveryCounters;
+  readonly attackTally: AttackCounters;
   readonly route: TransportOptions;
-  readonly encoding: Encoding;
+  readonly encoding: EnvelopeEncoding;
   readonly compact?: boolean | undefined;
   readonly drainS: number;
   readonly output: NodeJS.WriteStream;
@@ -48,7 +48,7 @@ export async function runFleet(run: FleetRunOptions): Promise<RunSummary> {
   const startedMs = performance.now();
   const openTransport = await createTransportFactory(run.route);
   const transports = run.devices.map((device, index) => openTransport(device, index, 'device'));
-  const counters = reserveNonces(run.fleet, [...run.devices, ...run.reserved], Math.floor(Date.now() / 1000));
+  const counters = createNonceCounters(run.fleet, [...run.devices, ...run.reserved], Math.floor(Date.now() / 1000));
   const devices = createDevices(run, counters, transports);
   using campaign = createCampaign(run, counters.slice(run.devices.length), openTransport);
   const allDevices = [...devices, ...campaign.victims];
@@ -122,7 +122,7 @@ function createCampaign(
 
 async function drain(devices: readonly SimulatedDevice[], drainS: number, abandon: AbortController): Promise<void> {
   const drained = new AbortController();
-  void pause(drainS * 1000, drained.signal).then(() => {
+  void abortableSleep(drainS * 1000, drained.signal).then(() => {
     if (!drained.signal.aborted) abandon.abort();
   });
   await Promise.all(devices.map((device) => device.idle()));

@@ -14,7 +14,7 @@ export interface ShutdownSignals extends Disposable {
  * The first SIGINT or SIGTERM, or a closed stdout, stops gracefully. Another signal more than a second later aborts
  * sending.
  */
-export function listenForStop(): ShutdownSignals {
+export function listenForShutdownSignals(): ShutdownSignals {
   const stopping = new AbortController();
   const abandon = new AbortController();
   // Every waiting device adds an abort listener.

@@ -1,10 +1,10 @@
 import { join, resolve } from 'node:path';
-import { createLocalTokenSource } from '../cli/identity/tokens/sign-token.ts';
-import { makeWelcomeLink } from './terminal/welcome-link.ts';
-import { countRaisedAlerts, readAlertCursor } from './audit/raised-alerts.ts';
+import { createLocalAlertTokenProvider } from '../cli/identity/tokens/sign-token.ts';
+import { createFirstAdminSignInUrl } from './terminal/welcome-link.ts';
+import { countRaisedAlerts, readLatestAlertCursor } from './audit/raised-alerts.ts';
 import type { RunSummary } from './audit/run-summary.ts';
-import { NO_READINGS } from './audit/rolling-audit.ts';
-import { findAlertAccess, type AlertStreamAccess } from './settings/alert-stream-access.ts';
+import { ZERO_READING_COUNTS } from './audit/rolling-audit.ts';
+import { resolveAlertStreamAccess, type AlertStreamAccess } from './settings/alert-stream-access.ts';
 import { AlertListener } from './terminal/alert-listener.ts';
 import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
 import { prepareDemo, type DemoMode, type DemoPlan } from './demo/prepare-demo.ts';
@@ -13,7 +13,7 @@ import { writeLocalRuntimeInfo } from '../platform/config/run-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
 import { hashSettingsFile } from '../platform/config/settings-file.ts';
 import type { LocalStack } from './stack.ts';
-import { listenUrl } from './settings/urls.ts';
+import { toConnectableUrl } from './settings/urls.ts';
 
 export interface LocalStackRunOptions {
   readonly demo: DemoMode;
@@ -34,13 +34,13 @@ export class LocalStackRun {
     const { settings } = this.#stack;
     const fileDigest = hashSettingsFile(settings.TELLTALE_DEV_DIR);
     const stores = await this.#stack.start();
-    const ingestUrl = listenUrl('http', settings.services.ingest);
-    const alertsUrl = `${listenUrl('ws', settings.services.broadcaster)}/ws/alerts`;
+    const ingestUrl = toConnectableUrl('http', settings.services.ingest);
+    const alertsUrl = `${toConnectableUrl('ws', settings.services.broadcaster)}/ws/alerts`;
     const demo = await prepareDemo(this.#stack, stores, this.#options.demo);
-    const alertCursor = await readAlertCursor(stores.redisUrl);
-    const access = await findAlertAccess(process.env, stores);
+    const alertCursor = await readLatestAlertCursor(stores.redisUrl);
+    const access = await resolveAlertStreamAccess(process.env, stores);
     const alerts = await this.#listen(alertsUrl, access);
-    const consoleUrl = listenUrl('http', settings.services.api);
+    const consoleUrl = toConnectableUrl('http', settings.services.api);
     const publicUrl = readSettingValues(['TELLTALE_API_PUBLIC_URL'], process.env).values['TELLTALE_API_PUBLIC_URL'];
     const urls = { ingest_url: ingestUrl, alerts_url: alertsUrl, console_url: consoleUrl };
     this.#stack.onClose(
@@ -59,7 +59,10 @@ export class LocalStackRun {
     const { counted } = this.#options;
     const fleet =
       'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
-    const welcome = await makeWelcomeLink(stores, publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin);
+    const welcome = await createFirstAdminSignInUrl(
+      stores,
+      publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin,
+    );
     await fetch(consoleUrl);
     const readyAtMs = performance.now();
     const consoleReadyS = Math.round(readyAtMs / 100) / 10;
@@ -82,13 +85,13 @@ export class LocalStackRun {
     if (anonymous === 'nothing' && tokens === undefined) return undefined;
     const listener = new AlertListener(url);
     this.#stack.onClose(listener);
-    await listener.open(tokens && createLocalTokenSource(tokens, 'start'));
+    await listener.open(tokens && createLocalAlertTokenProvider(tokens, 'start'));
     return listener;
   }
 
   /** Stops the fleet, waits until its readings are stored and returns the run's totals. */
   async finish(run: StartedRun): Promise<RunSummary> {
-    const { lost, ...readings } = (await run.fleet?.stop()) ?? { ...NO_READINGS, rejected: 0 };
+    const { lost, ...readings } = (await run.fleet?.stop()) ?? { ...ZERO_READING_COUNTS, rejected: 0 };
     return {
       ...readings,
       alerts: await countRaisedAlerts(run.stores.redisUrl, run.alertCursor),

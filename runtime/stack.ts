@@ -6,25 +6,25 @@ import { signalBrokerReload } from '../cli/fleet/broker-logins/signal-broker.ts'
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
-import { openProcessGuard, type ProcessGuard } from './process/guard.ts';
+import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
-import { hasSavedLogins, startBroker } from './servers/broker.ts';
+import { hasBrokerLoginFiles, startBroker } from './servers/broker.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
-import { findDatabaseOutage } from './database/database-outage.ts';
+import { findDatabaseUnreachableReason } from './database/database-outage.ts';
 import {
   withoutTelltaleSettings,
   serviceEnvironment,
-  type IngestBroker,
+  type IngestBrokerConfig,
   type StackConnections,
 } from './settings/environment.ts';
 import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
 import { BrokerLoginSync } from '../cli/fleet/broker-logins/broker-login-sync.ts';
-import { loadKeyRing, loadSecret } from './settings/secrets.ts';
+import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';
-import { showImportantLines } from './terminal/show-important-lines.ts';
+import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
@@ -41,7 +41,7 @@ export class LocalStack {
   readonly #print: (line: string) => void;
   readonly #closers: (() => Promise<void>)[] = [];
   readonly #uncleanStops: string[] = [];
-  #guard: ProcessGuard | undefined;
+  #guard: OrphanProcessGuard | undefined;
   #mqttUrl: string | undefined;
   #closing = false;
   #fail: (failure: CommandFailure) => void = () => undefined;
@@ -63,13 +63,13 @@ export class LocalStack {
     await mkdir(join(folder, 'logs'), { recursive: true, mode: 0o700 });
     await requireFreePorts(this.settings);
     this.onClose(await lockFolder(folder));
-    this.#guard = openProcessGuard();
+    this.#guard = startOrphanProcessGuard();
     this.onClose(this.#guard);
     const redisUrl = this.settings.REDIS_URL ?? (await this.#startRedis());
     const databaseUrl = this.settings.DATABASE_URL ?? (await this.#startDatabase());
     const isMigrationDeferred = await this.#migrateOrDefer({ redisUrl, databaseUrl });
     const people = {
-      keyRing: await loadKeyRing(folder, process.env),
+      keyRing: await loadOrCreateKeyRing(folder, process.env),
       tokensFolder: join(folder, 'tokens'),
       hasOwnDatabase: this.settings.DATABASE_URL !== undefined,
     };
@@ -105,7 +105,7 @@ export class LocalStack {
   }
 
   /** Starts a process that must run for the stack's lifetime. */
-  async startSupervised(start: (guard: ProcessGuard) => Promise<RunningProcess>): Promise<RunningProcess> {
+  async startSupervised(start: (guard: OrphanProcessGuard) => Promise<RunningProcess>): Promise<RunningProcess> {
     const running = await start(this.#openGuard());
     this.#supervise(running);
     return running;
@@ -125,14 +125,14 @@ export class LocalStack {
   /** Returns true if the database is down and the services start first: alerts and notifications do not need it. */
   async #migrateOrDefer(stores: StackConnections): Promise<boolean> {
     const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
-    const outage = url === undefined ? undefined : await findDatabaseOutage(url);
+    const outage = url === undefined ? undefined : await findDatabaseUnreachableReason(url);
     if (outage === undefined) {
       await this.run('migrate', ['scripts/migrate.js'], stores);
       return false;
     }
     const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
     // On a first start, the broker has no login files to fall back on.
-    if (shouldStartBroker(this.settings) && !hasSavedLogins(folder)) {
+    if (shouldStartBroker(this.settings) && !hasBrokerLoginFiles(folder)) {
       this.#print(`${warning} Waiting for it, because the first start needs it.`);
       await this.#migrateWhenReachable(stores);
       return false;
@@ -142,7 +142,8 @@ export class LocalStack {
   }
 
   async #migrateWhenReachable(stores: StackConnections): Promise<void> {
-    const isDown = async (): Promise<boolean> => (await findDatabaseOutage(stores.databaseUrl)) !== undefined;
+    const isDown = async (): Promise<boolean> =>
+      (await findDatabaseUnreachableReason(stores.databaseUrl)) !== undefined;
     for (;;) {
       while (!this.#closing && (await isDown())) await delay(DATABASE_RETRY_MS);
       try {
@@ -161,7 +162,7 @@ export class LocalStack {
     const redis = await startRedis(
       {
         port: this.settings.TELLTALE_DEV_REDIS_PORT,
-        password: await loadSecret(folder, 'redis-password'),
+        password: await loadOrCreateSecret(folder, 'redis-password'),
         folder: join(folder, 'redis'),
         logPath: this.logPath('redis'),
       },
@@ -186,7 +187,11 @@ export class LocalStack {
   }
 
   /** Uses MQTT_URL if set, or else starts a local broker. Undefined if Mosquitto is not installed. */
-  async #findBroker(redisUrl: string, databaseUrl: string, useSavedLogins: boolean): Promise<IngestBroker | undefined> {
+  async #findBroker(
+    redisUrl: string,
+    databaseUrl: string,
+    useSavedLogins: boolean,
+  ): Promise<IngestBrokerConfig | undefined> {
     const { MQTT_URL: url } = this.settings;
     if (url !== undefined) {
       this.#mqttUrl = withoutCredentials(url);
@@ -213,7 +218,7 @@ export class LocalStack {
     for (const service of [...SERVICE_NAMES].reverse()) {
       const env = serviceEnvironment(service, process.env, stores);
       const logPath = this.logPath(service);
-      const each = await startService({ service, env, logPath, onLine: showImportantLines(service) }, guard);
+      const each = await startService({ service, env, logPath, onLine: createWarningLogForwarder(service) }, guard);
       this.#supervise(each.running);
       started.push({ ...each, service });
     }
@@ -235,7 +240,7 @@ export class LocalStack {
     });
   }
 
-  #openGuard(): ProcessGuard {
+  #openGuard(): OrphanProcessGuard {
     if (this.#guard === undefined || this.#closing) throw new Error('the stack is not running');
     return this.#guard;
   }

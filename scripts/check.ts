@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { dumpSchema, SCHEMA_DUMP_MAJOR } from './postgres/dump-schema.ts';
 import { waitForExit } from '../runtime/process/exit-status.ts';
 import { runMain } from '../runtime/process/failure.ts';
-import { openProcessGuard } from '../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../runtime/process/guard.ts';
 
 const CODE = [
   'core',
@@ -44,7 +44,7 @@ function tool(name: string, program: string, ...args: string[]): Step {
 }
 
 async function schemaIsCurrent(write: (text: string) => void): Promise<boolean> {
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   const dumped = await dumpSchema(guard);
   if (dumped === undefined) {
     write(`The schema is compared with PostgreSQL ${SCHEMA_DUMP_MAJOR} and PostGIS, which is not installed.\n`);

@@ -1,14 +1,14 @@
 import { printResult, type OutputOptions } from '../cli/output/print.ts';
 import { createProgram } from '../cli/program.ts';
 import { runCommandLine } from '../cli/run-command-line.ts';
-import { withSettingsFile } from '../platform/config/settings-file.ts';
+import { mergeSettingsFile } from '../platform/config/settings-file.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
-import { describeMove } from '../runtime/move/describe-move.ts';
+import { formatMoveSummary } from '../runtime/move/describe-move.ts';
 import { moveInstallation } from '../runtime/move/move-installation.ts';
 import { CommandFailure } from '../runtime/process/failure.ts';
 
 async function move(options: OutputOptions): Promise<void> {
-  const settings = parseStackSettings(withSettingsFile(process.env));
+  const settings = parseStackSettings(mergeSettingsFile(process.env));
   const { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, TELLTALE_DEV_DIR: folder } = settings;
   if (databaseUrl === undefined || redisUrl === undefined) {
     throw new CommandFailure('set DATABASE_URL and REDIS_URL to the target servers: see docs/move-to-production.md');
@@ -16,7 +16,7 @@ async function move(options: OutputOptions): Promise<void> {
   const target = { databaseUrl, redisUrl };
   const moved = await moveInstallation(settings, target);
   const result = { folder, rows: moved.rows, redis_keys: moved.redis?.keys ?? null };
-  printResult(options, result, describeMove(moved, folder, target));
+  printResult(options, result, formatMoveSummary(moved, folder, target));
 }
 
 const program = createProgram();

@@ -5,10 +5,10 @@ import pg from 'pg';
 import { compiledProgramPath } from '../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../runtime/settings/environment.ts';
 import { loadLocalRuntimeInfo } from '../platform/config/run-file.ts';
-import { withSettingsFile } from '../platform/config/settings-file.ts';
+import { mergeSettingsFile } from '../platform/config/settings-file.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
 import { CommandFailure, runMain } from '../runtime/process/failure.ts';
-import { runAttached } from '../runtime/process/run-attached.ts';
+import { runInForeground } from '../runtime/process/run-attached.ts';
 import { runProcess } from '../runtime/process/running-process.ts';
 import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 
@@ -56,10 +56,11 @@ await runMain(async () => {
   const simulator = compiledProgramPath('firmware-sim/main.js');
   const env = withoutTelltaleSettings(process.env);
   const stop = createShutdownSignal();
-  if (process.argv.includes('--help')) return runAttached(process.execPath, [simulator, 'run', '--help'], env, stop);
+  if (process.argv.includes('--help'))
+    return runInForeground(process.execPath, [simulator, 'run', '--help'], env, stop);
 
   const args = parseSimArguments(process.argv.slice(2));
-  const settings = parseStackSettings(withSettingsFile(process.env));
+  const settings = parseStackSettings(mergeSettingsFile(process.env));
   const running = await loadLocalRuntimeInfo(settings.TELLTALE_DEV_DIR);
   const url = args.url ?? running?.ingest_url;
   const databaseUrl = settings.DATABASE_URL ?? running?.database_url;
@@ -74,7 +75,7 @@ await runMain(async () => {
   const manifest = join(fleetFolder, 'manifest.json');
 
   const simulate = (command: string, ...rest: readonly string[]) =>
-    runAttached(process.execPath, ['--enable-source-maps', simulator, command, ...rest], env, stop);
+    runInForeground(process.execPath, ['--enable-source-maps', simulator, command, ...rest], env, stop);
   const exitCode = await simulate('manifest', ...args.manifestArgs, '--fleet', fleetFolder, '--out', manifest);
   if (exitCode !== 0) return exitCode;
   await runProcess({

@@ -10,7 +10,7 @@ import { LocalStack } from '../runtime/stack.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
-import { withSettingsFile } from '../platform/config/settings-file.ts';
+import { mergeSettingsFile } from '../platform/config/settings-file.ts';
 import { explainIgnoredDotenv } from '../platform/config/dotenv-warning.ts';
 import { describeUwsFallback, loadUwsBinding } from '../platform/http/load-binding.ts';
 import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
@@ -62,7 +62,7 @@ async function runPlatform(options: StartOptions, stack: LocalStack, stop: Abort
 
 await runMain(async () => {
   const options = parseStartOptions(process.argv);
-  Object.assign(process.env, withLanDefaults(withSettingsFile(process.env)));
+  Object.assign(process.env, withLanDefaults(mergeSettingsFile(process.env)));
   const settings = parseStackSettings(process.env);
   assertDataNotMoved(settings);
   const stop = createShutdownSignal();

@@ -2,15 +2,15 @@ import { readdirSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { choosePostgres } from './postgres/find-postgres.ts';
+import { choosePostgresInstallation } from './postgres/find-postgres.ts';
 import { openTemporaryPostgres } from './postgres/private-cluster.ts';
 import { CommandFailure, runMain } from '../runtime/process/failure.ts';
-import { runAttached } from '../runtime/process/run-attached.ts';
-import { openProcessGuard } from '../runtime/process/guard.ts';
+import { runInForeground } from '../runtime/process/run-attached.ts';
+import { startOrphanProcessGuard } from '../runtime/process/guard.ts';
 import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 import { openTestDataFolder } from './test/data-folder.ts';
-import { readFileTimings } from './test/file-timing.ts';
-import { describeSlowest } from './test/slowest-files.ts';
+import { readTestFileTimings } from './test/file-timing.ts';
+import { formatSlowestTestFiles } from './test/slowest-files.ts';
 import { createTemplateDatabase } from './test/template-database.ts';
 import { writeTestRunners } from './test/write-programs.ts';
 
@@ -48,9 +48,9 @@ await runMain(async () => {
   const files = findTestFiles(patterns);
   if (files.length === 0) throw new CommandFailure(`No test file has ${patterns.join(' or ')} in its path.`);
   const stop = createShutdownSignal();
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using data = await openTestDataFolder();
-  await using cluster = await openTemporaryPostgres(choosePostgres(), guard, POSTGRES_SETTINGS, data.path);
+  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard, POSTGRES_SETTINGS, data.path);
   const template = await createTemplateDatabase(cluster);
   if (stop.aborted) return 130;
   const args = [
@@ -72,9 +72,9 @@ await runMain(async () => {
   };
   try {
     const programs = await writeTestRunners(folder, files, PROCESSES);
-    const code = await runAttached(process.execPath, [...args, ...options, ...programs], env, stop);
-    const timings = await readFileTimings(folder);
-    console.log(describeSlowest(timings));
+    const code = await runInForeground(process.execPath, [...args, ...options, ...programs], env, stop);
+    const timings = await readTestFileTimings(folder);
+    console.log(formatSlowestTestFiles(timings));
     if (code !== 0 || options.some((option) => FILTER_OPTIONS.test(option))) return code;
     const unfinished = files.filter((file) => !timings.some((timing) => timing.file === file));
     if (unfinished.length > 0)

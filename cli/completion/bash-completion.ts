@@ -1,4 +1,4 @@
-import { subcommandPattern, type CommandNode } from './command-tree.ts';
+import { subcommandCasePattern, type CommandNode } from './command-tree.ts';
 
 /**
  * Generates the completion script for bash 4+. Command and option names are fixed identifiers, so they need no
@@ -11,7 +11,7 @@ _telltale() {
   for ((i = 1; i < COMP_CWORD; i++)); do
     word="\${COMP_WORDS[i]}"
     case "$path $word" in
-${subcommandPattern(nodes)}        path="$path $word" ;;
+${subcommandCasePattern(nodes)}        path="$path $word" ;;
     esac
   done
   case "$path:$previous" in

@@ -22,7 +22,7 @@ export interface OptionCompletion extends CompletionCandidate {
 /** Matches the placeholders of arguments and option values that take a file path. */
 const FILE = /[<[](?:file|folder|manifest)(?:\.\.\.)?[>\]]/;
 
-export function walkCommands(command: Command, path = ''): readonly CommandNode[] {
+export function flattenCommandTree(command: Command, path = ''): readonly CommandNode[] {
   const help: OptionCompletion = { name: '--help', description: 'show help', value: 'none' };
   const node: CommandNode = {
     path,
@@ -38,12 +38,12 @@ export function walkCommands(command: Command, path = ''): readonly CommandNode[
     choices: command.registeredArguments.flatMap(({ argChoices }) => argChoices ?? []),
     takesFile: command.registeredArguments.some((argument) => FILE.test(`<${argument.name()}>`)),
   };
-  const descendants = command.commands.flatMap((each) => walkCommands(each, `${path} ${each.name()}`.trim()));
+  const descendants = command.commands.flatMap((each) => flattenCommandTree(each, `${path} ${each.name()}`.trim()));
   return [node, ...descendants];
 }
 
 /** A bash or zsh `case` pattern that matches every subcommand path. */
-export function subcommandPattern(nodes: readonly CommandNode[]): string {
+export function subcommandCasePattern(nodes: readonly CommandNode[]): string {
   const paths = nodes.flatMap(({ path }) => (path === '' ? [] : [`' ${path}'`]));
   return `      ${paths.join(' | \\\n      ')})\n`;
 }

@@ -1,4 +1,4 @@
-import { subcommandPattern, type CommandNode } from './command-tree.ts';
+import { subcommandCasePattern, type CommandNode } from './command-tree.ts';
 
 export function formatZshCompletion(nodes: readonly CommandNode[]): string {
   return `#compdef telltale
@@ -7,7 +7,7 @@ _telltale() {
   local -a offers
   for word in "\${words[@]:1:$((CURRENT - 2))}"; do
     case "$at $word" in
-${subcommandPattern(nodes)}        at="$at $word" ;;
+${subcommandCasePattern(nodes)}        at="$at $word" ;;
     esac
   done
   case "$at:$previous" in

@@ -9,7 +9,7 @@ import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { withAccountStores as withSealed } from '../identity/accounts/account-stores.ts';
 import { localOperator } from '../operator.ts';
-import { parseDuration } from '../options/duration.ts';
+import { parseDurationMs } from '../options/duration.ts';
 import { formatTable } from '../output/table.ts';
 import { printNotice, printConfirmation, printResult, type OutputOptions } from '../output/print.ts';
 import { unwrapFileOutcome, unwrapOutcome } from '../unwrap-outcome.ts';
@@ -66,7 +66,7 @@ export async function runRotateWebhookSecret(
   id: string,
   { overlap, ...options }: OutputOptions & { readonly overlap: string },
 ): Promise<void> {
-  const overlapS = parseDuration(overlap) / 1000;
+  const overlapS = parseDurationMs(overlap) / 1000;
   await withSealed(async (stores) => {
     printSecret(options, unwrapOutcome(await changes.rotateWebhookSecret(stores, localOperator(), id, overlapS)));
   });

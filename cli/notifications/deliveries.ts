@@ -4,19 +4,19 @@ import { parseInput } from '../../control/outcome.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../output/print.ts';
-import { withStores } from '../stores/with-stores.ts';
+import { withCommandStores } from '../stores/with-stores.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
 
-export interface DeliveryOptions extends OutputOptions {
+export interface ListDeliveriesOptions extends OutputOptions {
   readonly state?: string;
   readonly channel?: string;
   readonly alert?: string;
   readonly limit: string;
 }
 
-export async function listDeliveries({ json = false, ...filters }: DeliveryOptions): Promise<void> {
+export async function listDeliveries({ json = false, ...filters }: ListDeliveriesOptions): Promise<void> {
   const query = unwrapOutcome(parseInput(deliveriesQuerySchema, filters));
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const { items } = unwrapOutcome(await list(stores, localOperator(), query));
     const rows = items.map((delivery) => {
       const { id, alert, recipient, channel, state, reason } = delivery;
@@ -45,7 +45,7 @@ function timeOf({ due_at: dueAt, done_at: doneAt }: Delivery): string {
 }
 
 export async function runResendDelivery(id: string, options: OutputOptions): Promise<void> {
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     unwrapOutcome(await repeat(stores, localOperator(), id));
     printConfirmation(options, { delivery: id }, 'the delivery is queued again');
   });

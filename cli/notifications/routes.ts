@@ -8,13 +8,13 @@ import { readJsonFile } from '../../platform/files/read-json-file.ts';
 import { localOperator } from '../operator.ts';
 import { formatTable } from '../output/table.ts';
 import { printConfirmation, printResult, printWarnings, type OutputOptions } from '../output/print.ts';
-import { withStores } from '../stores/with-stores.ts';
+import { withCommandStores } from '../stores/with-stores.ts';
 import { unwrapFileOutcome, unwrapOutcome } from '../unwrap-outcome.ts';
 
 const ALL = { limit: 2000 };
 
 export async function listRoutes(options: OutputOptions): Promise<void> {
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const { items } = unwrapOutcome(await list(stores, localOperator(), ALL));
     const rows = items.map(({ id, name, to, channels, alerts, disabled, without_mails: unsubscribed }) => [
       ...[id, disabled ? 'disabled' : 'enabled', name, [...to.people, ...to.roles].join(', ')],
@@ -35,7 +35,7 @@ export async function listRoutes(options: OutputOptions): Promise<void> {
 
 export async function addRoute(file: string, options: OutputOptions): Promise<void> {
   const route = read(newRouteSchema, file);
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const added = unwrapFileOutcome(
       await changes.addRoute(stores, localOperator(), route),
       `${file}: no route was added`,
@@ -55,14 +55,14 @@ export async function setRouteDisabled(id: string, disabled: boolean, options: O
 }
 
 export async function removeRoute(id: string, options: OutputOptions): Promise<void> {
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     unwrapOutcome(await changes.removeRoute(stores, localOperator(), id));
     printConfirmation(options, { route: id }, `${id} is removed`);
   });
 }
 
 async function apply(id: string, change: changes.RouteChange, options: OutputOptions, line: string): Promise<void> {
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const changed = unwrapFileOutcome(
       await changes.changeRoute(stores, localOperator(), id, change),
       `${id} was not changed`,

@@ -6,7 +6,7 @@ import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-f
  * @param question the prompt, including its question mark
  * @param declinedMessage error message for any other answer, such as "nothing was deleted"
  */
-export async function confirm(question: string, declinedMessage: string): Promise<void> {
+export async function confirmOrThrow(question: string, declinedMessage: string): Promise<void> {
   if (!process.stdin.isTTY) throw new UsageFailure(`${question} Add --yes to confirm without a terminal`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   // Treat end of input as "no".

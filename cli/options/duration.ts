@@ -8,7 +8,7 @@ const UNIT_MS = new Map([
 ]);
 
 /** Parses a duration such as `90s`, `30m`, `1h` or `7d` into milliseconds. `0s` is allowed. */
-export function parseDuration(text: string): number {
+export function parseDurationMs(text: string): number {
   const [, count, unit = ''] = /^([0-9]{1,6})([smhd])$/.exec(text) ?? [];
   const unitMs = UNIT_MS.get(unit);
   if (unitMs === undefined) throw new UsageFailure(`${text} is not a duration such as 90s, 30m, 1h or 7d`);

@@ -3,7 +3,7 @@ import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
 import type { LocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
 import { commandEnvironment } from '../terminal.ts';
-import { loadLocalPlatform, resolveStoreUrls, type StoreUrls } from './find-stores.ts';
+import { findLocalRuntimeInfo, resolveStoreUrls, type StoreUrls } from './find-stores.ts';
 
 /** Default service URLs, used when no option, setting or local platform provides one. */
 export const DEFAULT_INGEST_URL = 'http://127.0.0.1:8080';
@@ -13,7 +13,7 @@ export const DEFAULT_ALERTS_URL = 'ws://127.0.0.1:8081/ws/alerts';
  * Resolves the ingest URL.
  * @param given value of `--url`
  */
-export async function findIngestUrl(given: string | undefined): Promise<string> {
+export async function resolveIngestUrl(given: string | undefined): Promise<string> {
   return await findUrl('TELLTALE_INGEST_URL', given, {
     what: 'its ingest URL',
     running: 'ingest_url',
@@ -25,7 +25,7 @@ export async function findIngestUrl(given: string | undefined): Promise<string> 
  * Resolves the alert stream URL.
  * @param given value of `--url`
  */
-export async function findAlertsUrl(given: string | undefined): Promise<string> {
+export async function resolveAlertStreamUrl(given: string | undefined): Promise<string> {
   return await findUrl('TELLTALE_ALERTS_URL', given, {
     what: 'its alert stream URL',
     running: 'alerts_url',
@@ -42,7 +42,7 @@ async function findUrl(
   const configured = given ?? readSettings()[setting];
   if (configured !== undefined) return configured;
   const stores = await resolveStoreUrls();
-  const local = await loadLocalPlatform();
+  const local = await findLocalRuntimeInfo();
   if (local !== undefined && usesStores(local, stores)) return local[running];
   const names = [
     ...(stores.databaseUrl === undefined ? [] : ['DATABASE_URL']),

@@ -29,7 +29,7 @@ export interface StoreUrls {
  */
 export async function resolveStoreUrls(): Promise<StoreUrls> {
   const { DATABASE_URL: databaseUrl, REDIS_URL: redis, MQTT_URL: mqttUrl } = readSettings();
-  const running = await loadLocalPlatform();
+  const running = await findLocalRuntimeInfo();
   if (databaseUrl !== undefined || redis !== undefined) {
     const isSame =
       running !== undefined &&
@@ -51,7 +51,7 @@ export function readDatabaseUrl(): string | undefined {
   return readSettings().DATABASE_URL;
 }
 
-export async function loadLocalPlatform(): Promise<LocalRuntimeInfo | undefined> {
+export async function findLocalRuntimeInfo(): Promise<LocalRuntimeInfo | undefined> {
   return await loadLocalRuntimeInfo(resolve(readSettings().TELLTALE_DEV_DIR));
 }
 

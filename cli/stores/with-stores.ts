@@ -29,7 +29,7 @@ export async function applyRegistryChange<T>(
   write: (stores: DatabaseStore) => Promise<Outcome<RegistryWriteResult<T>>>,
   onWritten: (result: T) => void = () => undefined,
 ): Promise<T> {
-  return await withStores(async ({ database, redisUrl }) => {
+  return await withCommandStores(async ({ database, redisUrl }) => {
     const { result, registryVersion } = unwrapOutcome(await write({ database }));
     onWritten(result);
     await waitForProjection(redisUrl, registryVersion);
@@ -37,7 +37,7 @@ export async function applyRegistryChange<T>(
   });
 }
 
-export async function withStores<T>(use: (stores: CommandStores) => Promise<T>): Promise<T> {
+export async function withCommandStores<T>(use: (stores: CommandStores) => Promise<T>): Promise<T> {
   const { databaseUrl, redisUrl } = await requireStoreUrls();
   const log = createLogger('telltale', 'silent');
   const database = openPostgresPool({ url: databaseUrl, name: 'telltale', maxConnections: 1 }, log);
@@ -48,13 +48,13 @@ export async function withStores<T>(use: (stores: CommandStores) => Promise<T>):
   }
 }
 
-export async function withConfiguredStores<T>(
+export async function withDatabaseAndOptionalRedis<T>(
   use: (
     stores: { readonly database: Pool; readonly redis: Redis | undefined },
     redisUrl: string | undefined,
   ) => Promise<T>,
 ): Promise<T> {
-  return await withStores(({ database, redisUrl }) => {
+  return await withCommandStores(({ database, redisUrl }) => {
     if (redisUrl === undefined) return use({ database, redis: undefined }, undefined);
     return withRedis(redisUrl, (redis) => use({ database, redis }, redisUrl));
   });

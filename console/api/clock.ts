@@ -24,7 +24,7 @@ export function syncClock(serverMs: number, tripMs: number): void {
 export const now = signal(serverNowMs());
 
 /** Server time in whole minutes, for views that need not re-render every second. */
-export const currentMinute = computed(() => Math.floor(now.value / 60_000));
+export const nowInMinutes = computed(() => Math.floor(now.value / 60_000));
 
 function tick(): void {
   now.value = serverNowMs();

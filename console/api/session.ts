@@ -85,7 +85,7 @@ export async function loadCurrentUser(): Promise<void> {
   const token = await getAccessToken();
   const { data } = await request(currentUserSchema, '/v1/me', { headers: { authorization: `Bearer ${token}` } });
   // The user may have signed out while the request was in flight.
-  if (hasSession()) currentUser.value = data;
+  if (hasStoredSession()) currentUser.value = data;
 }
 
 export async function signIn(credentials: SignInRequest): Promise<void> {
@@ -101,10 +101,10 @@ export async function signUp(person: SignUpRequest): Promise<void> {
 }
 
 /** Whether this browser has a stored session. The API may still reject it. */
-export const hasSession = (): boolean => localStorage.getItem(SECRET_STORAGE_KEY) !== null;
+export const hasStoredSession = (): boolean => localStorage.getItem(SECRET_STORAGE_KEY) !== null;
 
 export async function restoreSession(): Promise<void> {
-  if (!hasSession()) {
+  if (!hasStoredSession()) {
     currentUser.value = null;
     return;
   }

@@ -4,14 +4,14 @@ import { currentUser, missingCredential } from '../api/session.ts';
 import { IconSprite } from '../components/icon-sprite.tsx';
 import { language, texts } from '../i18n/texts.ts';
 import { connectAlertStream, disconnectAlertStream, latestTransition } from '../live/live-alerts.ts';
-import { renewPush } from '../live/push.ts';
+import { renewPushSubscription } from '../live/push.ts';
 import { PasswordResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
 import { AppLayout } from './app-layout.tsx';
 import { lazy } from './lazy.tsx';
 import { findPage, mayOpenPage } from './pages.tsx';
 import { currentUrl } from './router.ts';
-import { finishSignIn, startSession, startupSignInFailure, wasSignedIn } from './start.ts';
+import { finishSignIn, initSession, startupSignInFailure, isSessionExpected } from './start.ts';
 import { Toasts } from './toast.tsx';
 
 const PublicPage = lazy(async () => (await import('../pages/public/public-page.tsx')).PublicPage);
@@ -73,12 +73,12 @@ const CredentialSetup = lazy(
 );
 
 export function App() {
-  useEffect(() => void startSession(), []);
+  useEffect(() => void initSession(), []);
   useEffect(() => {
     document.documentElement.lang = language.value;
   }, [language.value]);
   const user = currentUser.value;
-  const isSignedIn = user === undefined ? wasSignedIn && startupSignInFailure.value === undefined : user !== null;
+  const isSignedIn = user === undefined ? isSessionExpected && startupSignInFailure.value === undefined : user !== null;
   const publicPage = findPublicPage();
   useEffect(() => {
     if (isSignedIn) connectAlertStream();
@@ -88,7 +88,7 @@ export function App() {
     if (!user) return;
     finishSignIn();
     // Errors are ignored: the next page load retries.
-    renewPush(user.handle).catch(() => undefined);
+    renewPushSubscription(user.handle).catch(() => undefined);
   }, [user?.id]);
   return (
     <>

@@ -7,10 +7,10 @@ import { showToast, showErrorToast } from './toast.tsx';
 /** The code waits in sessionStorage until the user has signed in, possibly by way of the identity provider. */
 const KEY = 'telltale-confirm-email';
 
-export const saveEmailCode = (code: string): void => sessionStorage.setItem(KEY, code);
-export const hasEmailCode = (): boolean => sessionStorage.getItem(KEY) !== null;
+export const saveEmailConfirmationCode = (code: string): void => sessionStorage.setItem(KEY, code);
+export const hasEmailConfirmationCode = (): boolean => sessionStorage.getItem(KEY) !== null;
 
-export async function redeemEmailCode(): Promise<void> {
+export async function confirmPendingEmail(): Promise<void> {
   const code = sessionStorage.getItem(KEY);
   if (code === null) return;
   sessionStorage.removeItem(KEY);

@@ -14,7 +14,7 @@ export function navigate(to: string, mode: 'push' | 'replace' = 'push'): void {
 }
 
 /** Sets query parameters of the current URL and removes empty ones. */
-export function setQuery(parameters: Readonly<Record<string, string | undefined>>): void {
+export function updateQueryParams(parameters: Readonly<Record<string, string | undefined>>): void {
   const next = new URL(location.href);
   for (const [name, value] of Object.entries(parameters)) {
     if (value === undefined || value === '') next.searchParams.delete(name);

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
 import { ApiError } from '../api/api-error.ts';
-import { loadPlatformStatus } from '../api/load-platform-status.ts';
-import { hasSession, currentUser, restoreSession, signIn } from '../api/session.ts';
+import { loadSystemStatus } from '../api/load-platform-status.ts';
+import { hasStoredSession, currentUser, restoreSession, signIn } from '../api/session.ts';
 import { restoreAcknowledgeLink } from './acknowledge-link.ts';
-import { redeemEmailCode, saveEmailCode } from './confirm-email.ts';
+import { confirmPendingEmail, saveEmailConfirmationCode } from './confirm-email.ts';
 import { findPage } from './pages.tsx';
 import { navigate } from './router.ts';
 
@@ -23,7 +23,7 @@ const RETRY_DELAY_MS = 3000;
 /**
  * A session is stored and no sign-in link overrides it, so pages render optimistically while the session is restored.
  */
-export const wasSignedIn = hasSession() && !WELCOME.test(location.hash) && !JOIN.test(location.hash);
+export const isSessionExpected = hasStoredSession() && !WELCOME.test(location.hash) && !JOIN.test(location.hash);
 
 // A link pasted into an open tab changes only the fragment, which does not load the page again.
 addEventListener('hashchange', () => {
@@ -37,14 +37,14 @@ export function finishSignIn(): void {
   startupSignInFailure.value = undefined;
   if (location.pathname === '/sign-in') navigate('/', 'replace');
   restoreAcknowledgeLink();
-  void redeemEmailCode();
+  void confirmPendingEmail();
 }
 
 /** Signs in with the link in the URL fragment, or restores the stored session. */
-export async function startSession(code = WELCOME.exec(location.hash)?.[1]): Promise<void> {
+export async function initSession(code = WELCOME.exec(location.hash)?.[1]): Promise<void> {
   const emailCode = CONFIRM_EMAIL.exec(location.hash)?.[1];
   if (emailCode !== undefined) {
-    saveEmailCode(emailCode);
+    saveEmailConfirmationCode(emailCode);
     history.replaceState(null, '', location.pathname);
   }
   const invited = JOIN.exec(location.hash)?.[1];
@@ -72,12 +72,12 @@ export async function startSession(code = WELCOME.exec(location.hash)?.[1]): Pro
       if (startupSignInFailure.value === 'link-used') await restoreSession().catch(() => undefined);
     } else {
       startupSignInFailure.value = 'unreachable';
-      setTimeout(() => void startSession(code), RETRY_DELAY_MS);
+      setTimeout(() => void initSession(code), RETRY_DELAY_MS);
       return;
     }
   }
   // Synchronise the clock; the overview page does that itself. Errors such as a missing credential surface on the
   // page's own requests.
   if (currentUser.value && findPage(location.pathname)?.section !== 'now')
-    await loadPlatformStatus().catch(() => undefined);
+    await loadSystemStatus().catch(() => undefined);
 }

@@ -1,7 +1,7 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { now } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
-import { formatTimeOfDay, formatDay, roundDuration, type LocaleSettings } from '../format/times.ts';
+import { formatTimeOfDay, formatShortDate, roundDuration, type LocaleSettings } from '../format/times.ts';
 import { userLocale, texts, type Texts } from '../i18n/texts.ts';
 import { isRaiseTimeUnknown } from '../live/raise-time.ts';
 import { Icon, severityIcon } from './icon.tsx';
@@ -45,7 +45,7 @@ export function AlertBanner({
     ? t.alert.updatedAt
     : t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt'];
   const isOld = now.value - raisedMs > 86_400_000;
-  const clock = `${isOld ? `${formatDay(raisedMs, localeSettings, now.value)}, ` : ''}${formatTimeOfDay(raisedMs, localeSettings)}`;
+  const clock = `${isOld ? `${formatShortDate(raisedMs, localeSettings, now.value)}, ` : ''}${formatTimeOfDay(raisedMs, localeSettings)}`;
   return (
     <div class={`band band-${variant}${isUnacknowledged ? '' : ' muted'}`}>
       {alert.status !== 'Actual' && (

@@ -62,7 +62,7 @@ export function describePeakReading(
 }
 
 /** A one-line summary of the alert's magnitude and evidence. */
-export function describeEvidence(alert: AlertSummary & EarthquakeAlert, t: Texts, locale: string): string {
+export function summariseAlertEvidence(alert: AlertSummary & EarthquakeAlert, t: Texts, locale: string): string {
   const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
   return [describeMagnitude(alert, t, locale), evidence].filter(Boolean).join(' ');
 }

@@ -41,13 +41,13 @@ export function shakingPeriod({ wave, shaking }: EarthquakeAlert, place: WarnedP
   return { fromMs, untilMs: fromMs + (MIN_SHAKING_S + 2 * ruptureS) * 1000 + (fromMs - Date.parse(wave.at)) / 2 };
 }
 
-export function shakingPhase({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
+export function shakingStatusAt({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
   return countdownSeconds(fromMs, nowMs) > 0 ? 'ahead' : nowMs <= untilMs ? 'now' : 'passed';
 }
 
 /** Countdown label: `in 40 s`, `now` or `passed`. */
 export function formatCountdown(period: ShakingPeriod, nowMs: number, t: Texts): string {
-  const phase = shakingPhase(period, nowMs);
+  const phase = shakingStatusAt(period, nowMs);
   return phase === 'ahead' ? t.alert.inSeconds(countdownSeconds(period.fromMs, nowMs)) : t.earthquake[phase];
 }
 
@@ -70,7 +70,7 @@ export function describeExpectedShaking(alert: EarthquakeAlert, place: WarnedPla
   const level = intensityClass(place.intensity);
   const period = shakingPeriod(alert, place);
   if (period === undefined) return words[alert.state === 'active' ? 'expected' : 'wasExpected'](level, place.name);
-  const phase = shakingPhase(period, nowMs);
+  const phase = shakingStatusAt(period, nowMs);
   if (phase === 'ahead') return words.expectedIn(level, place.name, countdownSeconds(period.fromMs, nowMs));
   return words[phase === 'now' ? 'expectedNow' : 'wasExpected'](level, place.name);
 }
@@ -100,7 +100,7 @@ export function summariseEarthquake(
 type Ranked = Pick<Alert, 'severity' | 'began_at' | 'shaking'>;
 
 /** Most severe first, then the largest, then the newest: a small aftershock must not displace the main shock. */
-export function compareByImportance(a: Ranked, b: Ranked): number {
+export function compareAlertsByPriority(a: Ranked, b: Ranked): number {
   const rank = ({ severity }: Ranked): number => SEVERITIES.indexOf(severity);
   const size = ({ shaking }: Ranked): number => shaking?.magnitude ?? 0;
   return rank(a) - rank(b) || size(b) - size(a) || b.began_at.localeCompare(a.began_at);

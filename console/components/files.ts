@@ -7,7 +7,7 @@ export function downloadFile(name: string, type: string, text: string): void {
 }
 
 /** Reads a file's raw bytes as base64; the API detects the text encoding. */
-export async function readBase64(file: File): Promise<string> {
+export async function readFileAsBase64(file: File): Promise<string> {
   const bytes = new Uint8Array(await file.arrayBuffer());
   let text = '';
   for (let from = 0; from < bytes.length; from += CHUNK_BYTES) {

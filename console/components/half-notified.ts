@@ -4,7 +4,7 @@ import type { Delivery } from '../../contracts/api/notifications.ts';
  * The time by which half of the recipients had received their first warning, in Unix milliseconds. Undefined until
  * then, and for a single recipient.
  */
-export function medianFirstDeliveryMs(deliveries: readonly Delivery[]): number | undefined {
+export function medianFirstDeliveryAt(deliveries: readonly Delivery[]): number | undefined {
   const firstMs = new Map<string, number>();
   for (const { recipient_key: key, alert, state, done_at: doneAt } of deliveries) {
     if (alert?.kind === 'cleared' || alert?.kind === 'cancelled') continue;

@@ -12,7 +12,7 @@ interface PlotProps {
 
 const MIN_WIDTH = 160;
 
-export function Plot({ label, height, role = 'img', children }: PlotProps) {
+export function ResponsiveSvg({ label, height, role = 'img', children }: PlotProps) {
   const host = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {

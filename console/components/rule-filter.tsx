@@ -1,6 +1,6 @@
 import { rulesSchema } from '../../contracts/api/zones-and-rules.ts';
 import { useApi } from '../api/use-api.ts';
-import { setQuery } from '../app/router.ts';
+import { updateQueryParams } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
 import { Select, type SelectOption } from './form.tsx';
 
@@ -15,7 +15,7 @@ export function RuleFilter({ rule }: { readonly rule: string | undefined }) {
       aria-label={t.rule}
       value={rule ?? ''}
       options={[['', t.allRules], ...items.map(({ id, headline }): SelectOption => [id, headline])]}
-      onValueChange={(value) => setQuery({ rule: value, pages: undefined })}
+      onValueChange={(value) => updateQueryParams({ rule: value, pages: undefined })}
     />
   );
 }

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { setQuery } from '../app/router.ts';
+import { updateQueryParams } from '../app/router.ts';
 import { Icon } from './icon.tsx';
 
 const DEBOUNCE_MS = 250;
@@ -15,7 +15,7 @@ export function SearchFilter({ text, label, hint }: SearchProps) {
   useEffect(() => () => clearTimeout(timer.current), []);
   const search = (query: string): void => {
     clearTimeout(timer.current);
-    timer.current = setTimeout(() => setQuery({ text: query.trim(), pages: undefined }), DEBOUNCE_MS);
+    timer.current = setTimeout(() => updateQueryParams({ text: query.trim(), pages: undefined }), DEBOUNCE_MS);
   };
   return (
     <label class="search">

@@ -5,13 +5,13 @@ import { useApi } from '../api/use-api.ts';
 import { formatNumber } from '../format/measures.ts';
 import { roundDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/texts.ts';
-import { medianFirstDeliveryMs } from './half-notified.ts';
+import { medianFirstDeliveryAt } from './half-notified.ts';
 
 const REFRESH_INTERVAL_MS = 5000;
 const MAX_DELIVERIES = 2000;
 
 /** Polls an alert's notification deliveries; undefined while loading and after an error. */
-export function useDeliveries(alert: string): readonly Delivery[] | undefined {
+export function useAlertDeliveries(alert: string): readonly Delivery[] | undefined {
   const path = withQuery('/v1/deliveries', { alert, limit: MAX_DELIVERIES });
   const { data, error } = useApi(deliveriesSchema, path, REFRESH_INTERVAL_MS);
   // Notifications are still sent while the database is down, so a cached count would be wrong.
@@ -47,7 +47,7 @@ export function summariseDeliveries(deliveries: readonly Delivery[]): DeliverySt
 
 /** Like `medianFirstDeliveryMs`, but undefined if the list was truncated and so lacks the oldest deliveries. */
 export const medianNotifiedAt = (deliveries: readonly Delivery[]): number | undefined =>
-  deliveries.length < MAX_DELIVERIES ? medianFirstDeliveryMs(deliveries.filter(isDeliveryDue)) : undefined;
+  deliveries.length < MAX_DELIVERIES ? medianFirstDeliveryAt(deliveries.filter(isDeliveryDue)) : undefined;
 
 /** Formats a delay, with tenths of a second below 10 s. */
 export const formatDelay = (seconds: number, t: Texts, locale: string): string =>

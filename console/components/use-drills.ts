@@ -10,7 +10,7 @@ interface Drills {
 }
 
 /** Polls the running and next drills; undefined while loading, and for viewers, who may not list drills. */
-export function useDrills(): Drills | undefined {
+export function useCurrentAndNextDrill(): Drills | undefined {
   const role = currentUser.value?.role;
   const mayList = role !== undefined && role !== 'viewer';
   const drills = useApi(drillsSchema, mayList ? '/v1/drills' : undefined, REFRESH_INTERVAL_MS);

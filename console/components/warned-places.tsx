@@ -2,7 +2,13 @@ import type { WarnedPlace } from '../../contracts/api/alerts.ts';
 import { intensityClass } from '../../core/seismology/intensity.ts';
 import { now } from '../api/clock.ts';
 import { texts } from '../i18n/texts.ts';
-import { formatCountdown, intensityNumeral, shakingPhase, shakingPeriod, type EarthquakeAlert } from './earthquake.ts';
+import {
+  formatCountdown,
+  intensityNumeral,
+  shakingStatusAt,
+  shakingPeriod,
+  type EarthquakeAlert,
+} from './earthquake.ts';
 import './warned-places.css';
 
 /** Expected intensity and countdown for each place. */
@@ -21,7 +27,7 @@ export function WarnedPlaces({
       {places.map((place) => {
         const period = shakingPeriod(alert, place);
         return (
-          <li key={place.id} class={period && `is-${shakingPhase(period, now.value)}`}>
+          <li key={place.id} class={period && `is-${shakingStatusAt(period, now.value)}`}>
             <span class="name">{place.name}</span>
             <IntensityBadge value={place.intensity} />
             {period !== undefined && <b>{formatCountdown(period, now.value, t)}</b>}

@@ -1,6 +1,6 @@
 import { zonesSchema } from '../../contracts/api/zones-and-rules.ts';
 import { useApi } from '../api/use-api.ts';
-import { setQuery } from '../app/router.ts';
+import { updateQueryParams } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
 import { Select, type SelectOption } from './form.tsx';
 
@@ -15,7 +15,7 @@ export function ZoneFilter({ zone }: { readonly zone: string | undefined }) {
       aria-label={t.zone}
       value={zone ?? ''}
       options={[['', t.allZones], ...items.map(({ id, name }): SelectOption => [id, name])]}
-      onValueChange={(value) => setQuery({ zone: value, pages: undefined })}
+      onValueChange={(value) => updateQueryParams({ zone: value, pages: undefined })}
     />
   );
 }

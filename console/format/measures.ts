@@ -33,7 +33,7 @@ export function formatNumber(value: number, locale: string, digits = 0): string 
 const formats = new Map<string, Intl.NumberFormat>();
 
 /** Formats with two significant digits, or as an integer from 10 upwards: `1.9`, `0.51`, `24`. */
-export function formatAmplitude(value: number, locale: string): string {
+export function formatRoundedNumber(value: number, locale: string): string {
   const size = Math.abs(value);
   const digits = size === 0 || size >= 10 ? 0 : Math.min(4, Math.max(1, 1 - Math.floor(Math.log10(size))));
   return formatNumber(value, locale, digits);
@@ -42,7 +42,7 @@ export function formatAmplitude(value: number, locale: string): string {
 /** Formats a rounded value with its unit: `1.9 m/s²`. */
 export function formatQuantity(value: number, unit: string | null, locale: string): string {
   const symbol = unitSymbol(unit);
-  return symbol === '' ? formatAmplitude(value, locale) : `${formatAmplitude(value, locale)}${NBSP}${symbol}`;
+  return symbol === '' ? formatRoundedNumber(value, locale) : `${formatRoundedNumber(value, locale)}${NBSP}${symbol}`;
 }
 
 /** A reading with its sign and up to six significant digits, without padding: `−18.4 °C`, `1,013.25 hPa`. */

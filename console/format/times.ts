@@ -35,14 +35,14 @@ export function formatTimeOfDay(
 }
 
 /** Formats a date as `16 Feb`, adding the year unless it is the current one. */
-export function formatDay(ms: number, userLocale: LocaleSettings, now = ms): string {
+export function formatShortDate(ms: number, userLocale: LocaleSettings, now = ms): string {
   const year = getFormatter(userLocale, { year: 'numeric' });
   const isOther = year.format(ms) !== year.format(now);
   return getFormatter(userLocale, { day: 'numeric', month: 'short', ...(isOther && { year: 'numeric' }) }).format(ms);
 }
 
 /** Formats a date as `18 January`. */
-export function formatLongDay(ms: number, userLocale: LocaleSettings): string {
+export function formatLongDate(ms: number, userLocale: LocaleSettings): string {
   return getFormatter(userLocale, { day: 'numeric', month: 'long' }).format(ms);
 }
 
@@ -50,7 +50,7 @@ export function formatLongDay(ms: number, userLocale: LocaleSettings): string {
 export function formatDateTime(ms: number, userLocale: LocaleSettings, now: number): string {
   const clock = formatTimeOfDay(ms, userLocale, 'minute');
   const day = getFormatter(userLocale, { dateStyle: 'short' });
-  return day.format(ms) === day.format(now) ? clock : `${formatDay(ms, userLocale, now)}, ${clock}`;
+  return day.format(ms) === day.format(now) ? clock : `${formatShortDate(ms, userLocale, now)}, ${clock}`;
 }
 
 /** Locales that define abbreviations for their own time zones: `CST`, `CET`, `AEST`, `IST`. */

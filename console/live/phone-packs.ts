@@ -17,14 +17,14 @@ export interface MotionSample {
   readonly values: readonly [x: number, y: number, z: number];
 }
 
-export interface PhoneKey {
+export interface PhoneKeyPair {
   /** Non-extractable private key. */
   readonly signer: PhoneSigningKey;
   /** The uncompressed P-256 point in base64url. */
   readonly publicKey: string;
 }
 
-export async function generatePhoneKey(): Promise<PhoneKey> {
+export async function generatePhoneKeyPair(): Promise<PhoneKeyPair> {
   const pair = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
   const point = await crypto.subtle.exportKey('raw', pair.publicKey);
   return { signer: pair.privateKey, publicKey: toBase64Url(new Uint8Array(point)) };

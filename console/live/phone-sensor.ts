@@ -3,7 +3,13 @@ import { addDeviceResponseSchema } from '../../contracts/api/devices.ts';
 import { packIngestResultSchema } from '../../contracts/api/packs.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
-import { PHONE_KEY_ID, generatePhoneKey, signSamples, type MotionSample, type PhoneSigningKey } from './phone-packs.ts';
+import {
+  PHONE_KEY_ID,
+  generatePhoneKeyPair,
+  signSamples,
+  type MotionSample,
+  type PhoneSigningKey,
+} from './phone-packs.ts';
 
 /** Stores this browser's device credentials in IndexedDB, so that it can resume as the same device after a reload. */
 
@@ -83,7 +89,7 @@ export function stopPhoneSensor(): void {
 }
 
 async function register(device: string, { lat, lon }: { lat: number; lon: number }): Promise<PhoneCredentials> {
-  const { signer, publicKey } = await generatePhoneKey();
+  const { signer, publicKey } = await generatePhoneKeyPair();
   const position = { type: 'Point', coordinates: [lon, lat] };
   const body = { id: device, position, public_key: publicKey, key_id: PHONE_KEY_ID };
   const { api_key: apiKey } = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });

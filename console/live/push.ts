@@ -1,4 +1,4 @@
-import { addedPushSchema, userPushSettingsSchema } from '../../contracts/api/notifications.ts';
+import { addedPushSubscriptionSchema, userPushSettingsSchema } from '../../contracts/api/notifications.ts';
 import { callApi } from '../api/api.ts';
 
 /** Must not change between builds: browsers identify a service worker by its URL. */
@@ -19,7 +19,7 @@ export async function enablePush(username: string): Promise<'on' | 'denied' | 'n
 }
 
 /** Registers again if the browser has replaced or dropped this account's subscription. Never prompts. */
-export async function renewPush(username: string): Promise<void> {
+export async function renewPushSubscription(username: string): Promise<void> {
   const registered = localStorage.getItem(endpointKey(username));
   if (registered === null || !isPushSupported() || Notification.permission !== 'granted') return;
   const current = await (await navigator.serviceWorker.getRegistration(WORKER))?.pushManager.getSubscription();
@@ -37,7 +37,7 @@ async function subscribe(username: string): Promise<boolean> {
   });
   const { endpoint, keys } = subscription.toJSON();
   const label = /\(([^;)]+)/.exec(navigator.userAgent)?.[1] ?? 'Browser';
-  await callApi(addedPushSchema, '/v1/me/push', { method: 'POST', body: { endpoint, keys, label } });
+  await callApi(addedPushSubscriptionSchema, '/v1/me/push', { method: 'POST', body: { endpoint, keys, label } });
   localStorage.setItem(endpointKey(username), subscription.endpoint);
   return true;
 }

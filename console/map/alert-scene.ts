@@ -4,12 +4,12 @@ import type { Severity } from '../../core/alerts/alert.ts';
 import { formatQuantity } from '../format/measures.ts';
 import { pointToPosition } from '../components/arrivals.ts';
 import { shakingPeriod, type EarthquakeAlert } from '../components/earthquake.ts';
-import type { ScenePlace, TriggeredStation } from './scene.ts';
+import type { PlaceMarker, TriggeredStationMarker } from './scene.ts';
 
-export function triggeredStationsOf(
+export function toStationMarkers(
   { witnesses, severity, transitions, agreement }: AlertDetails,
   locale: string,
-): readonly TriggeredStation[] {
+): readonly TriggeredStationMarker[] {
   const initial = transitions[0]?.severity ?? severity;
   const strongest = Math.max(...witnesses.map(({ vote }) => vote?.peak ?? 0));
   return witnesses.flatMap(({ id, name, position, vote }) => {
@@ -35,7 +35,7 @@ function severityOf(peak: number, strongest: number, worst: Severity, initial: S
  * The places to label, in order of priority: named places, warned towns, other towns. Only warned places get a
  * countdown.
  */
-export function toScenePlaces(alert: EarthquakeAlert | undefined, others: readonly Place[]): readonly ScenePlace[] {
+export function toScenePlaces(alert: EarthquakeAlert | undefined, others: readonly Place[]): readonly PlaceMarker[] {
   const warned = alert?.places ?? [];
   const periods = new Map(warned.map((place) => [place.id, alert && shakingPeriod(alert, place)]));
   return [...warned, ...others.filter(({ id }) => !periods.has(id))]

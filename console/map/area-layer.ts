@@ -6,7 +6,7 @@ import { resolveColour } from '../app/theme.ts';
  * Draws polygons above the land and below all labels. Each has a `shade` (opacity, 0 to 1) and uses the accent colour
  * if `isAccent`. Lines are always drawn.
  */
-export class AreaLayer {
+export class PolygonLayer {
   readonly #map: MapLibre;
   readonly #outlined: boolean;
   #data: FeatureCollection = { type: 'FeatureCollection', features: [] };

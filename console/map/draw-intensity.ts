@@ -1,6 +1,6 @@
 import type { PixelBox } from '../../core/geo/place-labels.ts';
 import { intensityNumeral } from '../components/earthquake.ts';
-import { INTENSITY_CLASS_OPACITY, labelledRings, type GeoCircle, type IntensityArea } from './intensity-rings.ts';
+import { INTENSITY_CLASS_OPACITY, intensityContours, type GeoCircle, type IntensityArea } from './intensity-rings.ts';
 import { polylinePath, type ScreenPoint, type ViewportSize } from './clipped-ring-path.ts';
 import { destinationPoint, geodesicCircle } from './ring.ts';
 import { appendSvg } from './svg.ts';
@@ -24,7 +24,7 @@ export function drawIntensityAreas(svg: SVGElement, areas: readonly IntensityAre
       opacity: INTENSITY_CLASS_OPACITY,
     });
   }
-  for (const ring of labelledRings(areas)) appendSvg(svg, 'path', { class: 'mmi-line', d: outlineOf(ring) });
+  for (const ring of intensityContours(areas)) appendSvg(svg, 'path', { class: 'mmi-line', d: outlineOf(ring) });
 }
 
 /** Labels each ring with its intensity numeral at the first position that overlaps no box in `taken`. */
@@ -41,7 +41,7 @@ export function drawIntensityNumerals(
     x + w < width &&
     y + h < height &&
     !taken.some((other) => x < other.x + other.w && other.x < x + w && y < other.y + other.h && other.y < y + h);
-  for (const { intensityClass, centre, radiusM } of labelledRings(areas)) {
+  for (const { intensityClass, centre, radiusM } of intensityContours(areas)) {
     const box = BEARINGS.map((bearing) => project(destinationPoint(centre, bearing, radiusM)))
       .map(({ x, y }) => ({ x: x - NUMERAL.w / 2, y: y - NUMERAL.h / 2, ...NUMERAL }))
       .find(isFree);

@@ -37,7 +37,7 @@ export function intensityAreas(shaking: ShakingEstimate | undefined): readonly I
  * The circles that get an outline and a numeral, each once with its highest class. If there is an epicentre, site discs
  * are omitted: they would draw arcs inside the area.
  */
-export function labelledRings(
+export function intensityContours(
   areas: readonly IntensityArea[],
 ): readonly (GeoCircle & { readonly intensityClass: number })[] {
   const rings = new Map<string, GeoCircle & { readonly intensityClass: number }>();

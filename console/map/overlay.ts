@@ -9,7 +9,7 @@ import { BADGE_RADIUS, placeBadges } from './badges.ts';
 import { drawIntensityAreas, drawIntensityNumerals } from './draw-intensity.ts';
 import { isDuplicateLabel } from './duplicate-label.ts';
 import { geodesicCircle } from './ring.ts';
-import type { MapScene, SceneAlert, SceneArea, TriggeredStation } from './scene.ts';
+import type { MapScene, AlertMarker, SceneCircle, TriggeredStationMarker } from './scene.ts';
 import { appendSvg } from './svg.ts';
 import { WaveFront } from './wave-front.ts';
 
@@ -191,7 +191,7 @@ export class MapOverlay {
 
 const countdown = (period: ShakingPeriod): string => formatCountdown(period, now.peek(), texts.value);
 
-function drawArea(svg: SVGElement, { position, radiusM }: SceneArea, project: Project, taken: PixelBox[]): void {
+function drawArea(svg: SVGElement, { position, radiusM }: SceneCircle, project: Project, taken: PixelBox[]): void {
   const points = geodesicCircle(position, radiusM).map(project);
   appendSvg(svg, 'path', {
     class: 'area-ring',
@@ -213,20 +213,20 @@ function drawOrigin(svg: SVGElement, { x, y }: Point): PixelBox {
   return { x: x - 9, y: y - 9, w: 18, h: 18 };
 }
 
-function drawAlert(svg: SVGElement, { icon, className: look }: SceneAlert, x: number, y: number): void {
+function drawAlert(svg: SVGElement, { icon, className: look }: AlertMarker, x: number, y: number): void {
   const mark = appendSvg(svg, 'g', { class: look });
   appendSvg(mark, 'circle', { cx: x, cy: y, r: 11, fill: 'var(--land)' });
   appendSvg(mark, 'use', { href: `#i-${icon}`, x: x - 8, y: y - 8, width: 16, height: 16 });
 }
 
-function drawStation(svg: SVGElement, { severity }: TriggeredStation, { x, y }: Point): void {
+function drawStation(svg: SVGElement, { severity }: TriggeredStationMarker, { x, y }: Point): void {
   const fill = `var(--${severity.toLowerCase()}-fill)`;
   appendSvg(svg, 'circle', { cx: x, cy: y, r: 4.5, fill, stroke: 'var(--land)', 'stroke-width': 1.5 });
 }
 
 function drawBadge(
   svg: SVGElement,
-  { order, severity }: TriggeredStation,
+  { order, severity }: TriggeredStationMarker,
   station: Point,
   { x, y }: Point,
   taken: PixelBox[],

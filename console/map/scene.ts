@@ -2,32 +2,32 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { IconName } from '../components/icon.tsx';
-import type { SeismicWave } from '../components/arrivals.ts';
+import type { WavePropagation } from '../components/arrivals.ts';
 import type { ShakingPeriod } from '../components/earthquake.ts';
 import type { IntensityArea } from './intensity-rings.ts';
 
 /** Everything that the overlay draws above the base map. The list next to the map must convey the same information. */
 export interface MapScene {
-  readonly wave: SeismicWave | null;
+  readonly wave: WavePropagation | null;
   readonly intensity?: readonly IntensityArea[];
   readonly isExercise: boolean;
-  readonly votes: readonly TriggeredStation[];
+  readonly votes: readonly TriggeredStationMarker[];
   /** Active alerts other than the focused one. */
-  readonly alerts: readonly SceneAlert[];
-  readonly places: readonly ScenePlace[];
-  readonly devices: readonly SceneDevice[];
+  readonly alerts: readonly AlertMarker[];
+  readonly places: readonly PlaceMarker[];
+  readonly devices: readonly DeviceMarker[];
   /** Compact mode for small maps: no station labels, countdowns or wave front. */
   readonly isSmall: boolean;
   /** The subscription area selected on the public page. */
-  readonly area?: SceneArea | undefined;
+  readonly area?: SceneCircle | undefined;
 }
 
-export interface SceneArea {
+export interface SceneCircle {
   readonly position: Position;
   readonly radiusM: number;
 }
 
-export interface TriggeredStation {
+export interface TriggeredStationMarker {
   readonly id: string;
   readonly position: Position;
   readonly name: string;
@@ -38,7 +38,7 @@ export interface TriggeredStation {
   readonly value: string;
 }
 
-export interface SceneAlert {
+export interface AlertMarker {
   readonly id: string;
   readonly position: Position;
   readonly title: string;
@@ -47,7 +47,7 @@ export interface SceneAlert {
   readonly className: string;
 }
 
-export interface ScenePlace {
+export interface PlaceMarker {
   readonly id: string;
   readonly position: Position;
   readonly name: string;
@@ -56,7 +56,7 @@ export interface ScenePlace {
   readonly shaking?: ShakingPeriod | undefined;
 }
 
-export interface SceneDevice {
+export interface DeviceMarker {
   readonly id: string;
   readonly position: Position;
   /** The label; undefined for an unlabelled device, which other labels still avoid. */

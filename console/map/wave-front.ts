@@ -1,5 +1,5 @@
 import type { PixelBox } from '../../core/geo/place-labels.ts';
-import { sWaveRadiusM, pointToPosition, type SeismicWave } from '../components/arrivals.ts';
+import { sWaveRadiusM, pointToPosition, type WavePropagation } from '../components/arrivals.ts';
 import { texts } from '../i18n/texts.ts';
 import { polylinePath, clipRing, type ScreenPoint, type ViewportSize } from './clipped-ring-path.ts';
 import { destinationPoint, geodesicCircle } from './ring.ts';
@@ -16,7 +16,7 @@ const STEP = 0.5;
 const LARGE_STEP = 50;
 
 export class WaveFront {
-  readonly #wave: SeismicWave;
+  readonly #wave: WavePropagation;
   readonly #view: ViewportSize;
   readonly #trail: SVGElement;
   readonly #front: SVGElement;
@@ -24,7 +24,7 @@ export class WaveFront {
   #drawnAt: ScreenPoint | undefined;
   #hasLeftMap = false;
 
-  constructor(svg: SVGElement, wave: SeismicWave, view: ViewportSize) {
+  constructor(svg: SVGElement, wave: WavePropagation, view: ViewportSize) {
     this.#wave = wave;
     this.#view = view;
     // A narrow trail, so that it does not tint the intensity rings.

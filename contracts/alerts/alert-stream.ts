@@ -35,7 +35,7 @@ export const streamClientMessageSchema = z.discriminatedUnion('type', [
 ]);
 export type StreamClientMessage = z.infer<typeof streamClientMessageSchema>;
 
-export const CLIENT_MESSAGE_TYPES: readonly string[] = ['authenticate', 'subscribe', 'resume'];
+export const STREAM_CLIENT_MESSAGE_TYPES: readonly string[] = ['authenticate', 'subscribe', 'resume'];
 
 /** One transition. `filter` is set when the alert starts or stops matching the client's filters. */
 export const alertMessageSchema = transitionSchema.extend({
@@ -46,7 +46,7 @@ export const alertMessageSchema = transitionSchema.extend({
 });
 export type AlertMessage = z.infer<typeof alertMessageSchema>;
 
-export const gapReasonSchema = z.enum([
+export const streamGapReasonSchema = z.enum([
   /** Entries after the cursor have been trimmed from the stream. */
   'too-old',
   /** The cursor is ahead of the stream's last entry. */
@@ -56,9 +56,9 @@ export const gapReasonSchema = z.enum([
   /** The stream lost some or all of its entries while the client was connected. */
   'log-lost',
 ]);
-export type StreamGapReason = z.infer<typeof gapReasonSchema>;
+export type StreamGapReason = z.infer<typeof streamGapReasonSchema>;
 
-export const errorCodeSchema = z.enum([
+export const streamErrorCodeSchema = z.enum([
   'invalid-message',
   'unknown-type',
   'not-text',
@@ -70,9 +70,9 @@ export const errorCodeSchema = z.enum([
   'too-many-connections',
   'internal-error',
 ]);
-export type StreamErrorCode = z.infer<typeof errorCodeSchema>;
+export type StreamErrorCode = z.infer<typeof streamErrorCodeSchema>;
 
-export const serverMessageSchema = z.discriminatedUnion('type', [
+export const streamServerMessageSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('hello'),
     ...streamPosition.shape,
@@ -96,7 +96,7 @@ export const serverMessageSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('live'), ...streamPosition.shape }),
   alertMessageSchema,
   /** Transitions were possibly missed. Alerts continue after this cursor; refetch `/v1/alerts/active`. */
-  z.object({ type: z.literal('gap'), reason: gapReasonSchema, ...streamPosition.shape }),
+  z.object({ type: z.literal('gap'), reason: streamGapReasonSchema, ...streamPosition.shape }),
   z.object({
     type: z.literal('heartbeat'),
     ...streamPosition.shape,
@@ -105,14 +105,14 @@ export const serverMessageSchema = z.discriminatedUnion('type', [
   }),
   /** The server is about to close this connection. */
   z.object({ type: z.literal('reconnect'), after_ms: z.number().nonnegative() }),
-  z.object({ type: z.literal('error'), code: errorCodeSchema, detail: z.string() }),
+  z.object({ type: z.literal('error'), code: streamErrorCodeSchema, detail: z.string() }),
 ]);
-export type StreamServerMessage = z.infer<typeof serverMessageSchema>;
+export type StreamServerMessage = z.infer<typeof streamServerMessageSchema>;
 
 /** Response of `GET /v1/alerts/active`. */
 export const activeAlertsSchema = z.object({ ...streamPosition.shape, alerts: z.array(transitionSchema) });
 
-export const closeCodes = {
+export const webSocketCloseCodes = {
   invalidPayload: 1007,
   policyViolation: 1008,
   tooBig: 1009,

@@ -8,7 +8,7 @@ import {
   pageSchemaOf,
   pageQuerySchema,
   geoJsonPointSchema,
-  repeatedParam,
+  repeatableQueryParam,
   tokenNameField,
 } from './common.ts';
 
@@ -21,8 +21,8 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   state: alertStateSchema.optional(),
   acknowledged: z.stringbool().optional(),
   /** Defaults to `Actual`, `Exercise` and `Test`. */
-  status: repeatedParam(capStatusSchema, 3).optional(),
-  severity: repeatedParam(severitySchema, 5).optional(),
+  status: repeatableQueryParam(capStatusSchema, 3).optional(),
+  severity: repeatableQueryParam(severitySchema, 5).optional(),
   zone: z.string().optional(),
   rule: z.string().optional(),
   device: z.string().optional(),

@@ -32,4 +32,4 @@ export const auditEntrySchema = z.object({
   after: fieldsSchema,
 });
 export type AuditEntry = z.infer<typeof auditEntrySchema>;
-export const auditSchema = pageSchemaOf(auditEntrySchema);
+export const auditPageSchema = pageSchemaOf(auditEntrySchema);

@@ -30,7 +30,7 @@ export interface PageOf<T> {
 }
 
 /** A query parameter that may be repeated. */
-export const repeatedParam = <T extends z.ZodType>(item: T, maxItems: number) =>
+export const repeatableQueryParam = <T extends z.ZodType>(item: T, maxItems: number) =>
   z.union([z.array(item).max(maxItems), item.transform((one) => [one])]);
 
 export const singleLineSchema = (maxLength: number) =>

@@ -13,7 +13,7 @@ const overlap = z
 
 /** Body of `POST /v1/devices/{id}/keys`. With `overlap_s`, the device's other keys expire after that time. */
 export const addDeviceKeySchema = newDeviceKeySchema.extend({ overlap_s: overlap.optional() });
-export const keySchema = z.object({ device: z.string(), key_id: z.string() });
+export const deviceKeyRefSchema = z.object({ device: z.string(), key_id: z.string() });
 
 /** Body of `POST /v1/devices/{id}/api-keys`. The device's other API keys expire after the overlap. */
 export const rotateApiKeySchema = z.strictObject({ overlap_s: overlap.default(3600) });
@@ -46,7 +46,7 @@ export const issuedEnrolmentTokenSchema = z.object({
 });
 
 /** Body of `PUT /v1/devices/{id}/metrics/{metric}/unit`. Null means no unit. */
-export const correctUnitSchema = z.strictObject({
+export const unitCorrectionRequestSchema = z.strictObject({
   unit: z
     .string()
     .max(64)
@@ -58,7 +58,7 @@ export const correctUnitSchema = z.strictObject({
     })
     .nullable(),
 });
-export const correctedUnitSchema = z.object({
+export const unitCorrectionResultSchema = z.object({
   device: z.string(),
   metric: z.string(),
   unit: z.string().nullable(),

@@ -9,7 +9,7 @@ import {
   pageSchemaOf,
   pageQuerySchema,
   geoJsonPointSchema,
-  repeatedParam,
+  repeatableQueryParam,
 } from './common.ts';
 import { sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';
 
@@ -94,8 +94,8 @@ export const deviceListResponseSchema = pageSchemaOf(deviceOverviewSchema).exten
 export type DeviceListResponse = z.infer<typeof deviceListResponseSchema>;
 
 /** Query of `GET /v1/devices/activity?device=a&device=b`, which returns recent peak values for sparklines. */
-export const deviceActivityQuerySchema = z.object({ device: repeatedParam(deviceIdSchema, 100) });
-export const activitySchema = z.object({
+export const deviceActivityQuerySchema = z.object({ device: repeatableQueryParam(deviceIdSchema, 100) });
+export const deviceActivitySchema = z.object({
   items: z.array(
     z.object({
       device: z.string(),
@@ -110,7 +110,7 @@ export const activitySchema = z.object({
     }),
   ),
 });
-export type DeviceActivity = z.infer<typeof activitySchema>['items'][number];
+export type DeviceActivity = z.infer<typeof deviceActivitySchema>['items'][number];
 
 const validity = {
   not_before: timestampSchema.nullable(),
@@ -158,7 +158,7 @@ export const readingsQuerySchema = z.object({
   from: timestampSchema,
   to: timestampSchema,
   /** Metric names; defaults to all numeric metrics. */
-  metric: repeatedParam(z.string().max(64), 16).optional(),
+  metric: repeatableQueryParam(z.string().max(64), 16).optional(),
   after: z.string().max(500).optional(),
 });
 export const readingsResponseSchema = z.object({

@@ -49,4 +49,4 @@ export type DrillReport = z.infer<typeof drillReportSchema>;
 
 /** Body of `POST /v1/drills/answers`: the receipt from a notification's button. Needs no sign-in. */
 export const acknowledgeDrillSchema = z.strictObject({ receipt: z.string().max(200) });
-export const answeredDrillSchema = z.object({ name: z.string(), person: z.string(), after_s: z.number() });
+export const acknowledgedDrillSchema = z.object({ name: z.string(), person: z.string(), after_s: z.number() });

@@ -89,7 +89,7 @@ export const userPushSettingsSchema = z.object({
 });
 export type UserPushSettings = z.infer<typeof userPushSettingsSchema>;
 
-export const addedPushSchema = z.object({ id: z.string() });
+export const addedPushSubscriptionSchema = z.object({ id: z.string() });
 
 export const rotateSecretSchema = z.strictObject({
   /** How long requests are also signed with the old secret. */
@@ -110,7 +110,7 @@ export const routeListItemSchema = notificationRouteSchema.extend({
 /** Present if the route would reach nobody, or names a rule that does not exist. */
 const routeWarnings = { warnings: z.array(z.string()).optional() };
 export const savedRouteSchema = routeListItemSchema.extend(routeWarnings);
-export type ListedRoute = z.infer<typeof routeListItemSchema>;
+export type NotificationRouteListItem = z.infer<typeof routeListItemSchema>;
 export const routesSchema = pageSchemaOf(routeListItemSchema);
 
 /** `PATCH /v1/routes/{id}` */

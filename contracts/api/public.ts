@@ -29,7 +29,7 @@ export const publicAlertSchema = alertSchema
   });
 export type PublicAlert = z.infer<typeof publicAlertSchema>;
 
-export const publicPageSchema = z.object({
+export const publicStatusPageSchema = z.object({
   /** Alerts of the last 30 days, newest first. */
   alerts: z.array(publicAlertSchema),
   /** False while the database cannot be read: active earthquakes are current, but past ones may be missing. */
@@ -45,7 +45,7 @@ export const publicPageSchema = z.object({
   /** Time of the last successful end-to-end probe; null if there was none. */
   proved_at: timestampSchema.nullable(),
 });
-export type PublicStatusPage = z.infer<typeof publicPageSchema>;
+export type PublicStatusPage = z.infer<typeof publicStatusPageSchema>;
 
 export const subscriptionTokenSchema = z.strictObject({ token: z.string().max(200) });
 export const confirmedSubscriptionSchema = z.object({

@@ -108,7 +108,7 @@ export const activeSessionSchema = z.object({
   used_at: timestampSchema,
 });
 export type ActiveSession = z.infer<typeof activeSessionSchema>;
-export const openSessionsSchema = z.object({ items: z.array(activeSessionSchema) });
+export const activeSessionsSchema = z.object({ items: z.array(activeSessionSchema) });
 /** `DELETE /v1/accounts/{handle}/sessions` */
 export const revokedSessionsSchema = z.object({ ended: z.int() });
 

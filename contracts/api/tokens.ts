@@ -19,7 +19,7 @@ export const apiTokenSchema = z.object({
   used_at: timestampSchema.nullable(),
 });
 export type ApiToken = z.infer<typeof apiTokenSchema>;
-export const tokensSchema = pageSchemaOf(apiTokenSchema);
+export const apiTokensSchema = pageSchemaOf(apiTokenSchema);
 
 /** Response of `POST /v1/tokens`. The secret is shown only once. */
 export const createdApiTokenSchema = z.object({ token: apiTokenSchema, secret: z.string() });

@@ -59,8 +59,8 @@ export const webPushSubscriptionSchema = z.object({
 });
 export type WebPushSubscription = z.output<typeof webPushSubscriptionSchema>;
 
-export const newPushTargetSchema = webPushSubscriptionSchema.extend({ label: textLineSchema(100) });
-export type NewWebPushSubscription = z.output<typeof newPushTargetSchema>;
+export const newWebPushSubscriptionSchema = webPushSubscriptionSchema.extend({ label: textLineSchema(100) });
+export type NewWebPushSubscription = z.output<typeof newWebPushSubscriptionSchema>;
 
 /** Omitted fields keep their values. The result is validated against the schema of the channel's type. */
 export const channelUpdateSchema = z

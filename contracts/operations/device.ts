@@ -7,7 +7,7 @@ import {
   INCOMPLETE_POSITION_ERROR,
   hasCompletePosition,
   positionFields,
-  statusSchema,
+  capStatusInputSchema,
   tagsSchema,
 } from './fields.ts';
 
@@ -19,7 +19,7 @@ const description = {
   site: z.string().nullable().optional(),
   owner: z.string().nullable().optional(),
   /** Highest CAP status of alerts about this device. */
-  status: statusSchema.optional(),
+  status: capStatusInputSchema.optional(),
   tags: tagsSchema.optional(),
   ...positionFields,
 };
@@ -37,7 +37,7 @@ const INTERVAL = 'must be whole seconds, from 1 to 2592000 (30 days)';
 /** How often a device is expected to report. Null: learned from its messages. */
 export const reportIntervalSchema = z.int(INTERVAL).min(1, INTERVAL).max(2_592_000, INTERVAL).nullable();
 
-export const deviceChangeSchema = z
+export const deviceUpdateSchema = z
   .strictObject({ ...description, report_interval_s: reportIntervalSchema.optional() })
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
-export type DeviceUpdate = z.output<typeof deviceChangeSchema>;
+export type DeviceUpdate = z.output<typeof deviceUpdateSchema>;

@@ -33,7 +33,7 @@ export const deviceNameSchema = z.string().transform((text, context): string | n
 
 export const deviceClassSchema = z.enum(['fixed', 'mobile'], { error: 'must be fixed or mobile' });
 
-export const statusSchema = z.enum(capStatusSchema.options, {
+export const capStatusInputSchema = z.enum(capStatusSchema.options, {
   error: ({ input }) => `${formatValue(input)} is not one of ${capStatusSchema.options.join(', ')}`,
 });
 

@@ -4,7 +4,7 @@ import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts
 import { singleLineSchema, geoJsonPointSchema } from '../api/common.ts';
 import { emailSchema } from './account.ts';
 
-export const newSubscriptionSchema = z.strictObject({
+export const newEmailSubscriptionSchema = z.strictObject({
   email: emailSchema,
   place: singleLineSchema(100).optional().describe('Ignored: the server names the place from its position'),
   position: geoJsonPointSchema,
@@ -15,4 +15,4 @@ export const newSubscriptionSchema = z.strictObject({
   language: z.enum(['en', 'es']).default('en'),
   time_zone: weeklyScheduleSchema.shape.time_zone,
 });
-export type NewSubscription = z.output<typeof newSubscriptionSchema>;
+export type NewEmailSubscription = z.output<typeof newEmailSubscriptionSchema>;

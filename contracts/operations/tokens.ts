@@ -4,7 +4,7 @@ import { timestampSchema } from '../api/common.ts';
 /** API token scopes, each including the previous one. A token never has more permissions than its account. */
 export const API_TOKEN_SCOPES = ['read', 'operate', 'administer'] as const;
 
-export const newTokenSchema = z.strictObject({
+export const newApiTokenSchema = z.strictObject({
   name: z
     .string()
     .trim()
@@ -23,4 +23,4 @@ export const newTokenSchema = z.strictObject({
   /** Username of the owner; defaults to the caller. Only admins can create tokens for others. */
   account: z.string().max(64).optional(),
 });
-export type NewApiToken = z.output<typeof newTokenSchema>;
+export type NewApiToken = z.output<typeof newApiTokenSchema>;

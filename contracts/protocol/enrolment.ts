@@ -37,7 +37,7 @@ export type EnrolmentRequest = z.output<typeof enrolmentRequestSchema>;
 
 /** Body limit for registry requests, which are normally a few hundred bytes. */
 export const MAX_REGISTRY_REQUEST_BYTES = 4096;
-export const REQUEST_MEDIA_TYPE = 'application/json';
+export const REGISTRY_REQUEST_MEDIA_TYPE = 'application/json';
 
 export const keyRotationRequestSchema = z.strictObject({
   ...newKeyFields,

@@ -1,5 +1,5 @@
 import { parseNonce, type Nonce } from '../../core/identity/nonce.ts';
-import { parseSigningKeyName, type SigningKeyName } from '../../core/identity/ids.ts';
+import { parseQualifiedKeyId, type QualifiedKeyId } from '../../core/identity/ids.ts';
 import { successResult, failureResult, type Result } from '../../core/result.ts';
 import {
   parseClaimedKeyAndTime,
@@ -21,7 +21,7 @@ import {
  */
 export const TELEMETRY_HTTP_METHOD = 'POST';
 export const TELEMETRY_PATH = '/v1/telemetry';
-export const KEYS_PATH = '/v1/keys';
+export const KEY_ROTATION_PATH = '/v1/keys';
 export const MAX_PACK_CONTENT_BYTES = 262_144;
 export const MAX_HEADER_BYTES = 4096;
 
@@ -34,7 +34,7 @@ const SIGNATURE_BASE64 = /^[A-Za-z0-9+/]{86}==$/;
 const SHA256_BASE64 = /^[A-Za-z0-9+/]{43}=$/;
 
 export interface ParsedSignatureHeaders {
-  readonly keyName: SigningKeyName;
+  readonly keyName: QualifiedKeyId;
   /** Unix seconds. */
   readonly createdS: number;
   readonly expiresS: number | undefined;
@@ -77,7 +77,7 @@ function parseTemplateClaim({
   const [, signatureLabel, signatureBase64 = ''] = TEMPLATE_SIGNATURE.exec(signature) ?? [];
   const digestBase64 = TEMPLATE_DIGEST.exec(contentDigest)?.[1];
   if (label === undefined || label !== signatureLabel || digestBase64 === undefined) return undefined;
-  const keyName = parseSigningKeyName(keyId);
+  const keyName = parseQualifiedKeyId(keyId);
   const nonce = parseNonce(nonceText);
   if (keyName === undefined || nonce === undefined) return undefined;
   const createdS = Number(created);
@@ -116,7 +116,7 @@ export function parseStructuredSignatureHeaders(fields: SignatureHeaders): Resul
   if (expires !== undefined && expires.type !== 'integer')
     return failureResult('expires must be an integer, Unix seconds');
   if (stringOf(parameters.get('alg')) !== ALGORITHM) return failureResult(`alg must be "${ALGORITHM}"`);
-  const keyName = parseSigningKeyName(stringOf(parameters.get('keyid')) ?? '');
+  const keyName = parseQualifiedKeyId(stringOf(parameters.get('keyid')) ?? '');
   if (keyName === undefined) return failureResult('keyid must be "<device id>/<key id>"');
   const nonce = parseNonce(stringOf(parameters.get('nonce')) ?? '');
   if (nonce === undefined) return failureResult('nonce must be a decimal string below 2^53, without leading zeros');

@@ -1,5 +1,5 @@
 import type { DeviceId, DeviceKeyId } from '../../core/identity/ids.ts';
-import { KEYS_PATH } from './http-signature.ts';
+import { KEY_ROTATION_PATH } from './http-signature.ts';
 
 /**
  * Proof-of-possession challenges that a device signs with a new private key. Lines are joined by LF, which no field can
@@ -41,6 +41,6 @@ export interface KeyPossessionChallenge {
 export function formatKeyPossessionChallenge(challenge: KeyPossessionChallenge): string {
   const { deviceId, keyId, publicKey, notBeforeS, notAfterS, createdS, nonce } = challenge;
   const limits = [notBeforeS, notAfterS].map((limit) => (limit === null ? '-' : String(limit)));
-  const lines = ['telltale-key-v1', 'POST', KEYS_PATH, deviceId, keyId, publicKey, ...limits];
+  const lines = ['telltale-key-v1', 'POST', KEY_ROTATION_PATH, deviceId, keyId, publicKey, ...limits];
   return [...lines, String(createdS), String(nonce)].join('\n');
 }

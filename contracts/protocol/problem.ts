@@ -71,7 +71,7 @@ export interface ProblemExtensions {
 
 export const PROBLEM_CODES: readonly ProblemCode[] = Object.keys(PROBLEMS) as ProblemCode[];
 
-export function problemOf(code: ProblemCode, extras: ProblemExtensions = {}): ProblemDetails {
+export function createProblemDetails(code: ProblemCode, extras: ProblemExtensions = {}): ProblemDetails {
   const { status, title } = PROBLEMS[code];
   return { type: IANA_TYPES[code] ?? `urn:telltale:problem:${code}`, title, status, code, ...extras };
 }

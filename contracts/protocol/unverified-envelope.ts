@@ -1,4 +1,4 @@
-import { parseSigningKeyName, type SigningKeyName } from '../../core/identity/ids.ts';
+import { parseQualifiedKeyId, type QualifiedKeyId } from '../../core/identity/ids.ts';
 import type { Nonce } from '../../core/identity/nonce.ts';
 
 /** Media types of a pack's content: SenML (RFC 8428) as JSON and as CBOR. */
@@ -8,7 +8,7 @@ export type PackMediaType = typeof SENML_JSON | typeof SENML_CBOR;
 
 /** The unverified contents of an envelope, independent of its wire format. */
 export interface UnverifiedEnvelope {
-  readonly keyName: SigningKeyName;
+  readonly keyName: QualifiedKeyId;
   /** Unix seconds. */
   readonly createdS: number;
   readonly expiresS?: number | undefined;
@@ -24,7 +24,7 @@ export interface UnverifiedEnvelope {
 
 /** Key name and time that an envelope states. These are checked before the rest of the signature profile. */
 export interface ClaimedKeyAndTime {
-  readonly keyName: SigningKeyName | undefined;
+  readonly keyName: QualifiedKeyId | undefined;
   /** Unix seconds. */
   readonly createdS: number | undefined;
   readonly expiresS?: number | undefined;
@@ -44,7 +44,7 @@ export interface EnvelopeRejection {
 /** Extracts key name and creation time from unvalidated header fields. */
 export function parseClaimedKeyAndTime(keyId: unknown, created: unknown): ClaimedKeyAndTime {
   return {
-    keyName: typeof keyId === 'string' ? parseSigningKeyName(keyId) : undefined,
+    keyName: typeof keyId === 'string' ? parseQualifiedKeyId(keyId) : undefined,
     createdS: Number.isSafeInteger(created) && Number(created) >= 0 ? Number(created) : undefined,
   };
 }

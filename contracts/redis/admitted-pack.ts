@@ -32,7 +32,7 @@ interface ChunkJson {
 
 type PackJson = Omit<AdmittedPack, 'chunks'> & { readonly chunks?: readonly ChunkJson[] | undefined };
 
-export function formatAdmittedPack(pack: AdmittedPack): string {
+export function serialiseAdmittedPack(pack: AdmittedPack): string {
   const chunks = pack.chunks?.map(({ metrics, samples, firstUs, lastUs, data, jitter }): ChunkJson => ({
     metrics,
     samples,
@@ -47,7 +47,7 @@ export function formatAdmittedPack(pack: AdmittedPack): string {
 const toBase64 = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, byteLength).toString('base64');
 
-export interface PackOrigin {
+export interface PackMetadata {
   readonly device: string;
   readonly key: string;
   readonly nonce: number;
@@ -56,7 +56,7 @@ export interface PackOrigin {
 }
 
 /** Formats single readings as a pack without chunks. */
-export function formatReadingsAsPack(origin: PackOrigin, readings: readonly Reading[]): string {
+export function serialiseReadingsAsPack(origin: PackMetadata, readings: readonly Reading[]): string {
   const metrics: MetricName[] = [];
   const units: (string | null)[] = [];
   const indexes = new Map<string, number>();

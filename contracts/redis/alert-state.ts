@@ -22,7 +22,7 @@ export function parseAlertState(json: string): AlertState {
   return alertStateSchema.parse(JSON.parse(json));
 }
 
-export function formatAlertState({ alertId, version, active, cancelled, cause }: AlertState): string {
+export function serialiseAlertState({ alertId, version, active, cancelled, cause }: AlertState): string {
   return JSON.stringify({
     alert_id: alertId,
     version,

@@ -33,7 +33,7 @@ export interface DeadLetter {
   readonly ownTimes?: string | undefined;
 }
 
-export function deadLetterFields({ reason, entry, error, pack, ownTimes }: DeadLetter): string[] {
+export function toDeadLetterStreamFields({ reason, entry, error, pack, ownTimes }: DeadLetter): string[] {
   const fields = ['reason', reason, 'entry', entry, 'error', error, ADMITTED_PACK_FIELD, pack];
   return ownTimes === undefined ? fields : [...fields, TIME_OFFSET_FIELD, ownTimes];
 }

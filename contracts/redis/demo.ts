@@ -14,7 +14,7 @@ export type DemoStatus = z.infer<typeof demoStatusSchema>;
 /** TTL of `redisKeys.demo`. */
 export const DEMO_STATUS_TTL_S = 15;
 
-export const STOP_DEMO = 'stop';
+export const STOP_DEMO_COMMAND = 'stop';
 export const START_DEMO_QUAKE_COMMAND = 'shake-now';
 /** Maximum delay between a `START_DEMO_QUAKE_COMMAND` command and the simulated earthquake's origin time. */
 export const MAX_QUAKE_START_DELAY_MS = 1000;

@@ -153,7 +153,7 @@ const additionsSchema = ruleStateExtensionsSchema(stateSchemas.threshold);
 /** States written by the first release have no `kind`: they are all thresholds. */
 const kindSchema = z.object({ kind: z.string().default('threshold') });
 
-export interface DetectCheckpoint {
+export interface DetectionCheckpoint {
   /** Stream id of the last evaluated entry; `0` before the first. */
   readonly position: string;
   /** Keyed by `<rule>|<device>`. */
@@ -169,7 +169,7 @@ export interface DetectCheckpoint {
 const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 
 /** Skips states of rule kinds from later versions. The alert log still records which alerts are active. */
-export function parseDetectCheckpoint(hash: Readonly<Record<string, string>>): DetectCheckpoint {
+export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>): DetectionCheckpoint {
   const states = new Map<string, SavedRuleState>();
   const clocks = new Map<string, SenderClock>();
   const monitors = new Map<string, MotionMonitorState>();
@@ -223,12 +223,12 @@ function isKnownKind(kind: string): kind is keyof typeof stateSchemas {
 }
 
 /** Formats the hash fields for a position and for the states that changed since the last checkpoint. */
-export function formatDetectCheckpoint({
+export function serialiseDetectionCheckpoint({
   position,
   states,
   clocks = new Map(),
   monitors = new Map(),
-}: DetectCheckpoint): Record<string, string> {
+}: DetectionCheckpoint): Record<string, string> {
   const fields: Record<string, string> = { [CHECKPOINT_CURSOR_FIELD]: position };
   for (const [key, state] of states) fields[`${STATE_PREFIX}${key}`] = JSON.stringify(state);
   for (const [device, { key, nonce, createdUs }] of clocks) {

@@ -18,7 +18,7 @@ export interface DetectionLag {
 export type RuleEngineLoad = Pick<DetectionLag, 'busy' | 'packUs'>;
 
 /** Space-separated; device ids cannot contain spaces. */
-export function formatRuleEngineLoad({ busy, packUs }: RuleEngineLoad): string {
+export function serialiseRuleEngineLoad({ busy, packUs }: RuleEngineLoad): string {
   return [busy.toFixed(2), ...[...packUs].map(([device, us]) => `${Math.round(us)}:${device}`)].join(' ');
 }
 

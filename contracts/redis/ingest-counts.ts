@@ -15,7 +15,7 @@ export const quarterHourStartS = (ms: number): number => Math.floor(ms / 1000 / 
 /** JSON value in a shard's `contacts` hash, keyed by device id. */
 const contactSchema = z.tuple([z.number(), z.number(), z.number().nullable(), z.int(), z.int()]);
 
-export function formatLastSeen({ atUs, newestUs, periodUs, packs, readings }: LastSeen): string {
+export function serialiseLastSeen({ atUs, newestUs, periodUs, packs, readings }: LastSeen): string {
   const columns: z.infer<typeof contactSchema> = [atUs, newestUs, periodUs ?? null, packs, readings];
   return JSON.stringify(columns);
 }
@@ -48,7 +48,7 @@ export function ingestCountsField(fromS: number, zones: readonly string[]): stri
 
 const intakeSchema = z.tuple([z.int(), z.int()]);
 
-export function formatIngestCounts({ packs, readings }: Pick<IngestCounts, 'packs' | 'readings'>): string {
+export function serialiseIngestCounts({ packs, readings }: Pick<IngestCounts, 'packs' | 'readings'>): string {
   return `[${packs},${readings}]`;
 }
 

@@ -14,7 +14,7 @@ const chunkValues = new Float64Array(MAX_READINGS_PER_PACK);
  * Loads the readings that rules can evaluate: numbers, booleans as 1 and 0, and positions. They are ranked by time and
  * then in the order of `expandChunks`, so rows and chunks give a transition the same cause.
  */
-export function loadPackReadings(pack: DevicePack, into: ReadingColumns): ReadingColumns {
+export function fillReadingColumns(pack: DevicePack, into: ReadingColumns): ReadingColumns {
   const { device, units, chunks = [] } = pack;
   const reported = reportedPositionsOf(pack).toSorted((a, b) => a.timeUs - b.timeUs);
   const metrics = reported.length === 0 ? pack.metrics : [...pack.metrics, POSITION_METRIC];
@@ -51,8 +51,8 @@ export function loadPackReadings(pack: DevicePack, into: ReadingColumns): Readin
 const scratch = new ReadingColumns();
 
 /** The result of `loadPackReadings` as objects, for a backtest, which passes one message to several runs. */
-export function ruleReadingsOf(pack: DevicePack): readonly NumericReading[] {
-  const readings = loadPackReadings(pack, scratch);
+export function toNumericReadings(pack: DevicePack): readonly NumericReading[] {
+  const readings = fillReadingColumns(pack, scratch);
   return Array.from({ length: readings.length }, (_, index) => readings.at(index));
 }
 

@@ -16,7 +16,7 @@ export function presenceHashField(rule: string, device: string): string {
   return `${rule}|${device}`;
 }
 
-export function formatPresence({ site, owner, position, untilUs, atUs, periodUs }: DevicePresence): string {
+export function serialisePresence({ site, owner, position, untilUs, atUs, periodUs }: DevicePresence): string {
   const columns: z.infer<typeof presenceSchema> = [
     site,
     owner,

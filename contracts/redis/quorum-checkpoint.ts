@@ -105,6 +105,6 @@ export function parseQuorumCheckpoint(hash: Readonly<Record<string, string>>): Q
   return { position: hash[QUORUM_CURSOR_FIELD] ?? '0', states, unreadable };
 }
 
-export function formatQuorumStates(states: ReadonlyMap<string, QuorumState>): Record<string, string> {
+export function serialiseQuorumStates(states: ReadonlyMap<string, QuorumState>): Record<string, string> {
   return Object.fromEntries([...states].map(([rule, state]) => [`${STATE_PREFIX}${rule}`, JSON.stringify(state)]));
 }

@@ -14,7 +14,7 @@ const rejectionSchema = z.object({
 export type DeviceRejection = z.infer<typeof rejectionSchema>;
 
 /** Bounds the hash at a few hundred bytes per device. The device with the oldest rejection is evicted first. */
-export const MAX_REJECTED_DEVICES = 10_000;
+export const MAX_DEVICES_IN_REJECTION_LOG = 10_000;
 export const MAX_REJECTION_DETAIL_LENGTH = 200;
 
 /** Returns the rejections newest first; empty if the device has none. */

@@ -63,10 +63,10 @@ const stateSchema = z.object({
   problems: problemsSchema,
 });
 
-export const formatSensorState = (state: SensorHealthState): string => JSON.stringify(state);
+export const serialiseSensorState = (state: SensorHealthState): string => JSON.stringify(state);
 
 /** Returns an empty string when there are no problems, which deletes the hash field. */
-export const formatSensorProblems = ({ problems }: SensorHealthState): string =>
+export const serialiseSensorProblems = ({ problems }: SensorHealthState): string =>
   problems.length === 0 ? '' : JSON.stringify(problems);
 
 /** Unreadable states are left out: those devices are measured again. */

@@ -13,6 +13,6 @@ export interface ShardEpoch {
  */
 export const MAX_CLOCK_AHEAD_MS = 30_000;
 
-export function formatShardEpoch(epoch: ShardEpoch): string {
+export function serialiseShardEpoch(epoch: ShardEpoch): string {
   return `${epoch.createdMs}:${epoch.rejectAtOrBeforeMs}`;
 }

@@ -41,10 +41,10 @@ export function parseBlockedSource(text: string): BlockedSource | undefined {
 }
 
 export const encodeSourceBlockRecord = (record: SourceBlockRecord): string => JSON.stringify(record);
-export const encodeBlockChange = (change: SourceBlockChange): string => JSON.stringify(change);
+export const encodeSourceBlockChange = (change: SourceBlockChange): string => JSON.stringify(change);
 /** Returns undefined for an invalid record. */
 export const parseSourceBlockRecord = (json: string): SourceBlockRecord | undefined =>
   parseJsonWithSchema(recordSchema, json);
 /** Returns undefined for an invalid change. */
-export const parseBlockChange = (json: string): SourceBlockChange | undefined =>
+export const parseSourceBlockChange = (json: string): SourceBlockChange | undefined =>
   parseJsonWithSchema(changeSchema, json);

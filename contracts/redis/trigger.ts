@@ -35,7 +35,7 @@ export interface TriggerLogEntry {
   readonly receivedUs: number;
 }
 
-export function formatTriggerLogEntry({ news: { kind, trigger, motion }, receivedUs }: TriggerLogEntry): string {
+export function serialiseTriggerLogEntry({ news: { kind, trigger, motion }, receivedUs }: TriggerLogEntry): string {
   const { id: _given, position, onsetUs, isChange, ...rest } = trigger;
   const { lat, lon } = position;
   const json: z.input<typeof triggerSchema> = {

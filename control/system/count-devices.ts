@@ -1,15 +1,15 @@
 import type { SystemStatus } from '../../contracts/api/platform.ts';
 import { deviceVisibleSql, type Actor } from '../actor.ts';
-import { DEVICE_STATES_BY_RANK, stateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
+import { DEVICE_STATES_BY_RANK, deviceStateRankSql, type DeviceStores } from '../fleet/devices/presence.ts';
 
 /** Counts the devices visible to the actor, by state. */
-export async function countDevices(
+export async function countDevicesByState(
   { database, contacts }: DeviceStores,
   actor: Actor,
 ): Promise<SystemStatus['devices']> {
   const fleet = await contacts.read();
   const { rows } = await database.query<{ rank: number; devices: number }>(
-    `SELECT ${stateRankSql('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d
+    `SELECT ${deviceStateRankSql('$2', '$3')} AS rank, count(*)::int AS devices FROM devices d
      WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')} GROUP BY 1`,
     [actor.zones, fleet.online, fleet.late],
   );

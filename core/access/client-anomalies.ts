@@ -30,10 +30,13 @@ export const CLIENT_ANOMALY_KINDS = [
   'unknown-pages',
   'refused-often',
 ] as const;
-export type Anomaly = (typeof CLIENT_ANOMALY_KINDS)[number];
+export type ClientAnomalyKind = (typeof CLIENT_ANOMALY_KINDS)[number];
 
 /** Returns the most serious anomaly, or undefined for a normal client. */
-export function detectClientAnomaly(record: ClientRejections, limits: AnomalyThresholds): Anomaly | undefined {
+export function detectClientAnomaly(
+  record: ClientRejections,
+  limits: AnomalyThresholds,
+): ClientAnomalyKind | undefined {
   if (record.accounts > limits.accounts) return 'many-accounts';
   if (record.wrongPasswords > limits.wrongPasswords) return 'wrong-passwords';
   if (record.probes > limits.probes) return 'weak-spots';

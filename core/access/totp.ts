@@ -27,7 +27,7 @@ export function totpCode(secret: Uint8Array, step: number): string {
  * Returns the time step that the code matches. Undefined if it is wrong, outside the tolerance, or not newer than
  * `usedStep`.
  */
-export function findTotpStep(
+export function verifyTotpCode(
   secret: Uint8Array,
   code: string,
   { nowMs, usedStep }: { readonly nowMs: number; readonly usedStep: number | null },

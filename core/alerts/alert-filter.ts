@@ -10,7 +10,7 @@ import { distanceM, type Position } from '../geo/position.ts';
 import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { capStatusSchema, severitySchema, type CapStatus, type Severity } from './alert.ts';
 import {
-  matchZones,
+  matchAlertToZones,
   minIntensitySchema,
   peakWarnedIntensity,
   predictsIntensityInArea,
@@ -115,10 +115,10 @@ function matchesFilter(filter: AlertFilter, alert: FilterableAlert): boolean {
   if (filter.kinds?.some((each) => each === kind) === false) return false;
   if (!affectsZones(filter.ownZones, alert)) return false;
   const { zones, bbox, near, ownZones, min_intensity: minIntensity } = filter;
-  if (zones !== undefined && matchZones(zones, alert, minIntensity) === undefined) return false;
+  if (zones !== undefined && matchAlertToZones(zones, alert, minIntensity) === undefined) return false;
   if (bbox !== undefined || near !== undefined) return matchesArea(filter, alert);
   if (zones !== undefined || minIntensity === undefined || shaking === undefined) return true;
-  if (ownZones !== undefined) return matchZones(ownZones, alert, minIntensity) !== undefined;
+  if (ownZones !== undefined) return matchAlertToZones(ownZones, alert, minIntensity) !== undefined;
   return peakWarnedIntensity(shaking) >= minIntensity;
 }
 
@@ -127,7 +127,7 @@ function matchesFilter(filter: AlertFilter, alert: FilterableAlert): boolean {
  * @param ownZones undefined for all zones
  */
 export function affectsZones(ownZones: ReadonlySet<string> | undefined, alert: ZonedAlert): boolean {
-  return ownZones === undefined || matchZones(ownZones, alert) !== undefined;
+  return ownZones === undefined || matchAlertToZones(ownZones, alert) !== undefined;
 }
 
 /**
@@ -155,7 +155,7 @@ function matchesArea({ bbox, near, min_intensity: minIntensity }: AlertFilter, a
 }
 
 /** Bounding boxes of the filter's area; undefined if it has neither `bbox` nor `near`. */
-export function filterBoundingBoxes({ bbox, near }: AlertFilter): readonly BoundingBox[] | undefined {
+export function boundingBoxesOfFilter({ bbox, near }: AlertFilter): readonly BoundingBox[] | undefined {
   if (bbox !== undefined) return splitAtAntimeridian(...bbox);
   return near && boundingBoxesOfCircle(near, near.radius_m);
 }

@@ -4,7 +4,7 @@ import { alertIdOf, type TransitionKind } from './alert.ts';
  * Log position of the reading that caused a transition: entry id and index within the entry. A subject's causes are all
  * in one shard, so they are totally ordered.
  */
-export interface TransitionCause {
+export interface ReadingLogPosition {
   readonly entryMs: number;
   readonly entrySeq: number;
   readonly index: number;
@@ -17,7 +17,7 @@ export interface AlertState {
   readonly active: boolean;
   /** True if an operator cancelled the alert; its condition may still hold. */
   readonly cancelled?: boolean | undefined;
-  readonly cause: TransitionCause;
+  readonly cause: ReadingLogPosition;
 }
 
 export interface NextTransition {
@@ -37,7 +37,7 @@ export function decideTransition(
   identity: { readonly rule: string; readonly subject: string },
   before: AlertState | undefined,
   kind: TransitionKind,
-  cause: TransitionCause,
+  cause: ReadingLogPosition,
 ): NextTransition | undefined {
   if (before !== undefined && compareCauses(cause, before.cause) <= 0) return undefined;
   if (kind === 'raised') {
@@ -74,6 +74,6 @@ export function decideOperatorTransition(
   };
 }
 
-function compareCauses(a: TransitionCause, b: TransitionCause): number {
+function compareCauses(a: ReadingLogPosition, b: ReadingLogPosition): number {
   return a.entryMs - b.entryMs || a.entrySeq - b.entrySeq || a.index - b.index;
 }

@@ -20,7 +20,7 @@ export function leastSeriousStatus(...statuses: readonly CapStatus[]): CapStatus
 }
 
 /** The most serious status that `minCount` devices support, so a few test devices cannot downgrade an alert. */
-export function quorumStatus(statuses: readonly CapStatus[], minCount: number): CapStatus {
+export function mostSeriousStatusWithQuorum(statuses: readonly CapStatus[], minCount: number): CapStatus {
   const found = STATUSES.find(
     (_, rank) => statuses.filter((status) => STATUSES.indexOf(status) <= rank).length >= minCount,
   );

@@ -1,7 +1,7 @@
 /** The area, parameters and text of a CAP message for an earthquake with an estimate of shaking. */
 import { distanceM } from '../geo/position.ts';
-import { romanNumeral, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityInArea, type ShakingEstimate } from '../seismology/shaking.ts';
+import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { expectedFootprints, maxIntensityInArea, type ShakingEstimate } from '../seismology/shaking.ts';
 import type { TransitionKind } from './alert.ts';
 import { warnedRadiusM } from './warned-area.ts';
 
@@ -25,7 +25,7 @@ export function warnedCircles({ warned }: ShakingEstimate): readonly GeoCircle[]
 /** Peak intensity of the current estimate; undefined without an estimate. */
 function peakIntensity(shaking: ShakingEstimate): number | undefined {
   const footprints = expectedFootprints(shaking);
-  return footprints.length === 0 ? undefined : intensityInArea(footprints, () => 0);
+  return footprints.length === 0 ? undefined : maxIntensityInArea(footprints, () => 0);
 }
 
 export function capShakingParameters(shaking: ShakingEstimate): readonly (readonly [string, string])[] {
@@ -49,5 +49,5 @@ export function summariseShaking(shaking: ShakingEstimate, kind: TransitionKind)
   if (peak === undefined) return what;
   if (peak < MIN_WARNING_INTENSITY) return `${what} Little or no shaking is expected.`;
   const where = magnitude === undefined ? 'around the sensors that measured it' : 'near the epicentre';
-  return `${what} Shaking of up to intensity ${romanNumeral(peak)} (MMI) is expected ${where}.`;
+  return `${what} Shaking of up to intensity ${intensityToRomanNumeral(peak)} (MMI) is expected ${where}.`;
 }

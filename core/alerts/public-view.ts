@@ -33,7 +33,7 @@ type Source = Omit<PublicEarthquakeView, 'actor' | 'evidence'> & {
 };
 
 /** Copies only allow-listed fields. Never spread the source: a new field must stay private until it is added here. */
-export function toPublicView(earthquake: Source): PublicEarthquakeView {
+export function toPublicEarthquakeView(earthquake: Source): PublicEarthquakeView {
   const { position, evidence } = earthquake;
   return {
     alert_id: earthquake.alert_id,

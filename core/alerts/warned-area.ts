@@ -4,7 +4,7 @@ import type { Position } from '../geo/position.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import {
   intensityAtDistance,
-  intensityInArea,
+  maxIntensityInArea,
   type ShakingFootprint,
   type ShakingEstimate,
 } from '../seismology/shaking.ts';
@@ -42,7 +42,7 @@ function indexOf(warnedZones: WarnedZones): ReadonlyMap<string, number> {
 }
 
 /** The highest intensity that any version of the alert predicted anywhere. */
-export const peakWarnedIntensity = ({ warned }: ShakingEstimate): number => intensityInArea(warned, () => 0);
+export const peakWarnedIntensity = ({ warned }: ShakingEstimate): number => maxIntensityInArea(warned, () => 0);
 
 /** The highest intensity that any version of the alert predicted in these zones; intensity I if none is warned. */
 export function warnedIntensityInZones(
@@ -61,7 +61,7 @@ export function warnedIntensityInZones(
  *
  * @param minIntensity required in the zones, even if the earthquake lies in one. Ignored for alerts without `shaking`.
  */
-export function matchZones(
+export function matchAlertToZones(
   zones: ReadonlySet<string> | readonly string[],
   { zones: alertZones, shaking }: ZonedAlert,
   minIntensity?: number,
@@ -77,7 +77,10 @@ export function matchZones(
 }
 
 /** The evidence as a zone-limited recipient sees it: no other zone is listed as warned. */
-export function limitWarnedZones<T extends Pick<Evidence, 'shaking'>>(evidence: T, ownZones: Iterable<string>): T {
+export function restrictEvidenceToZones<T extends Pick<Evidence, 'shaking'>>(
+  evidence: T,
+  ownZones: Iterable<string>,
+): T {
   const { shaking } = evidence;
   if (shaking?.warned_zones === undefined) return evidence;
   const index = indexOf(shaking.warned_zones);

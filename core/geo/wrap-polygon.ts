@@ -8,7 +8,9 @@ const FULL_CIRCLE = 360;
  * antimeridian, so the caller must still split it. An edge spanning over 180° takes the short way, unless the polygon
  * spans the globe. Returns undefined for a ring that encloses a pole without running along it.
  */
-export function unwrapPolygon([exterior = [], ...holes]: readonly (readonly LonLat[])[]): LonLat[][] | undefined {
+export function unwrapPolygonLongitudes([exterior = [], ...holes]: readonly (readonly LonLat[])[]):
+  | LonLat[][]
+  | undefined {
   const outer = unwrapRing(exterior);
   const inner = holes.map(unwrapRing);
   if (outer === undefined || inner.some((hole) => hole === undefined)) return undefined;

@@ -3,7 +3,7 @@ import { explainUnsupportedCrs } from './coordinate-system.ts';
 import { geoJsonField } from './geojson-field.ts';
 import type { ZoneArea } from './zone-area.ts';
 import { parseZoneGeometry } from './zone-geometry.ts';
-import { readLabelProperty, makeZoneId } from './zone-name.ts';
+import { readLabelProperty, slugifyZoneId } from './zone-name.ts';
 
 export interface ParsedZone {
   readonly id: string;
@@ -83,7 +83,7 @@ function parseFeature(
       ? 'it has neither an id nor a name: give it an "id" such as "harbour", or name the property that has one with --id-property'
       : `it has no property ${JSON.stringify(idProperty)}`;
   }
-  const id = makeZoneId(label);
+  const id = slugifyZoneId(label);
   if (id === undefined) {
     return `no id can be made of ${JSON.stringify(label)}: give it an "id" of lowercase letters, digits and -, such as "harbour"`;
   }

@@ -1,6 +1,6 @@
 import { CONVERT_TO_WGS84_HINT } from './coordinate-system.ts';
 import { geoJsonField } from './geojson-field.ts';
-import { unwrapPolygon, type LonLat } from './wrap-polygon.ts';
+import { unwrapPolygonLongitudes, type LonLat } from './wrap-polygon.ts';
 
 /** A ring needs three distinct vertices plus the closing one (RFC 7946 section 3.1.6). */
 const MIN_RING_POSITIONS = 4;
@@ -46,7 +46,7 @@ function parsePolygon(polygon: unknown): LonLat[][] | string {
     rings.push(parsed);
   }
   return (
-    unwrapPolygon(rings) ??
+    unwrapPolygonLongitudes(rings) ??
     'its border goes around a pole: draw it from -180 to 180, and then along the pole (latitude 90 or -90) back'
   );
 }

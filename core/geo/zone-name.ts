@@ -19,7 +19,7 @@ const LETTERS = new Map([
 /**
  * Slugifies text into a zone id: "Old Harbour" becomes `old-harbour`. Returns undefined if no usable characters remain.
  */
-export function makeZoneId(text: string): string | undefined {
+export function slugifyZoneId(text: string): string | undefined {
   if (ZONE_ID.test(text)) return text;
   const id = Array.from(text.toLowerCase(), (letter) => LETTERS.get(letter) ?? letter)
     .join('')

@@ -67,7 +67,7 @@ export function assessRuleHealth(rule: Rule, context: RuleHealthContext): RuleHe
 }
 
 /** Findings for incomplete setup. A missing channel becomes a problem once an actual alert can be raised. */
-export function checkSetup(rules: readonly RuleHealth[], context: RuleHealthContext): readonly Finding[] {
+export function findIncompleteSetup(rules: readonly RuleHealth[], context: RuleHealthContext): readonly Finding[] {
   const actual = rules.filter(({ rule }) => rule.status === 'Actual');
   const findings: Finding[] = [];
   if (context.delivery !== undefined && !context.hasChannels && !context.isStreamOnly) {

@@ -1,11 +1,11 @@
 import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
-import { isInScope, RuleIndex } from '../detection/engine/rule-index.ts';
+import { isDeviceInRuleScope, RuleIndex } from '../detection/engine/rule-index.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { coordinateKindOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
 
-export interface RuleDevices {
+export interface RuleDevicesByEligibility {
   readonly usable: readonly FleetDevice[];
   /** Devices that send the rule's metrics only in units that cannot be converted to the rule's unit. */
   readonly wrongUnit: readonly FleetDevice[];
@@ -15,10 +15,10 @@ export interface RuleDevices {
   readonly lacking: readonly FleetDevice[];
 }
 
-type Collected = Record<keyof RuleDevices, FleetDevice[]>;
+type Collected = Record<keyof RuleDevicesByEligibility, FleetDevice[]>;
 
 const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], lacking: [] });
-const NO_DEVICES: RuleDevices = noDevices();
+const NO_DEVICES: RuleDevicesByEligibility = noDevices();
 
 /** Rules with the same key see the same readings. */
 const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status]);
@@ -28,7 +28,7 @@ export class RuleDeviceCoverage {
   readonly devices: readonly FleetDevice[];
   /** All rules by id, including disabled ones. */
   readonly rules: ReadonlyMap<string, Rule>;
-  readonly #byRule = new Map<string, RuleDevices>();
+  readonly #byRule = new Map<string, RuleDevicesByEligibility>();
 
   constructor(rules: readonly Rule[], devices: readonly FleetDevice[], disabled: readonly FleetDevice[] = []) {
     this.devices = devices;
@@ -66,13 +66,13 @@ export class RuleDeviceCoverage {
   }
 
   /** The devices of a rule. Rules with the same input share one result object. */
-  devicesOf(rule: string): RuleDevices {
+  devicesOf(rule: string): RuleDevicesByEligibility {
     return this.#byRule.get(rule) ?? NO_DEVICES;
   }
 
   /** Registered devices in a rule's scope that have not sent anything yet. */
   pendingDevicesOf(rule: DeviceRule): readonly FleetDevice[] {
-    return this.devices.filter((device) => device.metrics.size === 0 && isInScope(rule, targetOf(device)));
+    return this.devices.filter((device) => device.metrics.size === 0 && isDeviceInRuleScope(rule, targetOf(device)));
   }
 }
 
@@ -89,7 +89,7 @@ function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) =>
   return (device) => {
     const target = targetOf(device);
     const named = [...(byId.get(device.id) ?? []), ...device.tags.flatMap((tag) => byTag.get(tag) ?? [])];
-    return new Set(named.filter((rule) => isInScope(rule, target)));
+    return new Set(named.filter((rule) => isDeviceInRuleScope(rule, target)));
   };
 }
 

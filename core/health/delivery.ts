@@ -3,7 +3,7 @@ import { isScheduleOpen } from '../detection/rules/active-hours.ts';
 import type { Rule } from '../detection/rules/rule.ts';
 import { isSeverityAtLeast, passesRouteFilters } from '../notifications/route-match.ts';
 import {
-  accountIdOf,
+  accountIdOfRecipient,
   findFallbackChains,
   type ChannelRecipient,
   type RoutingConfig,
@@ -121,7 +121,7 @@ export class DeliverabilityChecker {
       const hops = findFallbackChains(this.#routing, route, route.route, place)
         .flat()
         .filter((hop) => {
-          const account = accountIdOf(hop.recipient);
+          const account = accountIdOfRecipient(hop.recipient);
           return account === undefined || this.#routing.hasAddress(hop, account);
         });
       reach =

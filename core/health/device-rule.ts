@@ -1,7 +1,7 @@
 import { leastSeriousStatus, type CapStatus } from '../alerts/alert.ts';
 import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule } from '../detection/rules/rule.ts';
-import type { RuleDevices } from './coverage.ts';
+import type { RuleDevicesByEligibility } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
 import {
@@ -13,10 +13,10 @@ import {
 } from './unmonitored-devices.ts';
 
 /** Whether the device can raise an alert of this status: a simulated one raises only exercises. */
-export const canRaiseAlert = (status: CapStatus, device: FleetDevice): boolean =>
+export const canDeviceRaiseStatus = (status: CapStatus, device: FleetDevice): boolean =>
   leastSeriousStatus(status, device.status) === status;
 
-export interface DeviceRuleHealthInput extends RuleDevices {
+export interface DeviceRuleHealthInput extends RuleDevicesByEligibility {
   /** The `usable` devices that can raise an alert of the rule's status. */
   readonly eligible: readonly FleetDevice[];
   readonly leftOut: UnmonitoredDevices;

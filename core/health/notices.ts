@@ -3,9 +3,9 @@ import { findingKey, type Finding, type FindingCode } from './finding.ts';
 
 /** Consecutive failed checks before notifying. A restart or failover takes less time. */
 export const FAILED_CHECKS_BEFORE_NOTICE = 3;
-export const CHECKS_TO_RECOVER = 12;
+export const HEALTHY_CHECKS_TO_RECOVER = 12;
 /** Longer recovery period after a relapse, so that a flapping fault counts as one incident. */
-export const CHECKS_TO_RECOVER_AFTER_FLAPPING = 180;
+export const HEALTHY_CHECKS_AFTER_FLAPPING = 180;
 /** Minimum interval before the same kind of problem is reported for another rule, route, channel or zone. */
 export const CHECKS_BETWEEN_NOTICES = 30;
 const RELAPSE_WITHIN_CHECKS = 360;
@@ -72,14 +72,17 @@ export function advanceHealthNoticeState(
     const sent = { ...state, pending: {}, reported: [...reported, ...unreported], checksSinceNotice: 0, isRelapse };
     return { state, notice: { kind: 'degraded', state: sent } };
   }
-  if (isOpen && state.clearChecks >= (state.isRelapse ? CHECKS_TO_RECOVER_AFTER_FLAPPING : CHECKS_TO_RECOVER)) {
+  if (isOpen && state.clearChecks >= (state.isRelapse ? HEALTHY_CHECKS_AFTER_FLAPPING : HEALTHY_CHECKS_TO_RECOVER)) {
     return { state, notice: { kind: 'recovered', state: { ...INITIAL_HEALTH_NOTICE_STATE, checksSinceNotice: 0 } } };
   }
   return { state };
 }
 
 /** The findings that remain when no problem is left. Those reported as problems earlier come first. */
-export function remainingFindings(findings: readonly Finding[], { reported }: HealthNoticeState): readonly Finding[] {
+export function warningAndSetupFindings(
+  findings: readonly Finding[],
+  { reported }: HealthNoticeState,
+): readonly Finding[] {
   const known = new Set(reported);
   return findings
     .filter(({ level }) => level === 'warning' || level === 'setup')

@@ -7,7 +7,7 @@ import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
 import type { RuleDeviceCoverage } from './coverage.ts';
-import { canRaiseAlert } from './device-rule.ts';
+import { canDeviceRaiseStatus } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
 
@@ -44,7 +44,7 @@ export function checkQuorumNetwork(
   const inScope = new Set(
     triggers.flatMap((trigger) => [...coverage.devicesOf(trigger.id).usable, ...coverage.pendingDevicesOf(trigger)]),
   );
-  const eligible = [...inScope].filter((device) => canRaiseAlert(rule.status, device));
+  const eligible = [...inScope].filter((device) => canDeviceRaiseStatus(rule.status, device));
   const stations = eligible.flatMap((record) => {
     const { id: device, site, owner, position } = record;
     return position === null ? [] : [{ device, site, owner, position, record }];

@@ -6,10 +6,10 @@ import type { Position } from '../geo/position.ts';
 import { zoneAreaSchema } from '../geo/zone-area.ts';
 import { ZoneOutline } from '../geo/zone-outline.ts';
 import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { intensityInArea, intensityRingsForMagnitude, type ShakingEstimate } from '../seismology/shaking.ts';
-import { RuleDeviceCoverage, type RuleDevices } from './coverage.ts';
+import { maxIntensityInArea, intensityRingsForMagnitude, type ShakingEstimate } from '../seismology/shaking.ts';
+import { RuleDeviceCoverage, type RuleDevicesByEligibility } from './coverage.ts';
 import type { AlertLocation } from './delivery.ts';
-import { canRaiseAlert, checkDeviceRuleHealth } from './device-rule.ts';
+import { canDeviceRaiseStatus, checkDeviceRuleHealth } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
 import { checkQuorumNetwork, checkStationAvailability, type QuorumNetwork } from './quorum-rule.ts';
@@ -43,7 +43,7 @@ function strongEarthquakeShaking(
   const warnedZones = [...zones]
     .map(([id, zone]) => ({
       zone: id,
-      intensity: intensityInArea(warned, (centre) => outlineOf(zone)?.distanceM(centre, reachM) ?? Infinity),
+      intensity: maxIntensityInArea(warned, (centre) => outlineOf(zone)?.distanceM(centre, reachM) ?? Infinity),
     }))
     .filter(({ intensity }) => intensity >= MIN_WARNING_INTENSITY);
   return { sites: [], warned, warned_zones: warnedZones, s_wave_m_s: 0 };
@@ -77,7 +77,7 @@ export class RuleCoverageAnalyser {
   readonly alerting: readonly Rule[];
   readonly #coverage: RuleDeviceCoverage;
   readonly #networks = new Map<QuorumRule, QuorumNetwork & Pick<Input, 'places'>>();
-  readonly #inputs = new Map<RuleDevices, Input>();
+  readonly #inputs = new Map<RuleDevicesByEligibility, Input>();
   readonly #places = new Map<string, AlertLocation>();
   readonly #isNew = new Map<CapStatus, boolean>();
   #possibleSwitches: readonly string[] | undefined;
@@ -165,7 +165,7 @@ export class RuleCoverageAnalyser {
     const devices = this.#coverage.devicesOf(rule.id);
     let input = this.#inputs.get(devices);
     if (input === undefined) {
-      const eligible = devices.usable.filter((device) => canRaiseAlert(rule.status, device));
+      const eligible = devices.usable.filter((device) => canDeviceRaiseStatus(rule.status, device));
       // Simulated devices (status Exercise) are not reported as unmonitored.
       const isReal = ({ status }: FleetDevice): boolean => status === 'Actual';
       const leftOut = {
@@ -189,7 +189,7 @@ export class RuleCoverageAnalyser {
   #isNewFor(status: CapStatus): boolean {
     const isNew =
       this.#isNew.get(status) ??
-      !this.registry.devices.some((device) => device.metrics.size > 0 && canRaiseAlert(status, device));
+      !this.registry.devices.some((device) => device.metrics.size > 0 && canDeviceRaiseStatus(status, device));
     this.#isNew.set(status, isNew);
     return isNew;
   }

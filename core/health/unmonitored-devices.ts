@@ -1,5 +1,5 @@
 /** Finds the devices for which a rule cannot fire, even if it can for others. */
-import { limitSideOf } from '../detection/kinds/hysteresis.ts';
+import { classifyAgainstLimits } from '../detection/kinds/hysteresis.ts';
 import type { DeviceRule, ThresholdRule } from '../detection/rules/rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
@@ -61,7 +61,9 @@ export function checkOverdueMetrics(
 
 /** Whether no boolean can exceed the rule's threshold. Rules read true as 1 and false as 0. */
 export const isThresholdUnreachableByBoolean = (rule: DeviceRule): rule is ThresholdRule =>
-  rule.kind === 'threshold' && limitSideOf(rule, 0) !== 'beyond' && limitSideOf(rule, 1) !== 'beyond';
+  rule.kind === 'threshold' &&
+  classifyAgainstLimits(rule, 0) !== 'beyond' &&
+  classifyAgainstLimits(rule, 1) !== 'beyond';
 
 export function checkBooleanThreshold(
   rule: DeviceRule,

@@ -1,4 +1,4 @@
-import { BASE62, randomBase62 } from './random-base62.ts';
+import { BASE62_ALPHABET, randomBase62 } from './random-base62.ts';
 
 /**
  * A device API key, `tt_<id>_<secret>`: a 12-character base62 id, a 30-character secret and a 6-character CRC-32 of
@@ -33,7 +33,7 @@ function checksum(text: string): string {
   let rest = crc32(text);
   let out = '';
   for (let i = 0; i < CHECKSUM_LENGTH; i += 1) {
-    out = BASE62.charAt(rest % 62) + out;
+    out = BASE62_ALPHABET.charAt(rest % 62) + out;
     rest = Math.floor(rest / 62);
   }
   return out;

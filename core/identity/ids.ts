@@ -21,12 +21,12 @@ export function parseKeyThumbprint(text: string): KeyThumbprint | undefined {
 }
 
 /** The `keyid` of a signature: `<device id>/<key id>`, split at its only slash. */
-export interface SigningKeyName {
+export interface QualifiedKeyId {
   readonly deviceId: DeviceId;
   readonly keyId: DeviceKeyId;
 }
 
-export function parseSigningKeyName(text: string): SigningKeyName | undefined {
+export function parseQualifiedKeyId(text: string): QualifiedKeyId | undefined {
   const slash = text.indexOf('/');
   if (slash < 0) return undefined;
   const deviceId = parseDeviceId(text.slice(0, slash));

@@ -25,7 +25,7 @@ export interface DeliveryScope {
 export type DeliveryIdFactory = (name: readonly (string | number | null)[]) => string;
 
 /** The next channel starts when the preferred one has not replied for this long. */
-export const FALLBACK_AFTER_MS = 5000;
+export const CHANNEL_FALLBACK_DELAY_MS = 5000;
 
 /** Working set of one reconciliation: the logged deliveries, and which of them are still required. */
 export class DeliveryPlan {
@@ -108,7 +108,7 @@ export class DeliveryPlan {
     // For an urgent alert, time spent in the channel's queue counts too.
     const isUrgent =
       alert.end === null && (alert.ruleKind === 'quorum' || isSeverityAtLeast(alert.latest.severity, 'Severe'));
-    const overdueMs = (isUrgent && route !== null ? dueMs : inFlightSinceMs) + FALLBACK_AFTER_MS;
+    const overdueMs = (isUrgent && route !== null ? dueMs : inFlightSinceMs) + CHANNEL_FALLBACK_DELAY_MS;
     this.wakeAt(overdueMs);
     return channel.isFailing || attempts > 0 || state === 'failed' || overdueMs <= this.#nowMs;
   }

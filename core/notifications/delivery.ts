@@ -54,7 +54,7 @@ export interface Delivery {
   /** True if skipped because a fallback channel delivered the notification. */
   readonly isCovered?: boolean | undefined;
   /** For a destination with several addresses: those that need no further attempt. */
-  readonly addresses?: AddressResults | undefined;
+  readonly addresses?: SendResultsByAddress | undefined;
   /** Id of the summary that includes this delivery. */
   readonly groupId?: string | undefined;
   /** When an operator last requested a resend. */
@@ -63,7 +63,7 @@ export interface Delivery {
 }
 
 /** Per-address results. Keys are opaque, so that the log contains no addresses. */
-export interface AddressResults {
+export interface SendResultsByAddress {
   readonly accepted: readonly string[];
   /** Reasons for permanent rejection, by address key. */
   readonly refused: Readonly<Record<string, string>>;
@@ -86,23 +86,23 @@ export interface SendFailure {
   readonly mayHaveArrived?: boolean;
   readonly retryAfterS?: number;
   /** Per-address results, including those of earlier attempts. */
-  readonly addresses?: AddressResults;
+  readonly addresses?: SendResultsByAddress;
 }
 
-export const startAttempt = (delivery: Delivery, version: number, nowMs: number): Delivery => ({
+export const markDeliveryInFlight = (delivery: Delivery, version: number, nowMs: number): Delivery => ({
   ...delivery,
   inFlightSinceMs: nowMs,
   sentVersion: version,
 });
 
 /** Resets an attempt that has no result because it never started or its process died. Does not count as a retry. */
-export const abandonAttempt = (delivery: Delivery, wasStarted: boolean): Delivery => ({
+export const resetInFlightDelivery = (delivery: Delivery, wasStarted: boolean): Delivery => ({
   ...delivery,
   inFlightSinceMs: undefined,
   arrived: delivery.arrived ?? (wasStarted ? 'maybe' : undefined),
 });
 
-export function finishAttempt(delivery: Delivery, sent: SendResult, tookMs: number, nowMs: number): Delivery {
+export function applySendResult(delivery: Delivery, sent: SendResult, tookMs: number, nowMs: number): Delivery {
   const attempts = delivery.attempts + 1;
   const attempted = { ...delivery, attempts, lastAttempt: { atMs: nowMs, tookMs }, inFlightSinceMs: undefined };
   if (sent.ok) {
@@ -113,7 +113,7 @@ export function finishAttempt(delivery: Delivery, sent: SendResult, tookMs: numb
   const isOutage = sent.concerns === 'channel';
   const retryMs =
     // After a 410 the channel is disabled, but an alert's end stays queued until it is enabled again.
-    sent.isFinal === true || (sent.isGone === true && !endsAlert(delivery))
+    sent.isFinal === true || (sent.isGone === true && !isAlertEndNotification(delivery))
       ? undefined
       : nextRetryAtMs({ attempts, firstDueMs: delivery.dueMs, nowMs, retryAfterS, isOutage });
   const isAccepted = (addresses?.accepted.length ?? 0) > 0;
@@ -148,11 +148,12 @@ export const isResend = ({ state, repeatedMs }: Delivery): boolean => state === 
 export const isDeliverySettled = (delivery: Delivery): boolean =>
   delivery.state === 'delivered' || delivery.isCovered === true || isResend(delivery);
 
-export const endsAlert = ({ kind }: Pick<Delivery, 'kind'>): boolean => kind === 'cleared' || kind === 'cancelled';
+export const isAlertEndNotification = ({ kind }: Pick<Delivery, 'kind'>): boolean =>
+  kind === 'cleared' || kind === 'cancelled';
 
 /** Whether the delivery reports the alert's state, as opposed to an escalation or reminder. */
 export const isStateUpdate = ({ purpose }: Pick<Delivery, 'purpose'>): boolean =>
   purpose === 'alert' || purpose === 'summary';
 
-export const destinationOf = ({ channel, recipient }: Pick<Delivery, 'channel' | 'recipient'>): string =>
+export const deliveryDestinationKey = ({ channel, recipient }: Pick<Delivery, 'channel' | 'recipient'>): string =>
   `${channel}|${recipient}`;

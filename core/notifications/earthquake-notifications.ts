@@ -4,8 +4,8 @@ import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.t
 import type { ShakingEstimate } from '../seismology/shaking.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import { isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
-import { alertStateNotification, deliveriesSinceLastEnd } from './next-notification.ts';
-import { isMoreSevere, snapshotAt, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
+import { alertStateNotification, deliveriesSinceLastAllClear } from './next-notification.ts';
+import { isMoreSevere, alertVersionOrLatest, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
 
 /** Minimum interval between routine estimate updates to a machine receiver. */
 const COALESCE_MS = 5000;
@@ -48,7 +48,7 @@ export function nextEarthquakeWarningForPerson(
   const isWorseThan = (delivery: Delivery): boolean =>
     intensity > (delivery.intensity ?? UNWARNED) ||
     isMoreSevere(hasPlace ? { ...latest, severity: delivery.severity } : latest, delivery);
-  const informed = deliveriesSinceLastEnd(alert, history).filter(isDeliverySettled);
+  const informed = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
   if (!informed.every(isWorseThan)) return undefined;
   // Receivers may deduplicate by id, so a higher intensity must not reuse a delivery that may have arrived.
   const pending = findPending(
@@ -65,14 +65,14 @@ export function nextEarthquakeWarningForPerson(
 }
 
 /** A machine receiver always gets the latest version: immediately for a significant change, otherwise coalesced. */
-export function nextEarthquakeUpdateForMachine(
+export function nextEarthquakeUpdateForIntegration(
   alert: TrackedAlert,
   history: readonly Delivery[],
   { intensity }: ShakingExposure,
 ): RequiredNotification | undefined {
   const { latest } = alert;
   const versionOf = ({ version, sentVersion = version }: Delivery): number => sentVersion;
-  const current = deliveriesSinceLastEnd(alert, history);
+  const current = deliveriesSinceLastAllClear(alert, history);
   const [last] = current.filter(isDeliverySettled).sort((a, b) => versionOf(b) - versionOf(a));
   if (last !== undefined && versionOf(last) >= latest.version) return undefined;
   // A delivery id must never be sent with two different versions as its body.
@@ -85,7 +85,7 @@ export function nextEarthquakeUpdateForMachine(
   const isUrgent =
     isHigher ||
     intensity > (last.intensity ?? UNWARNED) ||
-    hasSignificantChange(alert, snapshotAt(alert, versionOf(last)));
+    hasSignificantChange(alert, alertVersionOrLatest(alert, versionOf(last)));
   const dueMs = isUrgent ? 0 : (last.doneMs ?? 0) + COALESCE_MS;
   return { ...alertStateNotification(snapshot, 'updated', isHigher ? 'worsened' : 'updated'), intensity, dueMs };
 }

@@ -1,5 +1,5 @@
 import type { RequiredNotification } from './delivery-plan.ts';
-import { endsAlert, isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
+import { isAlertEndNotification, isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
 import { isMoreSevere, MAX_RECEIVER_LAG_MS, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
 
 /** A machine receiver gets every transition only while the backlog delays the latest one by at most this long. */
@@ -18,7 +18,7 @@ export const mayHaveBeenNotified = (history: readonly Delivery[]): boolean =>
  *
  * @param firstVersion the earliest version to send
  */
-export function nextNotificationForMachine(
+export function nextNotificationForIntegration(
   alert: TrackedAlert,
   history: readonly Delivery[],
   firstVersion: number,
@@ -43,10 +43,10 @@ export function nextNotificationForMachine(
     nowMs - oldest.decidedMs <= MAX_RECEIVER_LAG_MS &&
     !history.some(({ version, attempts, state }) => version > known && attempts > 0 && state !== 'delivered');
   const next = keepsUp ? oldest : latest;
-  const isStarted = deliveriesSinceLastEnd(alert, history).some(
+  const isStarted = deliveriesSinceLastAllClear(alert, history).some(
     (delivery) => delivery.arrived === 'yes' || (delivery === inFlight && delivery.version < next.version),
   );
-  if (endsAlert(next)) return endNotification(alert, isStarted);
+  if (isAlertEndNotification(next)) return endNotification(alert, isStarted);
   const isHigher = history.every((delivery) => !isUnderWay(delivery) || isMoreSevere(next, delivery));
   return isStarted
     ? alertStateNotification(next, 'updated', isHigher ? 'worsened' : 'updated')
@@ -66,7 +66,7 @@ export function nextNotificationForPerson(
   wantsAllClear: boolean,
 ): RequiredNotification | undefined {
   const { latest, levelVersion } = alert;
-  const informed = deliveriesSinceLastEnd(alert, history).filter(isDeliverySettled);
+  const informed = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
   if (alert.end === null) {
     if (!informed.every((delivery) => isMoreSevere(latest, delivery))) return undefined;
     const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
@@ -74,7 +74,8 @@ export function nextNotificationForPerson(
       ? alertStateNotification(snapshot, 'raised', 'raised')
       : alertStateNotification(snapshot, 'updated', 'worsened');
   }
-  if (informed.some((delivery) => endsAlert(delivery) && delivery.version >= latest.version)) return undefined;
+  if (informed.some((delivery) => isAlertEndNotification(delivery) && delivery.version >= latest.version))
+    return undefined;
   if (latest.kind === 'cancelled') return mayHaveBeenNotified(history) ? endNotification(alert, true) : undefined;
   const isStarted = informed.length > 0 || history.some(({ arrived }) => arrived === 'yes');
   return !isStarted || wantsAllClear ? endNotification(alert, isStarted) : undefined;
@@ -118,8 +119,13 @@ export const alertStateNotification = (
 });
 
 /** The deliveries since the last end notification, so that a lost alert that is raised again counts as new. */
-export function deliveriesSinceLastEnd({ latest }: TrackedAlert, history: readonly Delivery[]): readonly Delivery[] {
-  const ends = history.filter((each) => endsAlert(each) && isDeliverySettled(each) && each.version < latest.version);
+export function deliveriesSinceLastAllClear(
+  { latest }: TrackedAlert,
+  history: readonly Delivery[],
+): readonly Delivery[] {
+  const ends = history.filter(
+    (each) => isAlertEndNotification(each) && isDeliverySettled(each) && each.version < latest.version,
+  );
   const endedAt = Math.max(0, ...ends.map(({ version }) => version));
   return history.filter(({ version, sentVersion = version }) => sentVersion > endedAt);
 }

@@ -1,14 +1,14 @@
 import type { DeliveryPlan, RequiredNotification, DeliveryScope } from './delivery-plan.ts';
-import { destinationOf, isDeliverySettled, type Delivery } from './delivery.ts';
+import { deliveryDestinationKey, isDeliverySettled, type Delivery } from './delivery.ts';
 import {
-  nextEarthquakeUpdateForMachine,
+  nextEarthquakeUpdateForIntegration,
   nextEarthquakeWarningForPerson,
   shakingExposureOfZones,
   type ShakingExposure,
 } from './earthquake-notifications.ts';
 import {
   nextEscalationOrReminder,
-  nextNotificationForMachine,
+  nextNotificationForIntegration,
   nextNotificationForPerson,
 } from './next-notification.ts';
 import type { RouteNotificationState } from './notification-log.ts';
@@ -27,7 +27,7 @@ import { applyAlertStormLimit } from './storm.ts';
 import {
   isEarlyWarningAlert,
   MAX_RECEIVER_LAG_MS,
-  snapshotAt,
+  alertVersionOrLatest,
   toZonedAlert,
   type TrackedAlertVersion,
   type TrackedAlert,
@@ -43,9 +43,9 @@ export interface DeliveryPlanContext {
 }
 
 /** A warning delayed longer than this is dropped; the earthquake is reported once its alert ends. */
-export const MAX_WARNING_AGE_MS = 10 * 60_000;
+export const MAX_EARLY_WARNING_AGE_MS = 10 * 60_000;
 /** Maximum time that an end notification waits for a mute, a schedule or a disabled channel. */
-export const MAX_HOLD_MS = 7 * 86_400_000;
+export const MAX_END_NOTIFICATION_DELAY_MS = 7 * 86_400_000;
 
 /** Plans one route's notifications for one alert. Returns the route's progress; undefined if it has never matched. */
 export function planRouteDeliveries(
@@ -194,14 +194,15 @@ class RoutePlanner {
         ? need
         : this.#applyQuietHours(this.#applyStormLimit(need));
     }
-    if (exposure !== undefined) return this.#applyQuietHours(nextEarthquakeUpdateForMachine(alert, history, exposure));
-    const sent = sentVersions.get(`${alert.id}|${destinationOf({ channel: channel.id, recipient })}`) ?? 0;
+    if (exposure !== undefined)
+      return this.#applyQuietHours(nextEarthquakeUpdateForIntegration(alert, history, exposure));
+    const sent = sentVersions.get(`${alert.id}|${deliveryDestinationKey({ channel: channel.id, recipient })}`) ?? 0;
     const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs || alert.latest.evidence.shaking !== undefined;
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
-    const need = nextNotificationForMachine(alert, history, firstVersion, nowMs);
+    const need = nextNotificationForIntegration(alert, history, firstVersion, nowMs);
     // Replan when this version becomes too old, so that the latest version replaces it.
     if (need !== undefined && need.version < alert.latest.version) {
-      this.#context.plan.wakeAt(snapshotAt(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
+      this.#context.plan.wakeAt(alertVersionOrLatest(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
     }
     return isEndOwed ? need : this.#applyQuietHours(need);
   }
@@ -226,12 +227,13 @@ class RoutePlanner {
     if (need === undefined) return undefined;
     if (need.purpose === 'summary' && this.#route.route.summary_at !== undefined) return need;
     const alert = this.#alert;
-    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + MAX_WARNING_AGE_MS;
+    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + MAX_EARLY_WARNING_AGE_MS;
     if (alert.end === null && isEarlyWarningAlert(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
     const isStale =
       alert.end === null
         ? isEarlyWarningAlert(alert) && this.#quietUntilMs > liveUntilMs
-        : this.#quietUntilMs > this.#context.nowMs && this.#quietUntilMs - alert.latest.decidedMs > MAX_HOLD_MS;
+        : this.#quietUntilMs > this.#context.nowMs &&
+          this.#quietUntilMs - alert.latest.decidedMs > MAX_END_NOTIFICATION_DELAY_MS;
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };
   }
 

@@ -1,5 +1,12 @@
 import type { DeliveryPlan } from './delivery-plan.ts';
-import { destinationOf, endsAlert, isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
+import {
+  deliveryDestinationKey,
+  isAlertEndNotification,
+  isStateUpdate,
+  isResend,
+  isDeliverySettled,
+  type Delivery,
+} from './delivery.ts';
 import { mayReceiveAlert, FIXED_RECIPIENT_KEY, type RoutingConfig } from './routing.ts';
 import { isMoreSevere, toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
 
@@ -23,7 +30,7 @@ export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): 
     const key = `${delivery.alert}|${delivery.route}|${delivery.recipient}`;
     tracks.set(key, [...(tracks.get(key) ?? []), delivery]);
     if (delivery.sentVersion === undefined) continue;
-    const destination = destinationOf(delivery);
+    const destination = deliveryDestinationKey(delivery);
     newestSent.set(destination, Math.max(newestSent.get(destination) ?? 0, order.get(delivery.alert) ?? 0));
   }
   return all.flatMap((delivery): readonly Delivery[] => {
@@ -38,7 +45,7 @@ export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): 
       return [delivery.note === null ? { ...delivery, note: 'waits until the channel is enabled' } : delivery];
     }
     const isOvertaken =
-      index < (newestSent.get(destinationOf(delivery)) ?? 0) && !mayArriveLate(delivery, siblings, routing);
+      index < (newestSent.get(deliveryDestinationKey(delivery)) ?? 0) && !mayArriveLate(delivery, siblings, routing);
     const isCovered = !plan.isWanted(delivery) && plan.isCovered(delivery);
     const note = isOvertaken
       ? 'a later alert of the same rule and device was already sent'
@@ -61,7 +68,12 @@ function mayArriveLate(
   if (delivery.purpose === 'summary')
     return routes.find(({ id }) => id === delivery.route)?.route.summary_at !== undefined;
   const isOwed = delivery.kind === 'cancelled' || channels.get(delivery.channel)?.needsEnd === true;
-  return endsAlert(delivery) && isOwed && !isResend(delivery) && siblings.some(({ arrived }) => arrived !== undefined);
+  return (
+    isAlertEndNotification(delivery) &&
+    isOwed &&
+    !isResend(delivery) &&
+    siblings.some(({ arrived }) => arrived !== undefined)
+  );
 }
 
 function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: RoutingConfig): string | undefined {

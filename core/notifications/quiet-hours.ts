@@ -1,4 +1,4 @@
-import { minutesUntilOpen, isScheduleOpen, mutesAt } from '../detection/rules/active-hours.ts';
+import { minutesUntilScheduleOpens, isScheduleOpen, mutesAt } from '../detection/rules/active-hours.ts';
 import type { RoutingConfig, RoutePolicy } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -14,7 +14,7 @@ export function quietUntilMs(
   const ends = mutesAt(mutes.get(alert.rule) ?? [], device, atMs).map(({ until }) => Date.parse(until));
   if (schedule === undefined || isScheduleOpen(schedule, atMs)) return Math.max(atMs, ...ends);
   const minuteMs = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
-  return Math.max(minuteMs + minutesUntilOpen(schedule, minuteMs) * MINUTE_MS, ...ends);
+  return Math.max(minuteMs + minutesUntilScheduleOpens(schedule, minuteMs) * MINUTE_MS, ...ends);
 }
 
 /** The next time at which a mute may begin or a schedule may close. */

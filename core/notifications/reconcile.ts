@@ -1,14 +1,19 @@
 import type { Evidence } from '../alerts/alert.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityAt, intensityInArea, shakingAt } from '../seismology/shaking.ts';
+import { expectedFootprints, intensityAt, maxIntensityInArea, shakingAt } from '../seismology/shaking.ts';
 import { selectDueDeliveries, type DueDelivery } from './select-due-deliveries.ts';
 import { DeliveryPlan, type DeliveryIdFactory, type RequiredNotification } from './delivery-plan.ts';
-import { destinationOf, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
+import { deliveryDestinationKey, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
 import { nextEarthquakeWarningForPerson, toShakingExposure } from './earthquake-notifications.ts';
-import { nextNotificationForMachine, mayHaveBeenNotified, nextNotificationForPerson } from './next-notification.ts';
+import { nextNotificationForIntegration, mayHaveBeenNotified, nextNotificationForPerson } from './next-notification.ts';
 import type { AlertNotificationState, NotificationLog } from './notification-log.ts';
-import { planRouteDeliveries, type DeliveryPlanContext, MAX_HOLD_MS, MAX_WARNING_AGE_MS } from './plan-route.ts';
+import {
+  planRouteDeliveries,
+  type DeliveryPlanContext,
+  MAX_END_NOTIFICATION_DELAY_MS,
+  MAX_EARLY_WARNING_AGE_MS,
+} from './plan-route.ts';
 import { nextQuietStartMs } from './quiet-hours.ts';
 import { type RoutingConfig, mayReceiveAlert, type RoutingChannel, type PublicSubscriber } from './routing.ts';
 import { pruneDeliveries } from './prune-deliveries.ts';
@@ -22,7 +27,8 @@ const UNKNOWN_SIZE_RADIUS_M = 100_000;
 function planSubscribers({ plan, routing, nowMs }: DeliveryPlanContext, alert: TrackedAlert): void {
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
   const scope = { alert, route: null, everyChannel: false };
-  if (alert.end === null && routing.subscribers.length > 0) plan.wakeAt(alert.detectedMs + MAX_WARNING_AGE_MS + 1);
+  if (alert.end === null && routing.subscribers.length > 0)
+    plan.wakeAt(alert.detectedMs + MAX_EARLY_WARNING_AGE_MS + 1);
   for (const subscriber of routing.subscribers) {
     const chain = channels.map((channel) => ({ channel, recipient: `subscriber:${subscriber.id}` }));
     plan.want(scope, chain, (hop) => nextForSubscriber(alert, subscriber, plan.historyOf(scope, hop), nowMs));
@@ -49,7 +55,7 @@ function nextForSubscriber(
       ? undefined
       : { ...level, version: first?.version ?? version, kind: 'cleared', reason: 'missed' };
   }
-  if (nowMs - alert.detectedMs > MAX_WARNING_AGE_MS) return undefined;
+  if (nowMs - alert.detectedMs > MAX_EARLY_WARNING_AGE_MS) return undefined;
   // Use the current estimate, which is the one that the email shows.
   const { shaking } = evidence;
   const intensity = shaking ? intensityAt(expectedFootprints(shaking), subscriber.position) : MIN_INTENSITY;
@@ -77,10 +83,10 @@ function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minInte
   if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
   // A chosen minimum applies to what the email shows: the current estimate at the subscriber's location.
   if (minIntensity) return intensityAt(expectedFootprints(shaking), position) >= minIntensity;
-  return intensityInArea(shaking.warned, distanceToAreaM) >= MIN_WARNING_INTENSITY;
+  return maxIntensityInArea(shaking.warned, distanceToAreaM) >= MIN_WARNING_INTENSITY;
 }
 
-export interface ReconcileInput {
+export interface NotificationReconcileInput {
   /** Alerts of one rule and subject, oldest first. Only the last can be active. */
   readonly alerts: readonly TrackedAlert[];
   readonly routing: RoutingConfig;
@@ -91,7 +97,7 @@ export interface ReconcileInput {
   readonly idOf: DeliveryIdFactory;
 }
 
-export interface ReconcileResult {
+export interface NotificationReconcileResult {
   /** The updated log. Unchanged entries keep their object identity. */
   readonly log: NotificationLog;
   /** What to send now: at most one message per destination. */
@@ -108,7 +114,14 @@ const MAX_BACKLOG = 100;
  * Compares the notifications that each recipient should have with those already sent. A pure function: run it after
  * every transition, configuration change, delivery result and timer.
  */
-export function reconcileNotifications({ alerts, routing, log, storms, nowMs, idOf }: ReconcileInput): ReconcileResult {
+export function reconcileNotifications({
+  alerts,
+  routing,
+  log,
+  storms,
+  nowMs,
+  idOf,
+}: NotificationReconcileInput): NotificationReconcileResult {
   const plan = new DeliveryPlan(log.deliveries, idOf, nowMs);
   const changedStorms = new Map<string, AlertStormWindow>();
   const context: DeliveryPlanContext = {
@@ -162,7 +175,7 @@ function planRoutes(
 function findSentVersions(deliveries: readonly Delivery[]): ReadonlyMap<string, number> {
   const versions = new Map<string, number>();
   for (const delivery of deliveries) {
-    const key = `${delivery.alert}|${destinationOf(delivery)}`;
+    const key = `${delivery.alert}|${deliveryDestinationKey(delivery)}`;
     versions.set(key, Math.max(versions.get(key) ?? 0, delivery.sentVersion ?? 0));
   }
   return versions;
@@ -179,7 +192,7 @@ function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): v
   for (const delivery of plan.deliveries) {
     const { route, recipient } = delivery;
     const channel = routing.channels.get(delivery.channel) ?? findDisabled(context, alert, delivery);
-    const key = `${route}|${destinationOf(delivery)}`;
+    const key = `${route}|${deliveryDestinationKey(delivery)}`;
     if (delivery.alert !== alert.id || route === null || channel === undefined || seen.has(key)) continue;
     const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
     const hop = { channel, recipient };
@@ -201,9 +214,9 @@ function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): v
     )
       continue;
     const own = history.filter(({ isCovered }) => isCovered !== true);
-    const first = Math.max(latest.version, sentVersions.get(`${alert.id}|${destinationOf(delivery)}`) ?? 0);
+    const first = Math.max(latest.version, sentVersions.get(`${alert.id}|${deliveryDestinationKey(delivery)}`) ?? 0);
     const need = channel.isMachine
-      ? nextNotificationForMachine(alert, own, first, nowMs)
+      ? nextNotificationForIntegration(alert, own, first, nowMs)
       : nextNotificationForPerson(alert, mayBeOn ? own : history, first, true);
     plan.want(scope, [hop], () => need);
   }
@@ -216,7 +229,7 @@ function findDisabled(
   delivery: Delivery,
 ): RoutingChannel | undefined {
   const channel = routing.disabledChannels.get(delivery.channel);
-  const untilMs = alert.latest.decidedMs + MAX_HOLD_MS;
+  const untilMs = alert.latest.decidedMs + MAX_END_NOTIFICATION_DELAY_MS;
   if (delivery.alert !== alert.id || channel?.needsEnd !== true || delivery.arrived === undefined || nowMs >= untilMs)
     return undefined;
   plan.wakeAt(untilMs);

@@ -1,5 +1,5 @@
 import { severitySchema, type CapStatus, type Severity } from '../alerts/alert.ts';
-import { matchZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
+import { matchAlertToZones, peakWarnedIntensity, type ZonedAlert } from '../alerts/warned-area.ts';
 import { isScheduleOpen, type WeeklySchedule } from '../detection/rules/active-hours.ts';
 
 export interface RouteFilters {
@@ -35,7 +35,7 @@ export const overlapsZones = (zones: readonly string[] | null, others: readonly 
  * @param minIntensity ignored by an alert without an estimate of shaking
  */
 export function alertAffectsZones(zones: readonly string[] | null, alert: ZonedAlert, minIntensity?: number): boolean {
-  if (zones !== null) return matchZones(zones, alert, minIntensity) !== undefined;
+  if (zones !== null) return matchAlertToZones(zones, alert, minIntensity) !== undefined;
   return (
     minIntensity === undefined || alert.shaking === undefined || peakWarnedIntensity(alert.shaking) >= minIntensity
   );

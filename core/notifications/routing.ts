@@ -94,7 +94,7 @@ export interface ChannelRecipient {
 /** The ways to reach one recipient, in order of preference. Never empty. */
 export type FallbackChain = readonly ChannelRecipient[];
 
-export const accountIdOf = (recipient: string): string | undefined =>
+export const accountIdOfRecipient = (recipient: string): string | undefined =>
   recipient.startsWith('account:') ? recipient.slice('account:'.length) : undefined;
 
 /** Builds a fallback chain for each recipient in the audience whose zones the alert affects. */
@@ -135,7 +135,7 @@ export function accessibleZonesOf(
   { channel, recipient }: ChannelRecipient,
   reach: Zones,
 ): Zones {
-  const accountId = accountIdOf(recipient);
+  const accountId = accountIdOfRecipient(recipient);
   if (accountId === undefined) return sharedZones(reach, channel.zones);
   const person = people.get(accountId);
   return person === undefined ? [] : sharedZones(person.zones, channel.zones);

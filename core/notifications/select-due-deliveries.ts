@@ -1,7 +1,7 @@
 import type { Position } from '../geo/position.ts';
 import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { shakingAt } from '../seismology/shaking.ts';
-import { destinationOf, isStateUpdate, isResend, type Delivery } from './delivery.ts';
+import { deliveryDestinationKey, isStateUpdate, isResend, type Delivery } from './delivery.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import type { RoutingConfig } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
@@ -36,7 +36,7 @@ export function selectDueDeliveries(
   const order = new Map(alerts.map(({ id }, index) => [id, index]));
   const destinations = new Map<string, Delivery[]>();
   for (const delivery of deliveries) {
-    const key = destinationOf(delivery);
+    const key = deliveryDestinationKey(delivery);
     destinations.set(key, [...(destinations.get(key) ?? []), delivery]);
   }
   const homes = new Map(routing.subscribers.map(({ id, position }) => [`subscriber:${id}`, position]));

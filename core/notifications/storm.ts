@@ -1,4 +1,4 @@
-import { nextTimeOfDay } from '../time/next-time-of-day.ts';
+import { nextLocalTimeOccurrenceMs } from '../time/next-time-of-day.ts';
 import type { RouteEntry } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -23,7 +23,7 @@ export function applyAlertStormLimit(
   nowMs: number,
 ): number | null {
   const { id, route } = routing;
-  if (route.summary_at !== undefined) return nextTimeOfDay(nowMs, route.summary_at, route.time_zone);
+  if (route.summary_at !== undefined) return nextLocalTimeOccurrenceMs(nowMs, route.summary_at, route.time_zone);
   if (isPast === true) return nextPastSummaryMs(windows, routing, nowMs);
   if (ruleKind === 'quorum' || (end === null ? latest : peak).severity === 'Extreme') return null;
   // Ends use a separate window, so that all-clears never delay a new alert.

@@ -162,7 +162,7 @@ export const toZonedAlert = ({ zones, evidence }: TrackedAlertVersion): ZonedAle
   shaking: evidence.shaking,
 });
 
-export const snapshotAt = ({ recent, latest }: TrackedAlert, version: number): TrackedAlertVersion =>
+export const alertVersionOrLatest = ({ recent, latest }: TrackedAlert, version: number): TrackedAlertVersion =>
   recent.find((snapshot) => snapshot.version === version) ?? latest;
 
 function startTracking(change: AlertChange): TrackedAlert {

@@ -65,7 +65,7 @@ export function selectPlacesToMention(
 }
 
 /** The position after which an earthquake is named. It is the same in every version, so that titles do not change. */
-export function earthquakeNamingPosition({ anchor, warned }: ShakingEstimate): Position | undefined {
+export function earthquakeTitleAnchor({ anchor, warned }: ShakingEstimate): Position | undefined {
   return anchor ?? warned[0];
 }
 

@@ -12,6 +12,9 @@ export interface NamedPlace extends Place {
 }
 
 /** @param zones the reader's zones; null for global users and the public */
-export function visiblePlaces(places: readonly NamedPlace[], zones: readonly string[] | null): readonly NamedPlace[] {
+export function filterPlacesByZones(
+  places: readonly NamedPlace[],
+  zones: readonly string[] | null,
+): readonly NamedPlace[] {
   return zones === null ? places : places.filter((place) => place.zones.some((zone) => zones.includes(zone)));
 }

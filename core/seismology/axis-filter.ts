@@ -90,7 +90,7 @@ export function resetAxisFilter(axis: AxisFilterState, hasTilted = false): void 
 }
 
 /** Whether a sample at this time is too far from the previous one to continue the axis. */
-export function isDiscontinuous(axis: AxisFilterState, timeUs: number): boolean {
+export function isSampleTimeJump(axis: AxisFilterState, timeUs: number): boolean {
   return Math.abs(timeUs - axis.timeUs) > CLOCK_STEP_US;
 }
 
@@ -100,7 +100,7 @@ export function isDiscontinuous(axis: AxisFilterState, timeUs: number): boolean 
  * @param timesUs ascending
  * @param values  m/s²
  */
-export function filterAxis(
+export function filterAxisSamples(
   axis: AxisFilterState,
   timesUs: Float64Array,
   values: Float64Array,

@@ -13,7 +13,7 @@ const RADIUS_PRECISION_M = 50;
 export const intensityClass = (intensity: number): number => Math.floor(intensity);
 
 const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
-export const romanNumeral = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? 'I';
+export const intensityToRomanNumeral = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? 'I';
 
 /** Worden et al. (2012): the larger of the intensities by peak acceleration and by peak velocity. */
 export function intensityOfMotion(accelerationMS2: number, velocityMS: number): number {

@@ -1,8 +1,8 @@
 /** Turns the acceleration samples of one station into motion reports. */
 import {
-  filterAxis,
+  filterAxisSamples,
   MOTION_FRAME_US,
-  isDiscontinuous,
+  isSampleTimeJump,
   resetAxisFilter,
   initialAxisFilterState,
   type AxisFilterState,
@@ -49,7 +49,8 @@ export function processMotionSamples(
   settings: PhasePickerSettings,
   triggerUs?: number,
 ): MotionReport | undefined {
-  for (const samples of message) filterAxis(axisOf(state, samples), samples.timesUs, samples.values, state.frames);
+  for (const samples of message)
+    filterAxisSamples(axisOf(state, samples), samples.timesUs, samples.values, state.frames);
   const frames = takeCompleteFrames(state);
   const tracker = (state.tracker ??= frames[0] && initialMotionTrackerState(frames[0].index * MOTION_FRAME_US));
   if (tracker === undefined) return undefined;
@@ -67,7 +68,7 @@ export function processMotionSamples(
 function axisOf(state: MotionMonitorState, { metric, timesUs, values }: AxisSamples): AxisFilterState {
   const firstUs = timesUs[0] ?? 0;
   const known = state.axes.find((axis) => axis.metric === metric);
-  if (known !== undefined && !isDiscontinuous(known, firstUs)) return known;
+  if (known !== undefined && !isSampleTimeJump(known, firstUs)) return known;
   if (known !== undefined) Object.assign(state, initialMotionMonitorState(), { tracker: undefined });
   const axis = { metric, ...initialAxisFilterState(firstUs, values) };
   state.axes.push(axis);

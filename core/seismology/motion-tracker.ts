@@ -17,7 +17,7 @@ import {
   type PeakGroundMotion,
   type StrongMotion,
 } from './motion.ts';
-import { continuousIntensity, sustainedIntensity } from './strong-motion.ts';
+import { intensityUnlessImpact, sustainedIntensity } from './strong-motion.ts';
 
 export interface PhasePickerSettings {
   /** In m/s². */
@@ -237,7 +237,7 @@ function closeSecond(state: MotionTrackerState, { noiseFloor }: PhasePickerSetti
   if (state.burst === undefined && intensity === undefined && !hasEmerged) return;
   const burst = state.burst ?? beginArrival(state, state.untilUs - EARLY_US, false);
   const sinceOnsetUs = state.untilUs - burst.onsetUs;
-  burst.intensity = Math.max(burst.intensity, continuousIntensity(second));
+  burst.intensity = Math.max(burst.intensity, intensityUnlessImpact(second));
   burst.strong =
     intensity === undefined
       ? undefined

@@ -72,11 +72,11 @@ export function expectedFootprints({
 }
 
 export function intensityAt(footprints: readonly ShakingFootprint[], place: Position): number {
-  return intensityInArea(footprints, (centre) => distanceM(centre, place));
+  return maxIntensityInArea(footprints, (centre) => distanceM(centre, place));
 }
 
 /** The highest intensity in an area. @param distanceToM from a centre to the nearest point of the area; 0 inside it */
-export function intensityInArea(
+export function maxIntensityInArea(
   footprints: readonly ShakingFootprint[],
   distanceToM: (centre: Position) => number,
 ): number {

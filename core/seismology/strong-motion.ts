@@ -5,7 +5,7 @@ import { predominantFrequencyHz, type OneSecondMotion, type PeakGroundMotion } f
 /** Seconds that strong motion must last: longer than a knock or a slammed door rings. */
 export const MIN_STRONG_MOTION_DURATION_S = 3;
 /** Number of independent sites that must measure strong motion for an alert. */
-export const STRONG_SITES = 2;
+export const MIN_STRONG_MOTION_SITES = 2;
 
 /**
  * Band of the predominant frequency (peak acceleration over peak velocity). Traffic, machines and thunder lie above it.
@@ -40,7 +40,7 @@ export function sustainedIntensity(seconds: readonly OneSecondMotion[], noise: P
 }
 
 /** The intensity of one second of motion; 0 if it contains an impact or an abrupt onset. */
-export function continuousIntensity({ acceleration, velocity, continuity }: OneSecondMotion): number {
+export function intensityUnlessImpact({ acceleration, velocity, continuity }: OneSecondMotion): number {
   return continuity >= MIN_CONTINUITY ? intensityOfMotion(acceleration, velocity) : 0;
 }
 

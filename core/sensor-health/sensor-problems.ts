@@ -46,7 +46,7 @@ export interface SkippedReadingsProblem {
 
 export type SensorProblem = SensorFault | SkippedReadingsProblem;
 
-export interface SensorFacts {
+export interface SensorDiagnostics {
   readonly motion: AccelerometerHealth | undefined;
   /** How long the values have been constant; undefined unless the sensor is stuck. */
   readonly stuckUs: number | undefined;
@@ -83,7 +83,7 @@ const MIN_STREAK: Readonly<Record<ReadingSkipReason, number>> = {
   missing_axis: 3,
 };
 
-export function findSensorProblems(facts: SensorFacts, role: SensorUsage): readonly SensorProblem[] {
+export function findSensorProblems(facts: SensorDiagnostics, role: SensorUsage): readonly SensorProblem[] {
   const { motion, stuckUs, clockBehindMs, skipped, overdue } = facts;
   const measured = [
     ...overdue.map(overdueProblem),

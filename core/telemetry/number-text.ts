@@ -1,7 +1,7 @@
 import { primaryUnitOf } from './units.ts';
 
 /** A number parsed from text as people, spreadsheets and word processors format it. */
-export interface FormattedNumber {
+export interface LocalisedNumber {
   /** The number in JSON syntax; two candidates if the text is ambiguous. */
   readonly numbers: readonly string[];
   /** SenML unit of the text's suffix, if it has one. */
@@ -37,7 +37,7 @@ const AMBIGUOUS_COMMA = /^[+-]?[1-9][0-9]{0,2},[0-9]{3}$/;
 const ASCII = /^[ -~]*$/;
 
 /** Returns undefined if the text is not a number in any supported format. */
-export function parseFormattedNumber(given: string): FormattedNumber | undefined {
+export function parseLocalisedNumber(given: string): LocalisedNumber | undefined {
   if (given.length > MAX_LENGTH) return undefined;
   const text = withAsciiDigits(given.trim().replaceAll('º', '°').normalize('NFKC'));
   const sign = SIGN_OF_UNIT.exec(text)?.[1];
@@ -90,7 +90,7 @@ function withAsciiDigits(text: string): string {
 
 /** Explains how to write a formatted number in JSON. Returns undefined if the text is not a number at all. */
 export function suggestJsonNumber(given: string): string | undefined {
-  const read = parseFormattedNumber(given);
+  const read = parseLocalisedNumber(given);
   if (read === undefined) return undefined;
   const { numbers, unit } = read;
   const isFahrenheit = unit === 'F';

@@ -8,7 +8,7 @@ const MAX_SEARCH_MIN = 2 * DAY_MIN;
  * minute after the gap.
  * @param time such as `08:00`
  */
-export function nextTimeOfDay(afterMs: number, time: string, timeZone: string): number {
+export function nextLocalTimeOccurrenceMs(afterMs: number, time: string, timeZone: string): number {
   const wanted = Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
   const clock = new Intl.DateTimeFormat('en-US', { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
   const minuteAt = (ms: number): number => {

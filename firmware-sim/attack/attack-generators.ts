@@ -3,12 +3,12 @@ import { MAX_PACK_CONTENT_BYTES } from '../../contracts/protocol/http-signature.
 import { JWS_MEDIA_TYPE } from '../../contracts/protocol/jws-envelope.ts';
 import { createApiKey } from '../../core/identity/api-key.ts';
 import { createSigner } from '../envelope/create-signer.ts';
-import type { Encoding } from '../envelope/encoding.ts';
-import type { Envelope } from '../envelope/envelope.ts';
-import { createDevice } from '../fleet/create-device.ts';
+import type { EnvelopeEncoding } from '../envelope/encoding.ts';
+import type { SignedEnvelope } from '../envelope/envelope.ts';
+import { createFleetDevice } from '../fleet/create-device.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
-import type { TelemetryPost } from '../transport/http-connection.ts';
+import type { TelemetryRequest } from '../transport/http-connection.ts';
 import type { AttackKind } from './attack-kind.ts';
 import type { AttackGenerator, AttackRequest } from './attack-request.ts';
 import { ACCEPTED_OUTCOME, BLOCKED_OUTCOME, rejectionOutcome, type AttackOutcome } from './required-outcome.ts';
@@ -19,10 +19,14 @@ const INVALID_CONTENT = Uint8Array.of(0xff);
 const TEXT = Buffer.from('hello, is this the telemetry?');
 
 /** Cycles through malformed requests, one for each rejection path. */
-function createMalformedRequests(device: FleetDevice, encoding: Encoding, nonces: NonceCounter): AttackGenerator {
+function createMalformedRequests(
+  device: FleetDevice,
+  encoding: EnvelopeEncoding,
+  nonces: NonceCounter,
+): AttackGenerator {
   const signer = createSigner(encoding, device);
   const signed = (content: Uint8Array) => signer.signContent(content, nowS(), nonces.take());
-  const textAs = (mediaType: string): TelemetryPost => ({
+  const textAs = (mediaType: string): TelemetryRequest => ({
     headers: { 'X-API-Key': device.api_key, 'Content-Type': mediaType, 'Content-Length': String(TEXT.length) },
     content: TEXT,
   });
@@ -49,17 +53,17 @@ function createMalformedRequests(device: FleetDevice, encoding: Encoding, nonces
 }
 
 /** Duplicate API key headers must be rejected, or a proxy and the ingest service could identify different senders. */
-function twoApiKeys(post: TelemetryPost): TelemetryPost {
+function twoApiKeys(post: TelemetryRequest): TelemetryRequest {
   const apiKey = String(post.headers['X-API-Key']);
   return { ...post, headers: { ...post.headers, 'X-API-Key': [apiKey, apiKey] } };
 }
 
 export interface AttackGeneratorOptions {
   readonly device: FleetDevice;
-  readonly encoding: Encoding;
+  readonly encoding: EnvelopeEncoding;
   readonly nonces: NonceCounter;
   /** Returns a recently acknowledged envelope to replay. */
-  readonly captured: () => Envelope | undefined;
+  readonly captured: () => SignedEnvelope | undefined;
 }
 
 /** Exceeds the maximum time that a gateway may be allowed to buffer an envelope (7 days). */
@@ -76,7 +80,7 @@ export function createAttackGenerator(kind: AttackKind, parts: AttackGeneratorOp
     return () => signer.sign(createRestingPack(device.id), nowS() - lateS, nonces.take());
   };
   const always =
-    (make: () => TelemetryPost | undefined, ...required: readonly AttackOutcome[]): AttackGenerator =>
+    (make: () => TelemetryRequest | undefined, ...required: readonly AttackOutcome[]): AttackGenerator =>
     () => {
       const post = make();
       return post === undefined ? undefined : { post, required };
@@ -101,7 +105,7 @@ export function createAttackGenerator(kind: AttackKind, parts: AttackGeneratorOp
 
 /** Keeps the device's key id but substitutes an unregistered private key. */
 function withAnotherKey(device: FleetDevice): FleetDevice {
-  const { key } = createDevice(device);
+  const { key } = createFleetDevice(device);
   return { ...device, key: { id: device.key.id, private_key: key.private_key } };
 }
 
@@ -109,6 +113,6 @@ function withUnknownApiKey(device: FleetDevice): FleetDevice {
   return { ...device, api_key: createApiKey(randomBytes).text };
 }
 
-function withOversizeLength({ headers }: Envelope): TelemetryPost {
+function withOversizeLength({ headers }: SignedEnvelope): TelemetryRequest {
   return { headers: { ...headers, 'Content-Length': String(MAX_PACK_CONTENT_BYTES + 1) }, content: 'withheld' };
 }

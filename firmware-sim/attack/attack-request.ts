@@ -1,9 +1,9 @@
-import type { TelemetryPost } from '../transport/http-connection.ts';
+import type { TelemetryRequest } from '../transport/http-connection.ts';
 import type { AttackOutcome } from './required-outcome.ts';
 
 /** One attack request and the responses that count as correct. */
 export interface AttackRequest {
-  readonly post: TelemetryPost;
+  readonly post: TelemetryRequest;
   readonly required: readonly AttackOutcome[];
 }
 

@@ -1,7 +1,7 @@
 import type { AttackKind } from './attack-kind.ts';
 import { ACCEPTED_OUTCOME, includesOutcome, type AttackOutcome } from './required-outcome.ts';
 
-export class AttackTally {
+export class AttackCounters {
   sent = 0;
   /** Requests that should have been rejected but were accepted. */
   accepted = 0;

@@ -1,8 +1,8 @@
-import { pause } from '../pause.ts';
+import { abortableSleep } from '../pause.ts';
 import type { HttpConnection } from '../transport/http-connection.ts';
 import type { TelemetryReply } from '../transport/parse-reply.ts';
 import type { AttackRequest } from './attack-request.ts';
-import { ACCEPTED_OUTCOME, includesOutcome, attackOutcomeOf, type AttackOutcome } from './required-outcome.ts';
+import { ACCEPTED_OUTCOME, includesOutcome, toAttackOutcome, type AttackOutcome } from './required-outcome.ts';
 
 /** Retries are needed because a 503 is not a verdict and a keep-alive connection can close mid-request. */
 const MAX_SENDS = 5;
@@ -27,14 +27,14 @@ export async function sendAttack(
   let last: AttackAttemptResult = { outcome: NO_RESPONSE, reply: undefined };
   let mayHaveArrived = false;
   for (let sends = 0; sends < MAX_SENDS; sends += 1) {
-    if (sends > 0) await pause(RETRY_DELAY_MS, abandon);
+    if (sends > 0) await abortableSleep(RETRY_DELAY_MS, abandon);
     const exchange = await connection.post(post, abandon);
     if (abandon.aborted) return undefined;
     if (exchange.kind === 'unanswered') {
       mayHaveArrived = true;
       continue;
     }
-    last = { outcome: attackOutcomeOf(exchange.reply), reply: exchange.reply };
+    last = { outcome: toAttackOutcome(exchange.reply), reply: exchange.reply };
     if (exchange.reply.status === UNDECIDED_STATUS) continue;
     // The first response was lost: a legitimate request that now counts as a replay was accepted on that attempt.
     const wasAccepted =

@@ -1,15 +1,15 @@
 import type { SimulatedDevice } from '../device/simulated-device.ts';
-import type { Encoding } from '../envelope/encoding.ts';
-import type { Envelope } from '../envelope/envelope.ts';
+import type { EnvelopeEncoding } from '../envelope/encoding.ts';
+import type { SignedEnvelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
-import { pause } from '../pause.ts';
+import { abortableSleep } from '../pause.ts';
 import { HttpConnection } from '../transport/http-connection.ts';
 import { localAddressOf } from '../transport/local-address.ts';
 import type { Transport, DeliveryResult } from '../transport/transport.ts';
 import { createAttackGenerator } from './attack-generators.ts';
 import type { AttackKind } from './attack-kind.ts';
-import type { AttackTally } from './attack-tally.ts';
+import type { AttackCounters } from './attack-tally.ts';
 import type { AttackGenerator } from './attack-request.ts';
 import { sendAttack } from './attempt.ts';
 import { RateLimitVerifier } from './rate-limit-verifier.ts';
@@ -21,7 +21,7 @@ interface AttackerOptions {
   readonly kind: AttackKind;
   readonly forge: AttackGenerator;
   readonly connection: HttpConnection;
-  readonly tally: AttackTally;
+  readonly tally: AttackCounters;
 }
 
 /** Well below the device rate limit, which attacks also consume: a 429 must not mask the expected response. */
@@ -31,12 +31,12 @@ const PERIOD_MS = 200;
 async function runAttacker(parts: AttackerOptions, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
   const { kind, forge, connection, tally } = parts;
   // Stagger the attackers' start times.
-  await pause(Math.random() * PERIOD_MS, stop);
+  await abortableSleep(Math.random() * PERIOD_MS, stop);
   while (!stop.aborted) {
     const attack = forge();
     const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
     if (attack !== undefined && attempted !== undefined) tally.record(kind, attempted.outcome, attack.required);
-    await pause(PERIOD_MS, stop);
+    await abortableSleep(PERIOD_MS, stop);
   }
 }
 
@@ -53,7 +53,7 @@ async function runFlooder(parts: AttackerOptions, stop: AbortSignal, abandon: Ab
     const burst = new Burst(stop);
     const lanes = Array.from({ length: FLOOD_CONNECTIONS }, () => runLane(parts, allowance, burst, abandon));
     await Promise.all(lanes);
-    await pause(BETWEEN_BURSTS_MS, stop);
+    await abortableSleep(BETWEEN_BURSTS_MS, stop);
   }
   const excess = allowance.excess(performance.now());
   if (excess > 0) parts.tally.recordOverLimit(parts.kind, excess);
@@ -98,7 +98,7 @@ const MAX_AGE_S = 60;
 /** Wraps a victim's transport and captures its recently acknowledged envelopes for replay. */
 class CapturedEnvelopes implements Transport {
   readonly #transport: Transport;
-  readonly #captured: Envelope[] = [];
+  readonly #captured: SignedEnvelope[] = [];
   #cursor = 0;
 
   constructor(transport: Transport) {
@@ -109,7 +109,7 @@ class CapturedEnvelopes implements Transport {
     return this.#transport.repeats;
   }
 
-  async deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
+  async deliver(envelope: SignedEnvelope, signal: AbortSignal): Promise<DeliveryResult> {
     const delivery = await this.#transport.deliver(envelope, signal);
     if (delivery.kind === 'accepted') {
       this.#captured.push(envelope);
@@ -119,7 +119,7 @@ class CapturedEnvelopes implements Transport {
   }
 
   /** Returns the captured envelopes round-robin. */
-  next(): Envelope | undefined {
+  next(): SignedEnvelope | undefined {
     const since = Date.now() / 1000 - MAX_AGE_S;
     const usable = this.#captured.filter(({ createdS }) => createdS > since);
     this.#cursor += 1;
@@ -137,10 +137,10 @@ export interface AttackCampaignOptions {
   readonly attackers: readonly PlannedAttacker[];
   /** Each attacker's reserved device and nonce counter. */
   readonly reserved: readonly { readonly device: FleetDevice; readonly nonces: NonceCounter }[];
-  readonly encoding: Encoding;
+  readonly encoding: EnvelopeEncoding;
   /** Ingest URL. Attackers always use HTTP, because an MQTT broker would hide their source addresses. */
   readonly url: URL;
-  readonly tally: AttackTally;
+  readonly tally: AttackCounters;
   readonly openVictimTransport: (device: FleetDevice, index: number) => Transport;
   readonly createVictim: (device: FleetDevice, nonces: NonceCounter, transport: Transport) => SimulatedDevice;
 }
@@ -206,6 +206,6 @@ export class AttackCampaign implements Disposable {
 async function runVictim(victim: SimulatedDevice, stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
     victim.report([createRestingSample()]);
-    await pause(VICTIM_PERIOD_MS, stop);
+    await abortableSleep(VICTIM_PERIOD_MS, stop);
   }
 }

@@ -1,5 +1,5 @@
-import { problemOf, type ProblemCode } from '../../contracts/protocol/problem.ts';
-import { parseReply, type TelemetryReply } from '../transport/parse-reply.ts';
+import { createProblemDetails, type ProblemCode } from '../../contracts/protocol/problem.ts';
+import { parseTelemetryReply, type TelemetryReply } from '../transport/parse-reply.ts';
 
 export interface AttackOutcome {
   readonly status: number;
@@ -11,11 +11,11 @@ export const ACCEPTED_OUTCOME: AttackOutcome = { status: 202, code: 'accepted' }
 export const BLOCKED_OUTCOME: AttackOutcome = rejectionOutcome('blocked');
 
 export function rejectionOutcome(code: ProblemCode): AttackOutcome {
-  return { status: problemOf(code).status, code };
+  return { status: createProblemDetails(code).status, code };
 }
 
-export function attackOutcomeOf(reply: TelemetryReply): AttackOutcome {
-  const delivery = parseReply(reply);
+export function toAttackOutcome(reply: TelemetryReply): AttackOutcome {
+  const delivery = parseTelemetryReply(reply);
   switch (delivery.kind) {
     case 'accepted':
       return ACCEPTED_OUTCOME;

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
-import { formatManifest } from '../fleet/manifest.ts';
+import { formatFleetManifest } from '../fleet/manifest.ts';
 import type { ManifestOptions } from './option-values.ts';
 
 /** Creates any missing devices and writes the manifest used to register the fleet. */
@@ -19,7 +19,7 @@ export async function writeManifest({
       ? prepareScenarioFleet({ folder, deviceCount, seed, scenario, attack })
       : await prepareReplayFleet({ folder, path: replay, attack });
   try {
-    const manifest = formatManifest([...devices, ...reserved], names);
+    const manifest = formatFleetManifest([...devices, ...reserved], names);
     if (out === undefined) {
       process.stdout.write(manifest);
       return;

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { UsageError } from '../usage-error.ts';
 import { ATTACK_CHOICES } from '../attack/attack-kind.ts';
-import { ENCODINGS } from '../envelope/encoding.ts';
-import { SCENARIOS } from '../scenarios/scenario-names.ts';
+import { ENVELOPE_ENCODINGS } from '../envelope/encoding.ts';
+import { SCENARIO_NAMES } from '../scenarios/scenario-names.ts';
 import { TRANSPORTS } from '../transport/open-transports.ts';
 import { REPLY_TIMEOUT_MS } from '../transport/transport.ts';
 import { canBindLocalAddress, MAX_LOCAL_ADDRESSES } from '../transport/local-address.ts';
@@ -49,7 +49,7 @@ export const fleetOptions = {
   replay: z.string().min(1, 'must name a recording').optional(),
   fleet: z.string().min(1, 'must name a folder').default('.telltale/fleets'),
   seed: integer(0, 4_294_967_295).default(1),
-  scenario: oneOf(SCENARIOS).default('calm'),
+  scenario: oneOf(SCENARIO_NAMES).default('calm'),
   /** Attackers use reserved devices, which must be registered too. */
   attack: oneOf(ATTACK_CHOICES).default('none'),
 };
@@ -63,7 +63,7 @@ export const runOptionsSchema = z
     url: ingestUrlSchema.default(new URL(DEFAULT_URL)),
     mqttUrl: mqttUrl.prefault(() => process.env.MQTT_URL || DEFAULT_MQTT_URL),
     transport: oneOf(TRANSPORTS).default('http'),
-    encoding: oneOf(ENCODINGS).default('http-signature'),
+    encoding: oneOf(ENVELOPE_ENCODINGS).default('http-signature'),
     compact: z.boolean().default(false),
     rate: number(0.001, 1000, ' messages per second').default(1),
     duration: number(0, MAX_DURATION_S, ' s').optional(),

@@ -1,6 +1,6 @@
-import { AttackTally } from '../attack/attack-tally.ts';
+import { AttackCounters } from '../attack/attack-tally.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
-import type { PackSource } from '../pack-source.ts';
+import type { SampleSource } from '../pack-source.ts';
 import { ACCELERATION_METRICS } from '../pack.ts';
 import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
 import { ReplaySource } from '../replay/replay-source.ts';
@@ -8,22 +8,22 @@ import type { RecordingMetadata } from '../replay/scan-recording.ts';
 import { explainRunFailure, formatRunSummary } from '../report/format-summary.ts';
 import { openLedger } from '../report/ledger.ts';
 import { isRunSuccessful } from '../report/summary.ts';
-import { DeliveryTally } from '../report/tally.ts';
+import { DeliveryCounters } from '../report/tally.ts';
 import { runFleet } from '../run-fleet.ts';
 import { createCalmScenario } from '../scenarios/calm.ts';
-import { DEMO_SOURCES } from '../scenarios/demo-sources.ts';
+import { DEMO_QUAKES } from '../scenarios/demo-sources.ts';
 import { createRealisticNetworkScenario } from '../scenarios/field/field-scenario.ts';
 import { createQuakeScenario } from '../scenarios/quake.ts';
 import { ScenarioSource } from '../scenarios/scenario-source.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
-import { listenForStop } from '../shutdown-signals.ts';
+import { listenForShutdownSignals } from '../shutdown-signals.ts';
 import type { RunOptions } from './option-values.ts';
 
 const DEFAULT_DURATION_S = 30;
 /** In an unlimited run, a field scenario's events fall within this initial period. */
 const FIELD_DURATION_S = 60;
 
-function createScenarioSource(options: RunOptions, devices: readonly FleetDevice[], startUs: number): PackSource {
+function createScenarioSource(options: RunOptions, devices: readonly FleetDevice[], startUs: number): SampleSource {
   const { scenario: name, rate, seed, duration: durationS = DEFAULT_DURATION_S } = options;
   const sampleUs = Math.round(1e6 / rate / samplesPerPack(options));
   const sites = devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon }, sampleUs }));
@@ -39,7 +39,12 @@ function createScenarioSource(options: RunOptions, devices: readonly FleetDevice
   return new ScenarioSource({ ...plan, scenario, conditions: scenario });
 }
 
-function createReplaySource(options: RunOptions, path: string, survey: RecordingMetadata, startUs: number): PackSource {
+function createReplaySource(
+  options: RunOptions,
+  path: string,
+  survey: RecordingMetadata,
+  startUs: number,
+): SampleSource {
   const { speed = 1, duration: durationS = 0, skip: skipS = 0 } = options;
   const recordedIds = [...survey.deviceIds].sort();
   return new ReplaySource({ path, survey, recordedIds, startUs, speed, durationS, skipS });
@@ -54,7 +59,7 @@ function samplesPerPack({ pack, samples }: RunOptions): number {
 function createSchedule(options: RunOptions, sites: readonly FleetDevice[], startUs: number): Scenario {
   const quakes = createQuakeScenario({
     ...{ seed: options.seed, sites },
-    sources: options.scenario === 'demo' ? DEMO_SOURCES : undefined,
+    sources: options.scenario === 'demo' ? DEMO_QUAKES : undefined,
     firstMs: Math.round(startUs / 1000 + options.quakeAfter * 1000),
     everyMs: options.quakeEvery * 1000,
   });
@@ -79,7 +84,7 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       `firmware-sim: warning: --speed ${options.speed} rescales the timestamps, so earthquake rules may miss the event. To test detection, leave it out and shorten the wait with --skip.\n`,
     );
   }
-  const stopRequests = listenForStop();
+  const stopRequests = listenForShutdownSignals();
   const { fleet, devices, attackers, reserved, survey } =
     replay === undefined
       ? prepareScenarioFleet({ folder, deviceCount, seed, scenario: options.scenario, attack })
@@ -91,8 +96,8 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       replay === undefined || survey === undefined
         ? createScenarioSource(options, devices, startUs)
         : createReplaySource(options, replay, survey, startUs);
-    const tally = new DeliveryTally(ledger);
-    const attackTally = new AttackTally();
+    const tally = new DeliveryCounters(ledger);
+    const attackTally = new AttackCounters();
     const summary = await runFleet({
       ...{ fleet, devices, attackers, reserved, source, tally, attackTally, drainS, output: process.stdout },
       route: { url, transport: options.transport, mqttUrl: options.mqttUrl, replyTimeoutMs: replyTimeoutS * 1000 },

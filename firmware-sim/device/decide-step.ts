@@ -25,7 +25,7 @@ export type NextDeliveryAction =
   /** Retry with a newly signed envelope and a fresh nonce. */
   | { readonly kind: 'sign-again'; readonly reason: string; readonly waitMs: number; readonly trueTimeMs?: number };
 
-export function nextDeliveryStep(delivery: DeliveryResult, history: RetryState, random: Random): NextDeliveryAction {
+export function nextDeliveryAction(delivery: DeliveryResult, history: RetryState, random: Random): NextDeliveryAction {
   switch (delivery.kind) {
     case 'accepted':
       return delivery.readings === history.readings

@@ -1,10 +1,10 @@
-import type { Envelope, PackSigner } from '../envelope/envelope.ts';
+import type { SignedEnvelope, PackSigner } from '../envelope/envelope.ts';
 import type { NonceCounter } from '../fleet/nonce-counter.ts';
 import type { Pack } from '../pack.ts';
-import { pause } from '../pause.ts';
+import { abortableSleep } from '../pause.ts';
 import type { Random } from '../random.ts';
 import type { Transport } from '../transport/transport.ts';
-import { nextDeliveryStep, type RetryState, type NextDeliveryAction } from './decide-step.ts';
+import { nextDeliveryAction, type RetryState, type NextDeliveryAction } from './decide-step.ts';
 import type { DeviceClock } from './device-clock.ts';
 import type { OutboxObserver } from './outbox-observer.ts';
 
@@ -89,7 +89,7 @@ export class Outbox {
       const delivery = await transport.deliver(envelope, this.#signal);
       if (delivery.kind === 'unanswered' && this.#isAbandoned()) return false;
       observer.attempted(delivery);
-      const step = nextDeliveryStep(delivery, history, random);
+      const step = nextDeliveryAction(delivery, history, random);
       switch (step.kind) {
         case 'acknowledged':
           observer.acknowledged(pack, envelope.nonce, step.outcome, performance.now() - postedMs);
@@ -100,7 +100,7 @@ export class Outbox {
         case 'send-again':
         case 'sign-again':
           observer.retried(step.reason);
-          await pause(step.waitMs, this.#signal);
+          await abortableSleep(step.waitMs, this.#signal);
           history.failures += 1;
           if (step.kind === 'sign-again') envelope = this.#signAgain(pack, history, step);
       }
@@ -108,7 +108,11 @@ export class Outbox {
     return false;
   }
 
-  #signAgain(pack: Pack, history: RetryState, step: Extract<NextDeliveryAction, { kind: 'sign-again' }>): Envelope {
+  #signAgain(
+    pack: Pack,
+    history: RetryState,
+    step: Extract<NextDeliveryAction, { kind: 'sign-again' }>,
+  ): SignedEnvelope {
     const { clock, nonces } = this.#options;
     if (step.trueTimeMs !== undefined) {
       clock.set(step.trueTimeMs);
@@ -121,7 +125,7 @@ export class Outbox {
     return this.#sign(pack);
   }
 
-  #sign(pack: Pack): Envelope {
+  #sign(pack: Pack): SignedEnvelope {
     const { signer, nonces, clock } = this.#options;
     return signer.sign(pack, clock.nowS(), nonces.take());
   }
@@ -130,7 +134,7 @@ export class Outbox {
     return this.#signal.aborted;
   }
 
-  #isStale({ createdS }: Envelope): boolean {
+  #isStale({ createdS }: SignedEnvelope): boolean {
     return this.#options.clock.nowMs() - createdS * 1000 > SIGN_AGAIN_AFTER_MS;
   }
 }

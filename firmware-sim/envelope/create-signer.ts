@@ -7,10 +7,10 @@ import { SENML_CBOR } from '../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor } from '../../contracts/protocol/senml-cbor.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { Pack } from '../pack.ts';
-import { DeviceSigner } from './device-signer.ts';
-import { senmlRecordsOf } from './encode-senml.ts';
-import type { Encoding } from './encoding.ts';
-import type { PackSigner, Envelope } from './envelope.ts';
+import { BasePackSigner } from './device-signer.ts';
+import { toSenmlRecords } from './encode-senml.ts';
+import type { EnvelopeEncoding } from './encoding.ts';
+import type { PackSigner, SignedEnvelope } from './envelope.ts';
 import { HttpSignatureSigner } from './http-signature-signer.ts';
 import { JwsSigner } from './jws-signer.ts';
 import { createSelfContainedEnvelope } from './self-contained.ts';
@@ -18,8 +18,8 @@ import { createSelfContainedEnvelope } from './self-contained.ts';
 const COSE_MEDIA_TYPE = 'application/cose; cose-type="cose-sign1"';
 
 /** COSE_Sign1 (RFC 9052) over SenML CBOR. */
-class CoseSigner extends DeviceSigner {
-  signContent(content: Uint8Array, createdS: number, nonce: number): Envelope {
+class CoseSigner extends BasePackSigner {
+  signContent(content: Uint8Array, createdS: number, nonce: number): SignedEnvelope {
     const header = { createdS, keyId: this.key.name, nonce, mediaType: SENML_CBOR } as const;
     const protectedBytes = encodeCoseProtectedHeader(header);
     const signature = this.key.sign(coseSigStructure(protectedBytes, content));
@@ -28,11 +28,11 @@ class CoseSigner extends DeviceSigner {
   }
 
   protected encode(pack: Pack): Uint8Array {
-    return encodeSenmlCbor(senmlRecordsOf(pack));
+    return encodeSenmlCbor(toSenmlRecords(pack));
   }
 }
 
-export function createSigner(encoding: Encoding, device: FleetDevice): PackSigner {
+export function createSigner(encoding: EnvelopeEncoding, device: FleetDevice): PackSigner {
   switch (encoding) {
     case 'http-signature':
       return new HttpSignatureSigner(device);

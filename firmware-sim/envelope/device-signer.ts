@@ -1,7 +1,7 @@
 import { createPrivateKey, sign, type KeyObject } from 'node:crypto';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import type { Pack } from '../pack.ts';
-import type { Envelope, PackSigner } from './envelope.ts';
+import type { SignedEnvelope, PackSigner } from './envelope.ts';
 
 class SigningKey {
   /** `<device id>/<key id>`. */
@@ -20,7 +20,7 @@ class SigningKey {
 }
 
 /** Base class for signing packs as one device. Subclasses implement one envelope encoding. */
-export abstract class DeviceSigner implements PackSigner {
+export abstract class BasePackSigner implements PackSigner {
   protected readonly apiKey: string;
   protected readonly key: SigningKey;
 
@@ -29,10 +29,10 @@ export abstract class DeviceSigner implements PackSigner {
     this.key = new SigningKey(device);
   }
 
-  sign(pack: Pack, createdS: number, nonce: number): Envelope {
+  sign(pack: Pack, createdS: number, nonce: number): SignedEnvelope {
     return this.signContent(this.encode(pack), createdS, nonce);
   }
 
-  abstract signContent(content: Uint8Array, createdS: number, nonce: number): Envelope;
+  abstract signContent(content: Uint8Array, createdS: number, nonce: number): SignedEnvelope;
   protected abstract encode(pack: Pack): Uint8Array;
 }

@@ -12,7 +12,7 @@ const MAX_COMPACT_DECIMALS = 6;
  * survives the conversion to doubles because the receiver rounds base and relative times to integer microseconds before
  * adding them.
  */
-export function senmlRecordsOf(pack: Pack): readonly SenmlRecord[] {
+export function toSenmlRecords(pack: Pack): readonly SenmlRecord[] {
   return (pack.isCompact === true ? compactRecordsOf(pack) : undefined) ?? plainRecordsOf(pack);
 }
 
@@ -42,5 +42,5 @@ function plainRecordsOf({ deviceId, unit, metrics, readings }: Pack): readonly S
 }
 
 export function encodeSenml(pack: Pack): Uint8Array {
-  return Buffer.from(JSON.stringify(senmlRecordsOf(pack)));
+  return Buffer.from(JSON.stringify(toSenmlRecords(pack)));
 }

@@ -1,3 +1,3 @@
 /** Signature formats: in HTTP headers (`http-signature`), or in a self-contained message (`jws`, `cose`). */
-export const ENCODINGS = ['http-signature', 'jws', 'cose'] as const;
-export type Encoding = (typeof ENCODINGS)[number];
+export const ENVELOPE_ENCODINGS = ['http-signature', 'jws', 'cose'] as const;
+export type EnvelopeEncoding = (typeof ENVELOPE_ENCODINGS)[number];

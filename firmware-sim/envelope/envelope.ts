@@ -1,6 +1,6 @@
 import type { Pack } from '../pack.ts';
 
-export interface Envelope {
+export interface SignedEnvelope {
   readonly nonce: number;
   /** Unix seconds. */
   readonly createdS: number;
@@ -12,7 +12,7 @@ export interface Envelope {
 
 /** Signs packs as one device. There is one implementation per envelope encoding. */
 export interface PackSigner {
-  sign(pack: Pack, createdS: number, nonce: number): Envelope;
+  sign(pack: Pack, createdS: number, nonce: number): SignedEnvelope;
   /** Signs arbitrary bytes, which need not be a valid pack. */
-  signContent(content: Uint8Array, createdS: number, nonce: number): Envelope;
+  signContent(content: Uint8Array, createdS: number, nonce: number): SignedEnvelope;
 }

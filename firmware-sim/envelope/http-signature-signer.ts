@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import { SENML_JSON } from '../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../contracts/protocol/http-signature.ts';
 import type { Pack } from '../pack.ts';
-import { DeviceSigner } from './device-signer.ts';
+import { BasePackSigner } from './device-signer.ts';
 import { encodeSenml } from './encode-senml.ts';
-import type { Envelope } from './envelope.ts';
+import type { SignedEnvelope } from './envelope.ts';
 
 /** HTTP Message Signatures (RFC 9421) over SenML JSON. */
-export class HttpSignatureSigner extends DeviceSigner {
-  signContent(content: Uint8Array, createdS: number, nonce: number): Envelope {
+export class HttpSignatureSigner extends BasePackSigner {
+  signContent(content: Uint8Array, createdS: number, nonce: number): SignedEnvelope {
     const contentDigest = `sha-256=:${createHash('sha256').update(content).digest('base64')}:`;
     const signatureParams = formatSignatureParams({ createdS, keyId: this.key.name, nonce });
     const base = Buffer.from(signatureBase(SENML_JSON, contentDigest, signatureParams));

@@ -1,4 +1,4 @@
-import type { Envelope } from './envelope.ts';
+import type { SignedEnvelope } from './envelope.ts';
 
 interface Message {
   readonly apiKey: string;
@@ -9,9 +9,9 @@ interface Message {
 
 /** Builds an envelope whose body contains its signature, so HTTP needs no signature headers. */
 export function createSelfContainedEnvelope(
-  { nonce, createdS }: Pick<Envelope, 'nonce' | 'createdS'>,
+  { nonce, createdS }: Pick<SignedEnvelope, 'nonce' | 'createdS'>,
   { apiKey, mediaType, message }: Message,
-): Envelope {
+): SignedEnvelope {
   const headers = { 'X-API-Key': apiKey, 'Content-Type': mediaType, 'Content-Length': String(message.length) };
   return { nonce, createdS, headers, content: message };
 }

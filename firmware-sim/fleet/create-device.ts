@@ -35,7 +35,7 @@ export interface DevicePlacement {
 
 const KEY_ID_LENGTH = 16;
 
-export function createDevice({ id, site, owner, lat, lon }: DevicePlacement): FleetDevice {
+export function createFleetDevice({ id, site, owner, lat, lon }: DevicePlacement): FleetDevice {
   const key = createSigningKey();
   return {
     ...{ id, site, owner, lat, lon },

@@ -12,11 +12,11 @@ import {
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../usage-error.ts';
-import { createDevice, type DevicePlacement } from './create-device.ts';
+import { createFleetDevice, type DevicePlacement } from './create-device.ts';
 import { formatFleet, parseFleet, type FleetDevice } from './fleet-device.ts';
 
 /** The devices in one fleet file, persisted between runs and locked by one process at a time. */
-export class Fleet {
+export class FleetStore {
   readonly #path: string;
   readonly #devices: Map<string, FleetDevice>;
   readonly #lock: Disposable;
@@ -35,7 +35,7 @@ export class Fleet {
   ensureDevices(placements: readonly DevicePlacement[]): readonly FleetDevice[] {
     const before = this.#devices.size;
     const devices = placements.map((placement) => {
-      const device = this.#devices.get(placement.id) ?? createDevice(placement);
+      const device = this.#devices.get(placement.id) ?? createFleetDevice(placement);
       this.#devices.set(device.id, device);
       return device;
     });
@@ -63,11 +63,11 @@ export class Fleet {
   }
 }
 
-export function openFleet(path: string): Fleet {
+export function openFleetStore(path: string): FleetStore {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   const lock = lockFleet(path);
   try {
-    return new Fleet(path, existsSync(path) ? loadFleet(path) : [], lock);
+    return new FleetStore(path, existsSync(path) ? loadFleet(path) : [], lock);
   } catch (error) {
     lock[Symbol.dispose]();
     throw error;

@@ -1,7 +1,7 @@
 import type { FleetDevice } from './fleet-device.ts';
 
 /** Formats the registration manifest. It contains no private keys; the registry stores only a hash of each API key. */
-export function formatManifest(
+export function formatFleetManifest(
   devices: readonly FleetDevice[],
   names?: ReadonlyMap<string, string | undefined>,
 ): string {

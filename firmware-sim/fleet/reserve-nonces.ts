@@ -1,10 +1,10 @@
-import type { Fleet } from './fleet.ts';
+import type { FleetStore } from './fleet.ts';
 import type { FleetDevice } from './fleet-device.ts';
 import { NonceCounter } from './nonce-counter.ts';
 
 /** Creates a nonce counter per device and persists all their high-water marks in one write. */
-export function reserveNonces(
-  fleet: Fleet,
+export function createNonceCounters(
+  fleet: FleetStore,
   devices: readonly FleetDevice[],
   createdS: number,
 ): readonly NonceCounter[] {

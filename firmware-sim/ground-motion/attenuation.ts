@@ -22,6 +22,6 @@ export function logAttenuationAt(hertz: number, travelS: number): number {
 }
 
 /** Amplification by the crust's impedance gradient at a generic rock site: 1 at 0 Hz, 1.6 at 1 Hz, 2.7 at 10 Hz. */
-export function amplificationAt(hertz: number): number {
+export function siteAmplificationAt(hertz: number): number {
   return 1 + (2.1 * hertz) / (2.4 + hertz);
 }

@@ -4,7 +4,7 @@ export interface ComplexArray {
   readonly im: Float64Array;
 }
 
-export function createComplex(length: number): ComplexArray {
+export function createComplexArray(length: number): ComplexArray {
   return { re: new Float64Array(length), im: new Float64Array(length) };
 }
 

@@ -5,7 +5,7 @@ import { gaussianAt } from '../random.ts';
 const NOISE_MS2 = 0.005;
 
 /** @param deviationMs2 standard deviation per axis */
-export function noiseAt(seed: number, siteIndex: number, timeUs: number, deviationMs2 = NOISE_MS2): Vector3 {
+export function sensorNoiseAt(seed: number, siteIndex: number, timeUs: number, deviationMs2 = NOISE_MS2): Vector3 {
   const axis = (index: number) => deviationMs2 * gaussianAt(seed, siteIndex, index, timeUs);
   return [axis(0), axis(1), axis(2)];
 }

@@ -1,6 +1,6 @@
 import type { Vector3 } from '../pack.ts';
-import { amplificationAt, logAttenuationAt, geometricSpreadingAt } from './attenuation.ts';
-import type { PhaseModel } from './synthesis.ts';
+import { siteAmplificationAt, logAttenuationAt, geometricSpreadingAt } from './attenuation.ts';
+import type { SeismicPhaseModel } from './synthesis.ts';
 
 export const P_SPEED_KM_S = 6;
 export const S_SPEED_KM_S = 3.5;
@@ -27,7 +27,7 @@ const CODA = { level: 0.1, decayS: 8 };
 const MAX_LENGTH_S = 100;
 
 /** The stochastic point-source method (Boore 2003) with parameters typical of active crust. */
-export function modelPhase(phase: SeismicPhase, magnitude: number, distanceKm: number): PhaseModel {
+export function createSeismicPhaseModel(phase: SeismicPhase, magnitude: number, distanceKm: number): SeismicPhaseModel {
   const momentNm = 10 ** (1.5 * magnitude + 9.05);
   // Two Brune spectra, for the whole rupture and for its patches (Atkinson and Silva 2000). A single corner
   // overstates the displacement of large earthquakes.
@@ -44,7 +44,7 @@ export function modelPhase(phase: SeismicPhase, magnitude: number, distanceKm: n
   return {
     cornerHz,
     logAmplitudeAt: (hertz) =>
-      Math.log(plateau * sourceAt(hertz) * amplificationAt(hertz)) +
+      Math.log(plateau * sourceAt(hertz) * siteAmplificationAt(hertz)) +
       logAttenuationAt(hertz, effectiveKm / phase.speedKmS),
     envelopeAt: (elapsedS) => envelopeAt(elapsedS, durationS),
     lengthS: Math.min(MAX_LENGTH_S, 3 * durationS + 4 * CODA.decayS),

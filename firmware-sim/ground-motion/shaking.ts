@@ -2,7 +2,7 @@ import type { Position } from '../../core/geo/position.ts';
 import type { Vector3 } from '../pack.ts';
 import { gaussianAt, hash32 } from '../random.ts';
 import { hypocentralDistanceKm } from './attenuation.ts';
-import { modelPhase, SEISMIC_PHASES, type SeismicPhase } from './phase-model.ts';
+import { createSeismicPhaseModel, SEISMIC_PHASES, type SeismicPhase } from './phase-model.ts';
 import type { Quake } from './quake.ts';
 import { synthesiseWaveform, type Waveform } from './synthesis.ts';
 
@@ -41,7 +41,7 @@ interface Recording {
 
 const recordings = new WeakMap<Quake, WeakMap<SensorSite, Recording>>();
 
-export function arrivalMs(distanceKm: number, quake: Quake, speedKmS: number): number {
+export function waveArrivalMs(distanceKm: number, quake: Quake, speedKmS: number): number {
   return quake.originMs + (distanceKm / speedKmS) * 1000;
 }
 
@@ -49,14 +49,14 @@ export function arrivalMs(distanceKm: number, quake: Quake, speedKmS: number): n
  * Acceleration of the ground in m/s2, without noise; nothing before the P wave arrives.
  * Waveforms are cached by the identity of `site` and `quake`: pass the same objects for every sample.
  */
-export function shakingAt(site: SensorSite, quake: Quake, timeUs: number): Vector3 {
+export function groundAccelerationAt(site: SensorSite, quake: Quake, timeUs: number): Vector3 {
   const { distanceKm, sampleUs, gain, arrivals } = recordingOf(site, quake);
   let [x, y, z] = [0, 0, 0];
   for (const arrival of arrivals) {
     if (timeUs < arrival.atUs) break;
     const { phase } = arrival;
     arrival.waveform ??= synthesiseWaveform(
-      modelPhase(phase, quake.magnitude, distanceKm),
+      createSeismicPhaseModel(phase, quake.magnitude, distanceKm),
       sampleUs / 1e6,
       hash32(quake.seed, site.index, SEISMIC_PHASES.indexOf(phase)),
     );
@@ -74,7 +74,7 @@ export function peakAccelerationMs2(site: SensorSite, quake: Quake): number {
   const fromUs = arrivals[0]?.atUs ?? 0;
   let peak = 0;
   for (let elapsedUs = sampleUs / 2; elapsedUs < SHAKING_ENDS_AFTER_S * 1e6; elapsedUs += sampleUs) {
-    peak = Math.max(peak, ...shakingAt(site, quake, fromUs + elapsedUs).map(Math.abs));
+    peak = Math.max(peak, ...groundAccelerationAt(site, quake, fromUs + elapsedUs).map(Math.abs));
   }
   return peak;
 }
@@ -91,7 +91,7 @@ function recordingOf(site: SensorSite, quake: Quake): Recording {
     gain: 10 ** (SCATTER.site * siteTerm + SCATTER.record * gaussianAt(quake.seed, SITE_SALT, index)),
     arrivals: SEISMIC_PHASES.map((phase) => ({
       phase,
-      atUs: arrivalMs(distanceKm, quake, phase.speedKmS) * 1000,
+      atUs: waveArrivalMs(distanceKm, quake, phase.speedKmS) * 1000,
       waveform: undefined,
     })),
   };

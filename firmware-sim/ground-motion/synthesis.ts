@@ -1,8 +1,8 @@
 import { uniformAt } from '../random.ts';
-import { createComplex, fft, inverseFft, type ComplexArray } from './fft.ts';
+import { createComplexArray, fft, inverseFft, type ComplexArray } from './fft.ts';
 
 /** One seismic phase at one site, as the stochastic method describes it. */
-export interface PhaseModel {
+export interface SeismicPhaseModel {
   /** Corner frequency of the omega-squared source spectrum. */
   readonly cornerHz: number;
   /** Natural logarithm of the Fourier amplitude of acceleration (m/s), without the source's omega-squared shape. */
@@ -21,11 +21,11 @@ const BANDWIDTH = 0.4;
 const FADE = { from: 0.7, to: 0.9 };
 
 /** Windowed white noise through a causal filter with the model's spectrum; each axis has its own noise. */
-export function synthesiseWaveform(model: PhaseModel, sampleS: number, seed: number): Waveform {
+export function synthesiseWaveform(model: SeismicPhaseModel, sampleS: number, seed: number): Waveform {
   const length = 2 ** Math.ceil(Math.log2(model.lengthS / sampleS));
   // The filter is real, so x and y share one transform as its real and imaginary parts.
-  const horizontal = createComplex(length);
-  const vertical = createComplex(length);
+  const horizontal = createComplexArray(length);
+  const vertical = createComplexArray(length);
   let energy = 0;
   for (let index = 0; index < FADE.to * length; index += 1) {
     const fade = Math.min(1, (FADE.to - index / length) / (FADE.to - FADE.from));
@@ -50,8 +50,8 @@ function whiteNoiseAt(seed: number, index: number): number {
 }
 
 /** Minimum-phase frequency response (by the folded cepstrum), so that nothing precedes the arrival. */
-function responseOf(model: PhaseModel, length: number, sampleS: number, scale: number): ComplexArray {
-  const response = createComplex(length);
+function responseOf(model: SeismicPhaseModel, length: number, sampleS: number, scale: number): ComplexArray {
+  const response = createComplexArray(length);
   const { re, im } = response;
   const half = length / 2;
   for (let bin = 0; bin <= half; bin += 1) {

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import type { PackSource, SampleCallback } from '../pack-source.ts';
-import { pauseUntil } from '../pause.ts';
+import type { SampleSource, SampleCallback } from '../pack-source.ts';
+import { abortableSleepUntil } from '../pause.ts';
 import { readRecording } from './recording.ts';
 import { recordedSendTimeS, ReplayClock } from './replay-clock.ts';
 import type { RecordingMetadata } from './scan-recording.ts';
@@ -19,7 +19,7 @@ export interface ReplaySourceOptions {
 }
 
 /** Replays a recording: each record is reported once by its device, in file order. */
-export class ReplaySource implements PackSource {
+export class ReplaySource implements SampleSource {
   readonly name: string;
   readonly expectedPacks: number | undefined;
   readonly details: Readonly<Record<string, unknown>>;
@@ -51,7 +51,7 @@ export class ReplaySource implements PackSource {
       if (recordedSendTimeS(record) < this.#originS) continue;
       const dueMs = this.#clock.dueMs(record);
       if (dueMs > this.#endMs) return;
-      await pauseUntil(dueMs, signal);
+      await abortableSleepUntil(dueMs, signal);
       if (signal.aborted) return;
       const index = this.#indexes.get(record.device_id);
       if (index !== undefined) report(index, this.#clock.samplesOf(record));

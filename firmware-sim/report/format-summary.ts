@@ -1,6 +1,6 @@
-import type { AttackTally } from '../attack/attack-tally.ts';
+import type { AttackCounters } from '../attack/attack-tally.ts';
 import type { RunSummary } from './summary.ts';
-import type { DeliveryTally } from './tally.ts';
+import type { DeliveryCounters } from './tally.ts';
 
 export function formatRunSummary(summary: RunSummary): string {
   const { p50, p90, p99, max } = summary.latency_ms;
@@ -38,8 +38,8 @@ export function formatRunSummary(summary: RunSummary): string {
 }
 
 interface FailureContext {
-  readonly tally: DeliveryTally;
-  readonly attackTally: AttackTally;
+  readonly tally: DeliveryCounters;
+  readonly attackTally: AttackCounters;
   readonly url: URL;
 }
 

@@ -1,5 +1,5 @@
 import { SingleBar } from 'cli-progress';
-import type { DeliveryTally } from './tally.ts';
+import type { DeliveryCounters } from './tally.ts';
 
 const REFRESH_MS = 500;
 const LINE_INTERVAL_MS = 10_000;
@@ -12,7 +12,7 @@ export interface ProgressOptions {
   readonly name: string;
   readonly expectedPacks: number | undefined;
   readonly output: NodeJS.WriteStream;
-  readonly tally: DeliveryTally;
+  readonly tally: DeliveryCounters;
   /** Number of packs generated so far. */
   packs(): number;
   /** Number of unacknowledged readings. */

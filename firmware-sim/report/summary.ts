@@ -1,7 +1,7 @@
-import type { AttackTally } from '../attack/attack-tally.ts';
-import type { PackSource } from '../pack-source.ts';
+import type { AttackCounters } from '../attack/attack-tally.ts';
+import type { SampleSource } from '../pack-source.ts';
 import type { Quake } from '../ground-motion/quake.ts';
-import type { LatencyPercentiles, DeliveryTally } from './tally.ts';
+import type { LatencyPercentiles, DeliveryCounters } from './tally.ts';
 
 /** The summary that `--json` prints last. Counts are readings unless a field's name or comment says otherwise. */
 export interface RunSummary {
@@ -41,17 +41,17 @@ interface QuakeSummary {
   readonly magnitude: number;
 }
 
-export interface SummaryInput {
-  readonly source: PackSource;
-  readonly tally: DeliveryTally;
-  readonly attackTally: AttackTally;
+export interface RunSummaryInput {
+  readonly source: SampleSource;
+  readonly tally: DeliveryCounters;
+  readonly attackTally: AttackCounters;
   readonly devices: number;
   readonly durationS: number;
   readonly unacknowledged: number;
   readonly nowMs: number;
 }
 
-export function summariseRun(parts: SummaryInput): RunSummary {
+export function summariseRun(parts: RunSummaryInput): RunSummary {
   const { source, tally, attackTally, devices, durationS, unacknowledged, nowMs } = parts;
   const { withinAllowance } = attackTally;
   return {

@@ -11,7 +11,7 @@ export interface LatencyPercentiles {
   readonly max: number;
 }
 
-export class DeliveryTally implements OutboxObserver {
+export class DeliveryCounters implements OutboxObserver {
   packsSent = 0;
   packsAccepted = 0;
   packsAlreadyDelivered = 0;

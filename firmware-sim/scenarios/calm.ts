@@ -1,10 +1,10 @@
-import { noiseAt } from '../ground-motion/noise.ts';
+import { sensorNoiseAt } from '../ground-motion/noise.ts';
 import type { Scenario } from './scenario.ts';
 
 export function createCalmScenario(seed: number): Scenario {
   return {
     name: 'calm',
-    accelerationAt: (site, timeUs) => noiseAt(seed, site.index, timeUs),
+    accelerationAt: (site, timeUs) => sensorNoiseAt(seed, site.index, timeUs),
     quakesUntil: () => [],
   };
 }

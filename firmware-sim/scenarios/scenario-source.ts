@@ -1,11 +1,11 @@
 import type { SensorSite } from '../ground-motion/shaking.ts';
 import type { AccelerationSample, Vector3 } from '../pack.ts';
-import type { PackSource, SampleCallback } from '../pack-source.ts';
-import { pauseUntil } from '../pause.ts';
+import type { SampleSource, SampleCallback } from '../pack-source.ts';
+import { abortableSleepUntil } from '../pause.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Clock errors and network faults applied to a scenario. */
-export interface FieldConditions {
+export interface ClockAndNetworkFaults {
   /** The device's clock offset in microseconds; positive is ahead. */
   sensorAt(index: number): { readonly clockErrorUs: number };
   /** Delivery time (Unix microseconds) of a pack completed at `measuredUs`; undefined if it is lost. */
@@ -14,7 +14,7 @@ export interface FieldConditions {
 
 export interface ScenarioSourceOptions {
   readonly scenario: Scenario;
-  readonly conditions?: FieldConditions | undefined;
+  readonly conditions?: ClockAndNetworkFaults | undefined;
   readonly sites: readonly SensorSite[];
   /** Unix microseconds. */
   readonly startUs: number;
@@ -32,7 +32,7 @@ const STEPS_PER_MS2 = 100_000;
  * Generates packs from a scenario, with devices staggered evenly over the reporting period. Each pack covers the period
  * that ends at its send time.
  */
-export class ScenarioSource implements PackSource {
+export class ScenarioSource implements SampleSource {
   readonly name: string;
   readonly expectedPacks: number | undefined;
   readonly details = {};
@@ -57,7 +57,7 @@ export class ScenarioSource implements PackSource {
     const packCount = this.expectedPacks ?? Infinity;
     for (let packIndex = 0; packIndex < packCount; packIndex += 1) {
       const dueUs = this.#dueUs(packIndex);
-      await pauseUntil(dueUs / 1000, signal);
+      await abortableSleepUntil(dueUs / 1000, signal);
       if (signal.aborted) break;
       const index = packIndex % sites.length;
       const site = sites[index];
@@ -66,7 +66,7 @@ export class ScenarioSource implements PackSource {
       const arrivalUs = conditions === undefined ? dueUs : conditions.arrivalUs(index, dueUs);
       if (arrivalUs === undefined) continue;
       if (arrivalUs <= dueUs) report(index, samples);
-      else delayed.push(pauseUntil(arrivalUs / 1000, signal).then(() => report(index, samples)));
+      else delayed.push(abortableSleepUntil(arrivalUs / 1000, signal).then(() => report(index, samples)));
     }
     await Promise.all(delayed);
   }

@@ -8,7 +8,7 @@ const MAX_REPLY_CHARACTERS = 65_536;
 
 class ReplyTimeout extends Error {}
 
-export interface TelemetryPost {
+export interface TelemetryRequest {
   readonly headers: http.OutgoingHttpHeaders;
   /**
    * `withheld` sends only the headers. A server that rejects on headers closes the connection, and closing with an
@@ -24,7 +24,7 @@ export interface HttpConnectionOptions {
   readonly replyTimeoutMs?: number | undefined;
 }
 
-export type HttpExchange =
+export type HttpRequestResult =
   | { readonly kind: 'answered'; readonly reply: TelemetryReply }
   | { readonly kind: 'unanswered'; readonly reason: NoResponseReason; readonly detail: string };
 
@@ -51,7 +51,7 @@ export class HttpConnection implements Disposable {
   }
 
   /** Never rejects; an abort is reported as `unanswered`. */
-  async post({ headers, content }: TelemetryPost, signal: AbortSignal): Promise<HttpExchange> {
+  async post({ headers, content }: TelemetryRequest, signal: AbortSignal): Promise<HttpRequestResult> {
     const options = { method: TELEMETRY_HTTP_METHOD, headers, agent: this.#agent, signal, ...this.#binding };
     const request = this.#client.request(this.#url, options);
     const timer = setTimeout(
@@ -73,7 +73,7 @@ export class HttpConnection implements Disposable {
   }
 }
 
-function exchange(request: ClientRequest, content: TelemetryPost['content']): Promise<TelemetryReply> {
+function exchange(request: ClientRequest, content: TelemetryRequest['content']): Promise<TelemetryReply> {
   return new Promise((resolve, reject) => {
     request.once('response', (response) => {
       readBody(response).then((body) => resolve(replyOf(response, body)), reject);

@@ -2,9 +2,9 @@ import { connect, type MqttClient } from 'mqtt';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { mqttTopics, mqttReceiptSchema } from '../../contracts/protocol/mqtt-topics.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
-import type { Envelope } from '../envelope/envelope.ts';
+import type { SignedEnvelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
-import { parseReply } from './parse-reply.ts';
+import { parseTelemetryReply } from './parse-reply.ts';
 import { REPLY_TIMEOUT_MS, type DeliveryResult, type Transport } from './transport.ts';
 
 const RECONNECT_MS = 500;
@@ -45,7 +45,7 @@ export class MqttTransport implements Transport {
     this.#client.on('message', (_topic, payload) => this.#onReceipt(payload));
   }
 
-  async deliver({ nonce, content }: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
+  async deliver({ nonce, content }: SignedEnvelope, signal: AbortSignal): Promise<DeliveryResult> {
     return await new Promise((resolve) => {
       const end = (delivery: DeliveryResult) => {
         clearTimeout(timer);
@@ -78,6 +78,6 @@ export class MqttTransport implements Transport {
     // Ignore receipts for earlier sends or for another sender's message on this topic.
     if (receipt?.nonce !== this.#pending?.nonce || receipt === undefined) return;
     const reply = { status: receipt.status, retryAfter: undefined, body: payload.toString() };
-    this.#pending?.settle(parseReply(reply));
+    this.#pending?.settle(parseTelemetryReply(reply));
   }
 }

@@ -1,8 +1,8 @@
-import type { Envelope } from '../envelope/envelope.ts';
+import type { SignedEnvelope } from '../envelope/envelope.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
 import { HttpConnection, type HttpConnectionOptions } from './http-connection.ts';
 import { canBindLocalAddress, localAddressOf, type AddressRole } from './local-address.ts';
-import { parseReply } from './parse-reply.ts';
+import { parseTelemetryReply } from './parse-reply.ts';
 import type { DeliveryResult, Transport } from './transport.ts';
 
 /** Sends envelopes over one keep-alive connection, optionally bound to the device's own source address. */
@@ -14,9 +14,9 @@ export class HttpTransport implements Transport {
     this.#connection = new HttpConnection(baseUrl, options);
   }
 
-  async deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult> {
+  async deliver(envelope: SignedEnvelope, signal: AbortSignal): Promise<DeliveryResult> {
     const exchange = await this.#connection.post(envelope, signal);
-    return exchange.kind === 'answered' ? parseReply(exchange.reply) : exchange;
+    return exchange.kind === 'answered' ? parseTelemetryReply(exchange.reply) : exchange;
   }
 
   [Symbol.dispose](): void {

@@ -20,7 +20,7 @@ const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([408, 425, 429, 500, 502
 const BLOCKED: ProblemCode = 'blocked';
 
 /** Parses a response from `POST /v1/telemetry`. */
-export function parseReply({ status, retryAfter, body }: TelemetryReply): DeliveryResult {
+export function parseTelemetryReply({ status, retryAfter, body }: TelemetryReply): DeliveryResult {
   if (status === 202) {
     const accepted = parseJsonWithSchema(acceptedSchema, body);
     return accepted ? { kind: 'accepted', readings: accepted.accepted } : { kind: 'refused', code: 'unexpected-reply' };

@@ -1,4 +1,4 @@
-import type { Envelope } from '../envelope/envelope.ts';
+import type { SignedEnvelope } from '../envelope/envelope.ts';
 
 /** Default time a device waits for a response before it retries. Ingest normally responds within milliseconds. */
 export const REPLY_TIMEOUT_MS = 5000;
@@ -20,5 +20,5 @@ export interface Transport extends Disposable {
    */
   readonly repeats: boolean;
   /** Never rejects; an abort is reported as `unanswered`. */
-  deliver(envelope: Envelope, signal: AbortSignal): Promise<DeliveryResult>;
+  deliver(envelope: SignedEnvelope, signal: AbortSignal): Promise<DeliveryResult>;
 }

@@ -2,17 +2,17 @@ import { pino } from 'pino';
 import { z } from 'zod';
 import { addAccountRoutes } from '../../services/api/identity/accounts/account-routes.ts';
 import { addProfileRoutes } from '../../services/api/identity/accounts/profile-routes.ts';
-import { addSecondFactorRoutes } from '../../services/api/identity/accounts/second-factor-routes.ts';
+import { addTwoFactorRoutes } from '../../services/api/identity/accounts/second-factor-routes.ts';
 import { addSsoRoutes } from '../../services/api/identity/accounts/sso-routes.ts';
 import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
-import { addPackRoutes } from '../../services/api/fleet/pack-routes.ts';
+import { addIngestProxyRoutes } from '../../services/api/fleet/pack-routes.ts';
 import { serveOpenApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
 import { OperationRouter } from '../../services/api/http/operation.ts';
-import { addQueueRoutes } from '../../services/api/system/jobs/queue-pages.ts';
+import { addQueueDashboardCookieRoute } from '../../services/api/system/jobs/queue-pages.ts';
 import { addUnsubscribeRoutes } from '../../services/api/notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from '../../services/api/notifications/notification-routes.ts';
-import { addPublicRoutes } from '../../services/api/notifications/public/public-routes.ts';
+import { addPublicPageRoutes } from '../../services/api/notifications/public/public-routes.ts';
 import { addResourceRoutes } from '../../services/api/resources.ts';
 import { addSessionRoutes } from '../../services/api/identity/sessions/session-routes.ts';
 import { addTrafficRoutes } from '../../services/api/security/traffic/traffic-routes.ts';
@@ -25,7 +25,7 @@ const operationSchema = z.looseObject({
 });
 const documentSchema = z.looseObject({ paths: z.record(z.string(), z.record(z.string(), operationSchema)) });
 
-export type ApiDocument = z.output<typeof documentSchema>;
+export type OpenApiDocument = z.output<typeof documentSchema>;
 
 /** Stub for all stores: routes do not use them until a request arrives. */
 const stub: unknown = new Proxy(() => undefined, {
@@ -34,7 +34,7 @@ const stub: unknown = new Proxy(() => undefined, {
 });
 
 /** Builds the OpenAPI document served at `/docs/json`, without any store or port. */
-export async function createApiDocument(): Promise<ApiDocument> {
+export async function createOpenApiDocument(): Promise<OpenApiDocument> {
   const server = await createServer(pino({ enabled: false }));
   await serveOpenApi(server);
   const stores = stub as never;
@@ -43,15 +43,15 @@ export async function createApiDocument(): Promise<ApiDocument> {
   addProfileRoutes(operations, stores, stores);
   addSsoRoutes(operations, stores);
   addAccountRoutes(operations, stores);
-  addSecondFactorRoutes(operations, stores, stores);
+  addTwoFactorRoutes(operations, stores, stores);
   addTrafficRoutes(operations, stores);
   addAlertRoutes(operations, stores, stores);
   addNotificationRoutes(operations, stores, stores);
   addUnsubscribeRoutes(server, operations, stores, stores);
-  addPublicRoutes(operations, stores, stores);
+  addPublicPageRoutes(operations, stores, stores);
   addResourceRoutes(operations, stores, stores);
-  addQueueRoutes(operations, stores, stores);
-  addPackRoutes(operations, { ingest: undefined, addressOf: stores });
+  addQueueDashboardCookieRoute(operations, stores, stores);
+  addIngestProxyRoutes(operations, { ingest: undefined, addressOf: stores });
   await server.ready();
   const document = documentSchema.parse(server.swagger());
   await server.close();

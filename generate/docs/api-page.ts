@@ -1,5 +1,5 @@
 import { OPERATION_ERROR_STATUS, type OperationErrorCode } from '../../contracts/operations/error-codes.ts';
-import { createApiDocument } from './api-document.ts';
+import { createOpenApiDocument } from './api-document.ts';
 
 const HEAD = `# API
 
@@ -90,8 +90,8 @@ function describeCodes(): readonly string[] {
   return ['## Error codes', '', '| code | status | meaning |', '| --- | --- | --- |', ...rows, ...HTTP_ERRORS, ''];
 }
 
-export async function createApiPage(): Promise<string> {
-  const { paths } = await createApiDocument();
+export async function renderApiReferencePage(): Promise<string> {
+  const { paths } = await createOpenApiDocument();
   const requests = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, { tags, summary, 'x-role': role = 'anyone', 'x-scope': scope }]) => ({
       tag: tags[0] ?? '',

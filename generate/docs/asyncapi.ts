@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import {
   streamClientMessageSchema,
-  serverMessageSchema,
+  streamServerMessageSchema,
   ALERT_STREAM_SUBPROTOCOL,
 } from '../../contracts/alerts/alert-stream.ts';
 import { allowUnknownFields } from '../../contracts/api/open-schema.ts';
@@ -38,10 +38,10 @@ const FROM_SERVER: readonly MessageSummary[] = [
 ];
 
 /** Generates the AsyncAPI 3.0 document for `/ws/alerts` from the message schemas. */
-export function createAsyncApi(): JsonSchema {
+export function createAsyncApiDocument(): JsonSchema {
   const messages = [
     ...FROM_CLIENT.map((message) => [message, 'input', streamClientMessageSchema] as const),
-    ...FROM_SERVER.map((message) => [message, 'output', serverMessageSchema] as const),
+    ...FROM_SERVER.map((message) => [message, 'output', streamServerMessageSchema] as const),
   ].map(([{ type, summary }, io, union]) => {
     const option = union.options.find(({ shape }) => shape.type.value === type);
     if (option === undefined) throw new Error(`the contract has no message ${type}`);
@@ -50,7 +50,7 @@ export function createAsyncApi(): JsonSchema {
     return [type, { name: type, title: type, summary, contentType: 'application/json', payload }] as const;
   });
   const known = new Set(
-    [...streamClientMessageSchema.options, ...serverMessageSchema.options].map(({ shape }) => shape.type.value),
+    [...streamClientMessageSchema.options, ...streamServerMessageSchema.options].map(({ shape }) => shape.type.value),
   );
   if (known.size !== messages.length) throw new Error('a message of the contract is not described');
   const reference = ({ type }: MessageSummary): JsonSchema => ({ $ref: `#/channels/alerts/messages/${type}` });

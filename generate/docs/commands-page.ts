@@ -61,7 +61,7 @@ function describeCommand(command: Command, path: string): readonly string[] {
   ];
 }
 
-export function createCommandsPage(): string {
+export function renderCliReferencePage(): string {
   const sections = createProgram().commands.flatMap((command) => {
     const isGroup = command.commands.length > 0;
     return [

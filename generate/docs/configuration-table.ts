@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { commandLineSettings } from '../../platform/config/fragments.ts';
 import { configurations } from '../../services/configurations.ts';
-import { stackSettings } from '../../runtime/settings/settings.ts';
+import { stackSettingsShape } from '../../runtime/settings/settings.ts';
 
 const DEV_PREFIX = 'TELLTALE_DEV_';
 
@@ -19,14 +19,14 @@ export interface SettingDescription {
 }
 
 /** Lists all settings in schema order: common ones, then per service, the command line and `npm start`. */
-export function describeSettings(): readonly SettingDescription[] {
+export function listSettingDescriptions(): readonly SettingDescription[] {
   const names = new Set(configurations.flatMap((each) => Object.keys(each.settings)));
   const settings = [...names].map((name) => {
     const readers = configurations.filter((each) => name in each.settings);
     const part = readers.length === configurations.length ? 'all' : readers.map((each) => each.name).join(', ');
     return describe(name, part, readers[0]?.settings[name]);
   });
-  const dev = Object.entries(stackSettings)
+  const dev = Object.entries(stackSettingsShape)
     .filter(([name]) => name.startsWith(DEV_PREFIX))
     .map(([name, schema]) => describe(name, '`npm start`', schema));
   const commandLine = Object.entries(commandLineSettings).map(([name, schema]) => describe(name, '`telltale`', schema));
@@ -52,7 +52,7 @@ function parseDefault(words: unknown, value: unknown): SettingDescription['byDef
 }
 
 function createTable(): string {
-  const rows = describeSettings().map(({ name, part, byDefault, meaning }) => {
+  const rows = listSettingDescriptions().map(({ name, part, byDefault, meaning }) => {
     const shown = byDefault?.constant === true ? `\`${byDefault.text}\`` : (byDefault?.text ?? '–');
     return `| \`${name}\` | ${part} | ${shown} | ${meaning ?? ''} |`;
   });

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { openScriptedTerminal } from './terminal.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 
@@ -34,7 +34,7 @@ export async function generateFirstAlertPage(
   const workFolder = join(folder, 'desk');
   await mkdir(workFolder);
   await symlink(resolve('examples'), join(workFolder, 'examples'));
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   try {
     const { environment, ports } = await choosePorts(join(folder, 'platform'));
     const open = (name: string, commands: readonly string[], cwd: string, more: NodeJS.ProcessEnv = {}) =>

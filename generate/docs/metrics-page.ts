@@ -79,7 +79,7 @@ function describeSections(): readonly DescribedSection[] {
   });
 }
 
-export function createMetricsPage(): string {
+export function renderMetricsReferencePage(): string {
   const sections = describeSections().map(({ title, metrics }) => {
     const rows = metrics.map(({ name, type, labels, help }) => {
       const labelList = labels.map((label) => `\`${label}\``).join(', ');
@@ -90,6 +90,6 @@ export function createMetricsPage(): string {
   return `${HEAD}\n${sections.join('\n')}`;
 }
 
-export function describeMetrics(): readonly MetricDescription[] {
+export function listMetricDescriptions(): readonly MetricDescription[] {
   return describeSections().flatMap(({ metrics }) => metrics);
 }

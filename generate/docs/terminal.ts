@@ -1,6 +1,6 @@
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 
@@ -59,7 +59,7 @@ export class ScriptedTerminal {
 
 export async function openScriptedTerminal(
   { name, commands, cwd, environment }: ScriptedTerminalOptions,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
 ): Promise<ScriptedTerminal> {
   const lines: string[] = [];
   const script = ['set -e', 'exec 2>&1', ...commands.map((command) => `echo '${BORDER}'\n${command}`)].join('\n');

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { createApiPage } from './api-page.ts';
+import { renderApiReferencePage } from './api-page.ts';
 
 /** Regenerates docs/api.md; a test fails if it is out of date. */
-writeFileSync('docs/api.md', await createApiPage());
+writeFileSync('docs/api.md', await renderApiReferencePage());

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { createMetricsPage } from './metrics-page.ts';
+import { renderMetricsReferencePage } from './metrics-page.ts';
 
 /** Regenerates docs/metrics.md; a test fails if it is out of date. */
-writeFileSync('docs/metrics.md', createMetricsPage());
+writeFileSync('docs/metrics.md', renderMetricsReferencePage());

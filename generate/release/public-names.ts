@@ -6,8 +6,8 @@ import * as client from '../../clients/js/src/index.ts';
 import { createAdminProgram } from '../../scripts/operate/admin-program.ts';
 import { createDeadLetterProgram } from '../../scripts/operate/dlq-program.ts';
 import { configurations } from '../../services/configurations.ts';
-import { describeSettings } from '../docs/configuration-table.ts';
-import { describeMetrics } from '../docs/metrics-page.ts';
+import { listSettingDescriptions } from '../docs/configuration-table.ts';
+import { listMetricDescriptions } from '../docs/metrics-page.ts';
 
 /** One line for each name, so that two releases compare as sets. */
 export interface PublicApiSurface {
@@ -18,7 +18,7 @@ export interface PublicApiSurface {
 }
 
 /** The commands, flags, settings, metrics, npm scripts and client exports of this source tree. */
-export function listPublicNames(): PublicApiSurface {
+export function collectPublicApiSurface(): PublicApiSurface {
   const parts = [
     ...listCommand(createProgram(), 'command telltale'),
     ...listCommand(createAdminProgram(), 'command admin'),
@@ -31,8 +31,8 @@ export function listPublicNames(): PublicApiSurface {
   return {
     provided: [
       ...parts.flatMap(({ provided }) => provided),
-      ...describeSettings().map(({ name }) => `setting ${name}`),
-      ...describeMetrics().flatMap(({ name, type, labels }) => [
+      ...listSettingDescriptions().map(({ name }) => `setting ${name}`),
+      ...listMetricDescriptions().flatMap(({ name, type, labels }) => [
         `${type} ${name}`,
         ...labels.map((label) => `${type} ${name}{${label}}`),
       ]),

@@ -65,7 +65,7 @@ function drawZones(): readonly ParsedZone[] {
 }
 
 /** Registers a replay's devices like a real installation: with names, zones and the Actual status. */
-export async function registerNetwork(
+export async function registerReplayDevices(
   { databaseUrl: url, redisUrl }: { readonly databaseUrl: string; readonly redisUrl: string },
   manifest: string,
 ): Promise<void> {

@@ -8,11 +8,11 @@ import { loadLocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
-import { openProcessGuard, type ProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard, type OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess } from '../../runtime/process/running-process.ts';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
-import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
 import {
   openConsoleBrowser,
@@ -22,7 +22,7 @@ import {
   type ConsoleBrowser,
 } from '../../tests/support/console-browser.ts';
 import { findPlatformPorts } from '../../tests/support/platform-ports.ts';
-import { registerNetwork } from './recorded-network.ts';
+import { registerReplayDevices } from './recorded-network.ts';
 
 const STOP_DEADLINE_MS = 20_000;
 const CONSOLE = /^Console {2}(http\S+)$/;
@@ -39,11 +39,11 @@ async function replayOnPlatform(
   recording: string,
   skipS: number,
   folder: string,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
 ): Promise<ReplayedPlatform> {
   const resources = new ResourceStack(createLogger('screenshots', 'silent'));
   try {
-    const cluster = await openTemporaryPostgres(choosePostgres(), guard);
+    const cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
     resources.defer('cluster', async () => await cluster[Symbol.asyncDispose]());
     const env = {
       ...withoutTelltaleSettings(process.env),
@@ -76,7 +76,10 @@ async function replayOnPlatform(
       { ...simulator, args: [main, 'manifest', '--replay', recording, '--fleet', fleet, '--out', manifest] },
       guard,
     );
-    await registerNetwork({ databaseUrl: run.database_url, redisUrl: run.redis_url }, await readFile(manifest, 'utf8'));
+    await registerReplayDevices(
+      { databaseUrl: run.database_url, redisUrl: run.redis_url },
+      await readFile(manifest, 'utf8'),
+    );
     const args = ['run', '--url', run.ingest_url, '--fleet', fleet, '--replay', recording, '--skip', String(skipS)];
     const replay = await startProcess({ ...simulator, args: [main, ...args] }, guard);
     resources.defer('replay', async () => {
@@ -166,7 +169,7 @@ await runMain(async () => {
   if (replay === undefined) throw new CommandFailure(USAGE);
   const folder = await mkdtemp(join(tmpdir(), 'telltale-screenshots-'));
   const out = values.out ?? join(folder, 'pictures');
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   try {
     await using platform = await replayOnPlatform(replay, Number(skip), folder, guard);
     const { origin } = new URL(platform.link);

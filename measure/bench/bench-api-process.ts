@@ -8,7 +8,7 @@ import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import type { StackConnections } from '../../runtime/settings/environment.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { startBenchService } from './bench-service-process.ts';
 
 export interface BenchApiProcess extends AsyncDisposable {
@@ -25,7 +25,7 @@ export async function startBenchApi(
   { databaseUrl, redisUrl }: StackConnections,
   database: Pool,
   folder: string,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
 ): Promise<BenchApiProcess> {
   const ring = KeyRing.createKey('bench');
   const people = { keyRing: ring, tokensFolder: join(folder, 'tokens'), hasOwnDatabase: true };

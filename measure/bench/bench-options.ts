@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import type { Bench } from './bench.ts';
-import { collectPlace, namedPlaceSchema, type NamedPlace } from './detection/places.ts';
+import { collectPlaceOption, namedPlaceSchema, type NamedPlace } from './detection/places.ts';
 
 export interface BenchOptions {
   readonly bench: string | undefined;
@@ -56,7 +56,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
       new Option(
         '--place <name=lat,lon>',
         'report the warning time of this place; repeatable (default: Mexico City, for recordings near it)',
-      ).argParser(collectPlace),
+      ).argParser(collectPlaceOption),
     )
     .addOption(new Option('--baseline <file>', 'compare alert times with this --json output of detection-real'))
     .addOption(

@@ -3,7 +3,7 @@ import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { serviceEnvironment, type StackConnections } from '../../runtime/settings/environment.ts';
 import { startService } from '../../runtime/servers/start-service.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 
@@ -17,7 +17,7 @@ export interface BenchServiceOptions {
   readonly name: ServiceName;
   readonly stores: StackConnections;
   readonly folder: string;
-  readonly guard: ProcessGuard;
+  readonly guard: OrphanProcessGuard;
   readonly port?: number | undefined;
   /** Compiled tree to run from instead of this build's. */
   readonly tree?: string | undefined;

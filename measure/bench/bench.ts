@@ -1,8 +1,8 @@
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import type { NamedPlace } from './detection/places.ts';
 
 export interface BenchContext {
-  readonly guard: ProcessGuard;
+  readonly guard: OrphanProcessGuard;
   /** Scratch folder for this run, on the development stack's disk; removed afterwards. */
   readonly folder: string;
   readonly stop: AbortSignal;

@@ -15,7 +15,7 @@ import { healthBench } from './health/health-bench.ts';
 import { ingestBench } from './ingest/ingest-bench.ts';
 import { mqttBench } from './mqtt/mqtt-bench.ts';
 import { limitsBench } from './limits/limits-bench.ts';
-import { pathBench } from './path/path-bench.ts';
+import { endToEndBench } from './path/path-bench.ts';
 import { persistBench } from './persist/persist-bench.ts';
 import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
@@ -37,7 +37,7 @@ export const BENCHES: readonly Bench[] = [
   rulesBench,
   fanOutBench,
   unitCostBench,
-  pathBench,
+  endToEndBench,
   waveformsBench,
   growthBench,
   consoleBench,

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres, type TemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from './bench.ts';
 import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
@@ -9,11 +9,11 @@ import { createLogger } from '../../platform/log/logger.ts';
 const DURABLE = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
 
 /** Starts a private PostgreSQL, which syncs every commit if `durable`. */
-export function openBenchCluster(
+export function openBenchPostgres(
   { guard, durable = false }: Pick<BenchContext, 'guard' | 'durable'>,
   settings: Readonly<Record<string, string>> = {},
 ): Promise<TemporaryPostgres> {
-  return openTemporaryPostgres(choosePostgres(), guard, { ...(durable && DURABLE), ...settings });
+  return openTemporaryPostgres(choosePostgresInstallation(), guard, { ...(durable && DURABLE), ...settings });
 }
 
 export async function createBenchDatabase(cluster: TemporaryPostgres, name: string): Promise<string> {

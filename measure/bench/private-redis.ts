@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { startRedis } from '../../runtime/servers/start-redis.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 
-export type Fsync = 'always' | 'everysec';
+export type AppendFsyncPolicy = 'always' | 'everysec';
 
-export interface PrivateRedis extends AsyncDisposable {
+export interface TemporaryRedis extends AsyncDisposable {
   readonly url: string;
   readonly client: Redis;
   /** Longest AOF fsync stall in milliseconds; 0 if none exceeded 10 ms. */
@@ -18,7 +18,11 @@ const LATENCY_THRESHOLD_MS = 10;
 const STOP_DEADLINE_MS = 10_000;
 
 /** Starts an empty redis-server with the development stack's settings and the given `appendfsync` policy. */
-export async function openPrivateRedis(folder: string, fsync: Fsync, guard: ProcessGuard): Promise<PrivateRedis> {
+export async function openTemporaryRedis(
+  folder: string,
+  fsync: AppendFsyncPolicy,
+  guard: OrphanProcessGuard,
+): Promise<TemporaryRedis> {
   const password = randomBytes(18).toString('base64url');
   const server = await startRedis({ port: await findFreePort(), password, folder }, guard);
   const client = new Redis(server.url);

@@ -26,12 +26,12 @@ export function readCpuMs(pid: number): number {
 }
 
 /** Cumulative system CPU time of a process, in milliseconds. */
-export function readKernelMs(pid: number): number {
+export function readKernelCpuMs(pid: number): number {
   return readAccounting(`/proc/${pid}/stat`).kernelMs;
 }
 
 /** Cumulative CPU time of a process's main (event loop) thread, in milliseconds. */
-export function readEventLoopMs(pid: number): number {
+export function readMainThreadCpuMs(pid: number): number {
   return readAccounting(`/proc/${pid}/task/${pid}/stat`).ownMs;
 }
 

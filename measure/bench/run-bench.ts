@@ -5,7 +5,7 @@ import { openBenchFolder } from './bench-folder.ts';
 import { BENCHES, findBench } from './benches.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 
 /** A hung mount must not block the bench. */
@@ -25,7 +25,7 @@ await runMain(async () => {
   const bench = findBench(options.bench);
   const settings = parseStackSettings(process.env);
   const stop = createShutdownSignal();
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   await flushDiskCache();
   try {

@@ -39,7 +39,7 @@ export interface ChaosReport {
 
 const TOTALS = ['lost', 'duplicated', 'altered', 'alerts_missed', 'alerts_doubled'] as const;
 
-export function reportChaos(
+export function buildChaosReport(
   faults: readonly FaultReport[],
   seed: number,
   skipped: Readonly<Record<string, string>>,

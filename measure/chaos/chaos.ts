@@ -1,7 +1,7 @@
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { uniformAt } from '../../firmware-sim/random.ts';
 import { parseChaosOptions } from './chaos-options.ts';
@@ -9,11 +9,11 @@ import {
   formatFaultRow,
   formatFaultTableHeader,
   isChaosRunPassed,
-  reportChaos,
+  buildChaosReport,
   type FaultReport,
 } from './chaos-report.ts';
-import { formatFailover, isFailoverSafe, measureFailover } from './failover/measure-failover.ts';
-import { simulatePowerCut, formatPowerCut } from './power-cut/cut-power.ts';
+import { formatFailoverReport, isFailoverSafe, measureFailover } from './failover/measure-failover.ts';
+import { simulatePowerCut, formatPowerCutReport } from './power-cut/cut-power.ts';
 import type { Fault } from './faults/fault.ts';
 import { FAULTS, KILL_FAULTS } from './faults/faults.ts';
 import { runNotifierFaults, NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
@@ -29,18 +29,18 @@ await runMain(async () => {
   const stop = createShutdownSignal();
   let drawn = 0;
   const random = () => uniformAt(options.seed, (drawn += 1));
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const durations = options.quick ? QUICK_FAULT_DURATIONS : FAULT_DURATIONS;
   const context = { guard, folder: folder.path, stop, progress: console.error };
   if (options.powerCut !== undefined) {
     const cut = await simulatePowerCut({ fsync: options.powerCut, isQuick: options.quick }, random, context);
-    console.log(options.json ? JSON.stringify(cut) : formatPowerCut(cut));
+    console.log(options.json ? JSON.stringify(cut) : formatPowerCutReport(cut));
     return cut.acknowledged > 0 && (cut.fsync !== 'always' || cut.lost === 0) ? 0 : 1;
   }
   if (options.failover !== undefined) {
     const failover = await measureFailover(options.failover, random, context);
-    console.log(options.json ? JSON.stringify(failover) : formatFailover(failover));
+    console.log(options.json ? JSON.stringify(failover) : formatFailoverReport(failover));
     return isFailoverSafe(failover) ? 0 : 1;
   }
   const cluster = options.cluster ? { waitReplicas: 1 } : undefined;
@@ -48,7 +48,7 @@ await runMain(async () => {
   const others = notifierFaults.filter((name) => options.only?.includes(name) ?? true);
   if (options.only !== undefined && others.length === options.only.length) {
     const reports = await runNotifierFaults(others, durations, context);
-    const report = reportChaos(reports, options.seed, {});
+    const report = buildChaosReport(reports, options.seed, {});
     console.log(
       options.json ? JSON.stringify(report) : [formatFaultTableHeader(), ...reports.map(formatFaultRow)].join('\n'),
     );
@@ -79,7 +79,7 @@ await runMain(async () => {
     reports.push(report);
     console.error(formatFaultRow(report));
   }
-  const report = reportChaos(reports, options.seed, skipped, problems);
+  const report = buildChaosReport(reports, options.seed, skipped, problems);
   for (const [fault, reason] of Object.entries(skipped)) console.error(`not staged: ${fault}: ${reason}`);
   console.log(
     options.json ? JSON.stringify(report) : [formatFaultTableHeader(), ...reports.map(formatFaultRow)].join('\n'),

@@ -4,7 +4,7 @@ import type { FuzzFinding, FuzzTarget } from './fuzz-target.ts';
 /** Batch size: small enough to stay responsive to a stop signal and to reproduce a finding within a second. */
 export const CASES_PER_SEED = 1000;
 
-export interface FuzzRun {
+export interface FuzzRunOptions {
   readonly cases: number;
   /** Seed of the first batch; each later batch increments it. */
   readonly seed: number;
@@ -18,7 +18,7 @@ export interface FuzzResult {
   readonly findings: readonly FuzzFinding[];
 }
 
-export async function fuzzParsers(targets: readonly FuzzTarget[], run: FuzzRun): Promise<FuzzResult> {
+export async function fuzzParsers(targets: readonly FuzzTarget[], run: FuzzRunOptions): Promise<FuzzResult> {
   const parsers: Record<string, number> = {};
   const findings: FuzzFinding[] = [];
   for (const target of targets) {

@@ -13,7 +13,7 @@ export interface FuzzReport {
   readonly peak_rss_mb: number;
 }
 
-export function reportFuzz({ parsers, findings }: FuzzResult, seed: number, peakRssMb: number): FuzzReport {
+export function buildFuzzReport({ parsers, findings }: FuzzResult, seed: number, peakRssMb: number): FuzzReport {
   const cases = Object.values(parsers).reduce((sum, count) => sum + count, 0);
   const tooLarge = peakRssMb > MAX_RSS_MB ? 1 : 0;
   return { cases, parsers, failures: findings.length + tooLarge, seed, peak_rss_mb: peakRssMb };

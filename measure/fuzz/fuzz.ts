@@ -3,7 +3,7 @@ import { runMain } from '../../runtime/process/failure.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { parseFuzzOptions } from './fuzz-options.ts';
 import { fuzzParsers } from './fuzz-parsers.ts';
-import { formatFinding, MAX_RSS_MB, reportFuzz } from './fuzz-report.ts';
+import { formatFinding, MAX_RSS_MB, buildFuzzReport } from './fuzz-report.ts';
 import { FUZZ_TARGETS } from './targets.ts';
 
 const INTERRUPTED = 130;
@@ -21,7 +21,7 @@ await runMain(async () => {
   };
   const result = await fuzzParsers(targets, { cases, seed, stop, onDone });
   for (const finding of result.findings) console.error(formatFinding(finding));
-  const report = reportFuzz(result, seed, Math.ceil(process.resourceUsage().maxRSS / 1024));
+  const report = buildFuzzReport(result, seed, Math.ceil(process.resourceUsage().maxRSS / 1024));
   if (report.peak_rss_mb > MAX_RSS_MB)
     console.error(`Problem: it took ${report.peak_rss_mb} MB, more than ${MAX_RSS_MB}.`);
   const summary = `${report.cases} cases of ${targets.length} parsers, ${report.failures} failures, seed ${seed}, at most ${report.peak_rss_mb} MB`;

@@ -30,7 +30,7 @@ export function findCoveringTests(sources: readonly string[]): readonly string[]
  * those of its folder, or all of them if the folder has none.
  * @param source path in the project; the tests run in a copy
  */
-export function ownTestFiles(source: string, files: readonly string[]): readonly string[] {
+export function selectClosestTests(source: string, files: readonly string[]): readonly string[] {
   const rankOf = (file: string): number => {
     const tested = file.slice(UNIT_TESTS.length).replace(/\.test\.ts$/, '.ts');
     if (source.endsWith(tested)) return 0;

@@ -37,15 +37,15 @@ interface TestedMutant extends SurvivingMutant {
 }
 
 /** @param results the tested mutants */
-export function reportMutation(results: readonly MutantResult[]): MutationReport {
-  const changes = results.map(describeMutant).filter((change) => change !== undefined);
+export function buildMutationReport(results: readonly MutantResult[]): MutationReport {
+  const changes = results.map(toTestedMutant).filter((change) => change !== undefined);
   const folders = [...new Set(changes.map(folderOf))].sort();
   return {
     ...scoreOf(changes),
     folders: Object.fromEntries(
       folders.map((folder) => [folder, scoreOf(changes.filter((change) => folderOf(change) === folder))]),
     ),
-    endless: results.filter((result) => result.status === 'Timeout' && describeMutant(result) !== undefined).length,
+    endless: results.filter((result) => result.status === 'Timeout' && toTestedMutant(result) !== undefined).length,
     unnoticed: changes
       .filter(({ isNoticed }) => !isNoticed)
       .map(({ file, line, column, from, to, untested }) => ({ file, line, column, from, to, untested }))
@@ -54,7 +54,7 @@ export function reportMutation(results: readonly MutantResult[]): MutationReport
 }
 
 /** Returns undefined for a mutant that only changes a message's wording. */
-export function describeMutant(result: Readonly<MutantResult>): TestedMutant | undefined {
+export function toTestedMutant(result: Readonly<MutantResult>): TestedMutant | undefined {
   const { fileName, location, replacement, status, mutatorName } = result;
   const { start, end } = location;
   const from = textBetween(readFileSync(fileName, 'utf8'), start, end);

@@ -8,8 +8,8 @@ import { z } from 'zod';
 import { parseOptions } from '../../firmware-sim/commands/option-values.ts';
 import { UsageError } from '../../firmware-sim/usage-error.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
-import { reportMutation } from './mutation-report.ts';
-import { isInSample, type MutantSample } from './sample.ts';
+import { buildMutationReport } from './mutation-report.ts';
+import { isInSample, type MutantSamplingOptions } from './sample.ts';
 
 /** Minimum mutation score. The remainder allows for message texts and equivalent mutants. */
 const DEFAULT_MIN_SCORE = '85';
@@ -21,7 +21,7 @@ interface MutationOptions {
   /** Minimum mutation score, in per cent. */
   readonly least: number;
   readonly workers: number;
-  readonly sample: MutantSample;
+  readonly sample: MutantSamplingOptions;
   readonly json: boolean;
 }
 
@@ -110,7 +110,7 @@ await runMain(async () => {
       cause: error,
     });
   });
-  const report = reportMutation(results.filter((result) => isInSample(sample, result)));
+  const report = buildMutationReport(results.filter((result) => isInSample(sample, result)));
   if (report.changes === 0) throw new CommandFailure('No mutant was tested: use a larger sample.');
   for (const [folder, { noticed, changes, score }] of Object.entries(report.folders)) {
     const summary = `${folder}/: ${noticed} of ${changes} changes noticed: ${score} %, at least ${least} % wanted`;

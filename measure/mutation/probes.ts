@@ -1,4 +1,4 @@
-import { isInSample, type MutantSample } from './sample.ts';
+import { isInSample, type MutantSamplingOptions } from './sample.ts';
 
 /** `counting` is the dry run, which records each test's mutant coverage; `trying` activates one mutant. */
 export type MutationRunMode = 'counting' | 'trying';
@@ -39,7 +39,7 @@ export class MutationProbes {
 }
 
 /** Strips Stryker-instrumented source down to the probes that this run needs for the sampled mutants. */
-export function withProbes(source: string, purpose: MutationRunMode, sample: MutantSample): string {
+export function withProbes(source: string, purpose: MutationRunMode, sample: MutantSamplingOptions): string {
   const isNeeded = (id: string, by: MutationRunMode): boolean => {
     if (Number(id) >= MAX_MUTANTS) throw new Error(`more than ${MAX_MUTANTS} changes: name a part of the sources`);
     return purpose === by && isInSample(sample, { id });

@@ -1,7 +1,7 @@
 /** Replacement for node:test that records tests, so that they can be rerun for each mutant. */
 type Body = () => unknown;
 
-export interface RecordedTest {
+export interface RegisteredTest {
   /** File path and test name. */
   readonly id: string;
   readonly name: string;
@@ -15,7 +15,7 @@ const REPEATED = ': also when ';
 /** Tests with dynamic imports are skipped, because those modules are not in the bundle. */
 const LOADS = /\bimport\(/;
 
-let recorded: Omit<RecordedTest, 'id'>[] = [];
+let recorded: Omit<RegisteredTest, 'id'>[] = [];
 let suites: readonly string[] = [];
 
 export function test(name: string, body: Body): void {
@@ -31,7 +31,7 @@ export function describe(name: string, body: () => void): void {
 }
 
 /** Returns and clears the tests recorded since the last call, attributing them to `file`. */
-export function takeRecordedTests(file: string): readonly RecordedTest[] {
+export function drainRegisteredTests(file: string): readonly RegisteredTest[] {
   const taken = recorded.map((test) => ({ ...test, id: `${file}${SEPARATOR}${test.name}` }));
   recorded = [];
   return taken;

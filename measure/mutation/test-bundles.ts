@@ -6,7 +6,7 @@ import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
 import fastCheck, { type IAsyncProperty, type IProperty, type Parameters } from 'fast-check';
 import * as recorder from './recorded-tests.ts';
-import type { MutantSample } from './sample.ts';
+import type { MutantSamplingOptions } from './sample.ts';
 import { PROBES_VARIABLE, withProbes, type MutationProbes, type MutationRunMode } from './probes.ts';
 
 const pathOf = (purpose: MutationRunMode): string => `bundled-tests-${purpose}.js`;
@@ -46,7 +46,7 @@ function loadPackage(name: string): unknown {
   return packages.get(name);
 }
 
-function adaptSources(purpose: MutationRunMode, sample: MutantSample): Plugin {
+function adaptSources(purpose: MutationRunMode, sample: MutantSamplingOptions): Plugin {
   return {
     name: 'adapt-sources',
     setup(bundler) {
@@ -64,7 +64,7 @@ function adaptSources(purpose: MutationRunMode, sample: MutantSample): Plugin {
 export async function bundleTests(
   files: readonly string[],
   purpose: MutationRunMode,
-  sample: MutantSample,
+  sample: MutantSamplingOptions,
 ): Promise<void> {
   const loaders = files.map((file) => `${JSON.stringify(file)}: () => require(${JSON.stringify(`./${file}`)})`);
   await build({
@@ -95,13 +95,13 @@ export class TestBundle {
   }
 
   /** Returns a loader with a fresh module registry, shared by the files that it loads. */
-  open(): (file: string) => readonly recorder.RecordedTest[] {
+  open(): (file: string) => readonly recorder.RegisteredTest[] {
     const module: { exports: Loaders } = { exports: {} };
     Reflect.apply(this.#run, undefined, [loadPackage, module, this.#probes]);
     return (file) => {
-      recorder.takeRecordedTests(file);
+      recorder.drainRegisteredTests(file);
       module.exports[file]?.();
-      return recorder.takeRecordedTests(file);
+      return recorder.drainRegisteredTests(file);
     };
   }
 }

@@ -16,10 +16,10 @@ import {
   type TestRunnerCapabilities,
 } from '@stryker-mutator/api/test-runner';
 import { z } from 'zod';
-import { findCoveringTests, ownTestFiles } from './find-test-files.ts';
+import { findCoveringTests, selectClosestTests } from './find-test-files.ts';
 import { MutationProbes } from './probes.ts';
-import { fileOfTestId, type RecordedTest } from './recorded-tests.ts';
-import { sampleOf, type MutantSample } from './sample.ts';
+import { fileOfTestId, type RegisteredTest } from './recorded-tests.ts';
+import { parseSamplingOptions, type MutantSamplingOptions } from './sample.ts';
 import { bundleTests, TestBundle } from './test-bundles.ts';
 
 /** Results of the dry run, shared with the processes that test mutants. */
@@ -43,16 +43,16 @@ declare global {
  */
 class InProcessTestRunner implements TestRunner {
   static readonly inject = tokens(commonTokens.options);
-  readonly #sample: MutantSample;
+  readonly #sample: MutantSamplingOptions;
   /** Instrumented modules hold a reference to this object, so it must not be replaced. */
   readonly #context: InstrumenterContext = (globalThis.__stryker__ ??= {});
-  readonly #loaded = new Map<string, readonly RecordedTest[]>();
+  readonly #loaded = new Map<string, readonly RegisteredTest[]>();
   readonly #probes = new MutationProbes();
   #bundle: TestBundle | undefined;
   #notes: Notes | undefined;
 
   constructor(options: StrykerOptions) {
-    this.#sample = sampleOf(options);
+    this.#sample = parseSamplingOptions(options);
   }
 
   capabilities(): TestRunnerCapabilities {
@@ -109,7 +109,7 @@ class InProcessTestRunner implements TestRunner {
   async mutantRun({ activeMutant, testFilter, hitLimit }: MutantRunOptions): Promise<MutantRunResult> {
     const { loadedBy } = (this.#notes ??= readNotes());
     if (testFilter !== undefined) {
-      const tryIt = (tests: readonly RecordedTest[]) =>
+      const tryIt = (tests: readonly RegisteredTest[]) =>
         this.#withMutant(activeMutant.id, hitLimit, () => this.#findKiller(tests));
       const result = await tryIt(this.#loadTests(testFilter));
       if (result.status !== MutantRunStatus.Killed) return result;
@@ -122,8 +122,8 @@ class InProcessTestRunner implements TestRunner {
     return this.#withMutant(activeMutant.id, hitLimit, async () => {
       let nrOfTests = 0;
       const load = this.#open();
-      for (const file of ownTestFiles(activeMutant.fileName, loadedBy[activeMutant.id] ?? [])) {
-        let tests: readonly RecordedTest[];
+      for (const file of selectClosestTests(activeMutant.fileName, loadedBy[activeMutant.id] ?? [])) {
+        let tests: readonly RegisteredTest[];
         try {
           tests = load(file);
         } catch (error) {
@@ -155,7 +155,7 @@ class InProcessTestRunner implements TestRunner {
   }
 
   /** Runs the fastest tests first, because they kill most mutants. */
-  async #findKiller(tests: readonly RecordedTest[]): Promise<MutantRunResult> {
+  async #findKiller(tests: readonly RegisteredTest[]): Promise<MutantRunResult> {
     const { durationsMs } = (this.#notes ??= readNotes());
     const ordered = [...tests].sort((a, b) => (durationsMs[a.id] ?? 0) - (durationsMs[b.id] ?? 0));
     for (const [index, test] of ordered.entries()) {
@@ -168,12 +168,12 @@ class InProcessTestRunner implements TestRunner {
     return { status: MutantRunStatus.Survived, nrOfTests: ordered.length };
   }
 
-  #loadTests(ids: readonly string[]): readonly RecordedTest[] {
+  #loadTests(ids: readonly string[]): readonly RegisteredTest[] {
     const wanted = new Set(ids);
     return [...new Set(ids.map(fileOfTestId))].flatMap((file) => this.#load(file).filter(({ id }) => wanted.has(id)));
   }
 
-  #load(file: string): readonly RecordedTest[] {
+  #load(file: string): readonly RegisteredTest[] {
     const loaded = this.#loaded.get(file) ?? this.#open()(file);
     this.#loaded.set(file, loaded);
     return loaded;
@@ -206,7 +206,7 @@ function describe(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-async function findFailure({ body }: RecordedTest): Promise<string | undefined> {
+async function findFailure({ body }: RegisteredTest): Promise<string | undefined> {
   try {
     await body();
     return undefined;

@@ -3,7 +3,7 @@ import type { ProcessStatistics } from './inspected-process.ts';
 /** One process's samples, oldest first. */
 export type ProcessSamples = readonly ProcessStatistics[];
 
-export interface ProcessReport {
+export interface ProcessLeakReport {
   /** Mean heap bytes after a forced collection, over the second and the last quarter of the run. */
   readonly heap_second_quarter: number;
   readonly heap_last_quarter: number;
@@ -20,13 +20,13 @@ export interface SoakReport {
   readonly packs_per_s: number;
   readonly acknowledged: number;
   readonly highest_backlog: number;
-  readonly processes: Readonly<Record<string, ProcessReport>>;
+  readonly processes: Readonly<Record<string, ProcessLeakReport>>;
   readonly problems: readonly string[];
 }
 
 export const MAX_HEAP_GROWTH = 1.05;
 
-export function reportProcess(series: ProcessSamples): ProcessReport {
+export function buildProcessLeakReport(series: ProcessSamples): ProcessLeakReport {
   const [second, last] = [quarter(series, 1), quarter(series, 3)];
   const heapOf = (samples: ProcessSamples): number => Math.round(mean(samples.map(({ heapUsed }) => heapUsed)));
   const [before, after] = [heapOf(second), heapOf(last)];
@@ -46,7 +46,7 @@ export function reportProcess(series: ProcessSamples): ProcessReport {
 }
 
 /** Returns a process's leak findings; empty if its usage is flat. */
-export function findLeaks(name: string, { growth, leaks }: ProcessReport): string[] {
+export function formatLeakFindings(name: string, { growth, leaks }: ProcessLeakReport): string[] {
   return [
     ...(growth > MAX_HEAP_GROWTH ? [`the heap of ${name} has grown to ${growth} of what it was`] : []),
     ...Object.entries(leaks).map(([kind, more]) => `${name} has ${more} more of ${kind}`),

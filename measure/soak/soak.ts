@@ -4,13 +4,13 @@ import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
-import { countBacklog } from '../chaos/audit/backlog.ts';
-import type { ComponentName } from '../chaos/stack/chaos-stack.ts';
+import { countUnstoredPacks } from '../chaos/audit/backlog.ts';
+import type { ChaosComponentName } from '../chaos/stack/chaos-stack.ts';
 import { ChaosRunner } from '../chaos/chaos-runner.ts';
 import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
-import { findLeaks, reportProcess, type SoakReport } from './soak-report.ts';
+import { formatLeakFindings, buildProcessLeakReport, type SoakReport } from './soak-report.ts';
 
 const SHARD_COUNT = 16;
 const WARM_UP_MS = 15_000;
@@ -18,7 +18,7 @@ const MEASURE_MS = 10_000;
 const SAMPLE_INTERVAL_MS = 10_000;
 /** Maximum storage backlog, in seconds of load. */
 const MAX_BACKLOG_S = 5;
-const INSPECTED: readonly ComponentName[] = [...DATA_PLANE_SERVICES, 'worker-2'];
+const INSPECTED: readonly ChaosComponentName[] = [...DATA_PLANE_SERVICES, 'worker-2'];
 /** Raises the rate limits, because a few devices generate the load of many. */
 const WITHOUT_LIMITS = { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000', TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000' };
 const INTERRUPTED = 130;
@@ -39,7 +39,7 @@ await runMain(async () => {
   const { minutes, json } = parseOptions(process.argv);
   const settings = parseStackSettings(process.env);
   const stop = createShutdownSignal();
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   const context = { guard, folder: folder.path, stop, progress: console.error };
   await using matrix = await ChaosRunner.open(
@@ -74,7 +74,7 @@ await runMain(async () => {
   while (performance.now() - startedMs < minutes * 60_000 && !stop.aborted) {
     await delay(SAMPLE_INTERVAL_MS);
     for (const [name, process] of inspected) series.get(name)?.push(await process.measure());
-    const backlog = await stack.withRedis((redis) => countBacklog(redis, SHARD_COUNT));
+    const backlog = await stack.withRedis((redis) => countUnstoredPacks(redis, SHARD_COUNT));
     highestBacklog = Math.max(highestBacklog, backlog);
   }
   const acknowledged = sum(load.ledger.packs.values()) - packsBefore;
@@ -83,7 +83,7 @@ await runMain(async () => {
   const unfinished = await matrix.drain();
   if (stop.aborted) return INTERRUPTED;
 
-  const processes = Object.fromEntries([...series].map(([name, samples]) => [name, reportProcess(samples)]));
+  const processes = Object.fromEntries([...series].map(([name, samples]) => [name, buildProcessLeakReport(samples)]));
   const expected = Math.round(packsPerS * tookS);
   const report: SoakReport = {
     minutes,
@@ -93,7 +93,7 @@ await runMain(async () => {
     highest_backlog: highestBacklog,
     processes,
     problems: [
-      ...Object.entries(processes).flatMap(([name, process]) => findLeaks(name, process)),
+      ...Object.entries(processes).flatMap(([name, process]) => formatLeakFindings(name, process)),
       ...(acknowledged < 0.98 * expected ? [`${acknowledged} packs acknowledged of ${expected} that were due`] : []),
       ...(highestBacklog > packsPerS * MAX_BACKLOG_S ? [`${highestBacklog} packs waited to be stored`] : []),
       ...unfinished,

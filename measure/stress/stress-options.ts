@@ -65,10 +65,10 @@ const publicPageSchema = z.object({
 export type PublicPageStressOptions = z.infer<typeof publicPageSchema>;
 
 const worstDaySchema = z.object({ queued: count.prefault('2000'), json: z.boolean().default(false) });
-export type WorstDayStressOptions = z.infer<typeof worstDaySchema>;
+export type WorstCaseStressOptions = z.infer<typeof worstDaySchema>;
 
 export type StressOptions =
-  | ({ readonly part: 'worst-day' } & WorstDayStressOptions)
+  | ({ readonly part: 'worst-day' } & WorstCaseStressOptions)
   | ({ readonly part: 'public-page' } & PublicPageStressOptions)
   | ({ readonly part: 'disk' } & DiskStressOptions)
   | ({ readonly part: 'ingest' } & IngestStressOptions)

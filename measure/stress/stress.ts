@@ -1,16 +1,16 @@
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { openBenchFolder } from '../bench/bench-folder.ts';
 import type { BenchContext } from '../bench/bench.ts';
-import { isBroadcastStressPassed as isBroadcastProven, stressBroadcast } from './broadcast/stress-broadcast.ts';
-import { isDiskStressPassed, stressDisk } from './disk/stress-disk.ts';
-import { isIngestStressPassed, reportIngestStress } from './ingest/stress-report.ts';
-import { stressIngest } from './ingest/stress-ingest.ts';
-import { isNotifyStressPassed as isNotifyProven, stressNotify } from './notify/stress-notify.ts';
-import { stressPublicPage } from './public-page/stress-public-page.ts';
-import { isReconnectStressPassed as isReconnectProven, stressReconnect } from './reconnect/stress-reconnect.ts';
+import { isBroadcastStressPassed as isBroadcastProven, runBroadcastStress } from './broadcast/stress-broadcast.ts';
+import { isDiskStressPassed, runDiskStress } from './disk/stress-disk.ts';
+import { isIngestStressPassed, buildIngestStressReport } from './ingest/stress-report.ts';
+import { runIngestStress } from './ingest/stress-ingest.ts';
+import { isNotifyStressPassed as isNotifyProven, runNotifyStress } from './notify/stress-notify.ts';
+import { runPublicPageStress } from './public-page/stress-public-page.ts';
+import { isReconnectStressPassed as isReconnectProven, runReconnectStress } from './reconnect/stress-reconnect.ts';
 import {
   parseStressOptions,
   type BroadcastStressOptions,
@@ -20,9 +20,9 @@ import {
   type PublicPageStressOptions,
   type ReconnectStressOptions,
   type StressOptions,
-  type WorstDayStressOptions,
+  type WorstCaseStressOptions,
 } from './stress-options.ts';
-import { isWorstDayPassed, stressWorstDay } from './worst-day/stress-worst-day.ts';
+import { isWorstCaseStressPassed, runWorstCaseStress } from './worst-day/stress-worst-day.ts';
 
 const INTERRUPTED = 130;
 
@@ -31,7 +31,7 @@ await runMain(async () => {
   const options = parseStressOptions(process.argv);
   const settings = parseStackSettings(process.env);
   const stop = createShutdownSignal();
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
   try {
     const context = { guard, folder: folder.path, stop, progress: console.error };
@@ -64,7 +64,7 @@ async function runPart(options: StressOptions, context: BenchContext): Promise<b
 }
 
 async function runDisk({ minutes, cap, json }: DiskStressOptions, context: BenchContext): Promise<boolean> {
-  const report = await stressDisk(minutes, cap, context);
+  const report = await runDiskStress(minutes, cap, context);
   const text =
     `the folder peaked at ${Math.max(...report.folder_mb)} MB; the last third's peak was ${report.peak_ratio} times the middle third's; ` +
     `a start took ${report.start_after_kill_s} s after kill -9 and ${report.clean_start_s} s after a clean stop`;
@@ -73,16 +73,16 @@ async function runDisk({ minutes, cap, json }: DiskStressOptions, context: Bench
 }
 
 async function runIngest(options: IngestStressOptions, context: BenchContext): Promise<boolean> {
-  const outcome = await stressIngest(options, context);
+  const outcome = await runIngestStress(options, context);
   if (outcome.problem !== undefined) console.error(`Problem: ${outcome.problem}.`);
-  const report = reportIngestStress(outcome.summary, outcome.statistics);
+  const report = buildIngestStressReport(outcome.summary, outcome.statistics);
   console.log(options.json ? JSON.stringify(report) : outcome.text);
   return isIngestStressPassed(report);
 }
 
 async function runBroadcast(options: BroadcastStressOptions, context: BenchContext): Promise<boolean> {
   const { clients, alerts, url: urls, token } = options;
-  const report = await stressBroadcast({ clients, alerts, urls, token }, context);
+  const report = await runBroadcastStress({ clients, alerts, urls, token }, context);
   const { expected, delivered, doubled, p99_ms: p99Ms, longest_ms: longestMs } = report;
   const text =
     `${delivered} of ${expected} alerts were delivered to ${report.clients} clients, ${doubled} of them again; ` +
@@ -92,7 +92,7 @@ async function runBroadcast(options: BroadcastStressOptions, context: BenchConte
 }
 
 async function runReconnect({ clients, json }: ReconnectStressOptions, context: BenchContext): Promise<boolean> {
-  const report = await stressReconnect(clients, context);
+  const report = await runReconnectStress(clients, context);
   const text =
     `after a restart ${report.back_after_restart} of ${clients} clients were back, the last after ${report.restart_s} s; ` +
     `after a kill ${report.back_after_kill}, after ${report.kill_s} s; ${report.gaps} gaps`;
@@ -101,7 +101,7 @@ async function runReconnect({ clients, json }: ReconnectStressOptions, context: 
 }
 
 async function runNotify({ json, ...options }: NotifyStressOptions, context: BenchContext): Promise<boolean> {
-  const report = await stressNotify(options, context);
+  const report = await runNotifyStress(options, context);
   const text =
     `${report.delivered} of ${report.expected} messages of ${report.alerts} alerts came by ${report.routes} routes, ${report.doubled} again; ` +
     `p99 ${report.p99_s} s, longest ${report.longest_s} s; subscribers received them within ${report.ws_p99_ms_with} ms, ` +
@@ -111,7 +111,7 @@ async function runNotify({ json, ...options }: NotifyStressOptions, context: Ben
 }
 
 async function runPublicPage({ json, ...options }: PublicPageStressOptions, context: BenchContext): Promise<boolean> {
-  const report = await stressPublicPage(options, context);
+  const report = await runPublicPageStress(options, context);
   const lines = report.phases.map(
     (phase) =>
       `PostgreSQL ${phase.postgres}: ${phase.failed} of ${phase.requests} requests failed, poll p99 ${phase.poll_p99_ms} ms; ` +
@@ -121,12 +121,12 @@ async function runPublicPage({ json, ...options }: PublicPageStressOptions, cont
   return report.passed;
 }
 
-async function runWorstDay({ queued, json }: WorstDayStressOptions, context: BenchContext): Promise<boolean> {
-  const report = await stressWorstDay(queued, context);
+async function runWorstDay({ queued, json }: WorstCaseStressOptions, context: BenchContext): Promise<boolean> {
+  const report = await runWorstCaseStress(queued, context);
   const text =
     `the siren had the earthquake after ${report.siren_ms} ms (${report.siren_idle_ms} ms when idle) and the staff after ` +
     `${report.staff_email_ms} ms, with ${report.subscriber_emails_queued} emails queued; ${report.out_of_order} out of order, ` +
     `${report.missed} missed, ${report.duplicates} duplicates, ${report.history_missing} missing from the history`;
   console.log(json ? JSON.stringify(report) : text);
-  return isWorstDayPassed(report, queued);
+  return isWorstCaseStressPassed(report, queued);
 }

@@ -21,7 +21,7 @@ export function isConfigError(error: unknown): error is ConfigError {
 
 const OUR_PREFIX = 'TELLTALE_';
 
-export interface ConfigSource<Shape extends z.core.$ZodLooseShape> {
+export interface ConfigSchema<Shape extends z.core.$ZodLooseShape> {
   readonly shape: Shape;
   /** Prefixes of variables that belong to other components in the same environment. */
   readonly foreignPrefixes: readonly string[];
@@ -32,7 +32,7 @@ export interface ConfigSource<Shape extends z.core.$ZodLooseShape> {
  * error, so that a misspelt setting is not silently ignored.
  */
 export function loadConfig<Shape extends z.core.$ZodLooseShape>(
-  { shape, foreignPrefixes }: ConfigSource<Shape>,
+  { shape, foreignPrefixes }: ConfigSchema<Shape>,
   environment: EnvironmentVariables,
 ): z.infer<z.ZodObject<Shape>> {
   const names = Object.keys(shape);

@@ -19,7 +19,7 @@ export function settingsFilePath(folder: string): string {
 }
 
 /** Adds the settings in the data folder's `settings.env`. A variable in `env` overrides both NAME and NAME_FILE. */
-export function withSettingsFile(env: EnvironmentVariables): EnvironmentVariables {
+export function mergeSettingsFile(env: EnvironmentVariables): EnvironmentVariables {
   const isOverridden = (name: string): boolean => {
     const base = name.replace(/_FILE$/, '');
     return env[base] !== undefined || env[`${base}_FILE`] !== undefined;

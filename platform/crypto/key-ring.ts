@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 
 /** Where a secret is stored. Used as associated data, so that a ciphertext copied elsewhere cannot be decrypted. */
-export interface SecretLocation {
+export interface SecretEncryptionContext {
   readonly table: string;
   readonly column: string;
   readonly row: string;
@@ -61,7 +61,7 @@ export class KeyRing {
     return this.#newest;
   }
 
-  seal(secret: string, location: SecretLocation): string {
+  seal(secret: string, location: SecretEncryptionContext): string {
     const iv = randomBytes(IV_BYTES);
     const cipher = createCipheriv('aes-256-gcm', this.#keyFor(this.#newest), iv);
     cipher.setAAD(associatedData(this.#newest, location));
@@ -70,7 +70,7 @@ export class KeyRing {
   }
 
   /** Decrypts a secret. Throws if its key is missing, or if it was modified or encrypted for another location. */
-  open(sealed: string, location: SecretLocation): string {
+  open(sealed: string, location: SecretEncryptionContext): string {
     const [, name, body] = SEALED.exec(sealed) ?? [];
     if (name === undefined || body === undefined) throw new KeyRingError('this is not an encrypted secret');
     const bytes = Buffer.from(body, 'base64url');
@@ -114,6 +114,6 @@ export class KeyRing {
   }
 }
 
-function associatedData(key: string, { table, column, row }: SecretLocation): Buffer {
+function associatedData(key: string, { table, column, row }: SecretEncryptionContext): Buffer {
   return Buffer.from(JSON.stringify([key, table, column, row]), 'utf8');
 }

@@ -3,19 +3,19 @@ import { SENML_JSON } from '../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../contracts/protocol/http-signature.ts';
 import { firstNonceAfterBoot } from '../../core/identity/nonce.ts';
 
-export interface PackSigner {
+export interface PackSigningKey {
   /** `<device id>/<key id>` */
   readonly name: string;
   readonly key: KeyObject;
 }
 
-export interface SignedPack {
+export interface PackSignature {
   readonly nonce: number;
   readonly headers: Readonly<Record<string, string>>;
 }
 
 /** Signs a SenML JSON pack and returns the request headers. The nonce is derived from `nowUs` (Unix microseconds). */
-export function signPack(content: string, { name, key }: PackSigner, nowUs: number): SignedPack {
+export function signPack(content: string, { name, key }: PackSigningKey, nowUs: number): PackSignature {
   const createdS = Math.floor(nowUs / 1e6);
   const nonce = firstNonceAfterBoot(createdS) + (nowUs % 1e6);
   const contentDigest = `sha-256=:${createHash('sha256').update(content).digest('base64')}:`;

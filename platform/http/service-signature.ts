@@ -7,7 +7,7 @@ import type { Redis } from '../redis/open-redis.ts';
 /** Header with which a service authenticates a request, including the client address it forwards. */
 export const SERVICE_SIGNATURE_HEADER = 'telltale-service';
 
-export interface ServiceRequest {
+export interface SignableServiceRequest {
   readonly method: string;
   /** Path including the query string. */
   readonly path: string;
@@ -28,7 +28,7 @@ export function signServiceRequest(
   keys: ServiceHmacKeyStore,
   sender: ServiceName,
   receiver: ServiceName,
-  request: ServiceRequest,
+  request: SignableServiceRequest,
 ): string {
   const { id, secret } = keys.current;
   const parts = [sender, id, String(Date.now()), randomBytes(16).toString('base64url')];
@@ -53,7 +53,7 @@ export class ServiceRequestVerifier {
    * Rejects if Redis fails, because a replay cannot be ruled out then.
    * @param signature value of the signature header
    */
-  async verify(signature: string, request: ServiceRequest): Promise<ServiceAuthResult> {
+  async verify(signature: string, request: SignableServiceRequest): Promise<ServiceAuthResult> {
     const [, sender = '', id = '', at = '', nonce = '', mac = ''] = SIGNATURE.exec(signature) ?? [];
     const key = this.#keys.find(id);
     if (key === undefined) return { ok: false, reason: 'wrong' };
@@ -69,7 +69,7 @@ function macOf(
   secret: Buffer,
   receiver: string,
   parts: readonly string[],
-  { method, path, forwardedFor, content = new Uint8Array() }: ServiceRequest,
+  { method, path, forwardedFor, content = new Uint8Array() }: SignableServiceRequest,
 ): Buffer {
   const digest = createHash('sha256').update(content).digest('base64url');
   // JSON encoding makes the field boundaries unambiguous.

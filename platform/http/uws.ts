@@ -1,7 +1,7 @@
 import { listenError } from './listen.ts';
 import { loadUwsBinding } from './load-binding.ts';
 import { FallbackHttpApp } from './portable/app.ts';
-import { PortRegistration } from './portable/shared-port.ts';
+import { SharedPortListener } from './portable/shared-port.ts';
 import type { HttpResponse, TemplatedApp } from './server-types.ts';
 import type { TlsFiles } from './tls-files.ts';
 
@@ -62,7 +62,7 @@ function listenOn(app: TemplatedApp, host: string, port: number, options: number
 }
 
 export function stopListening(socket: ListenSocket): void {
-  if (socket instanceof PortRegistration) socket.close();
+  if (socket instanceof SharedPortListener) socket.close();
   else uws?.us_listen_socket_close(socket);
 }
 

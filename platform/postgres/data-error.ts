@@ -44,10 +44,10 @@ const READ_TIMEOUT = 'Query read timeout';
 
 /** Whether a statement timed out, on the server or the client. A smaller batch may succeed. */
 export function isQueryTimeout(error: unknown): boolean {
-  return isReadTimeout(error) || (error instanceof DatabaseError && error.code === QUERY_CANCELED);
+  return isClientReadTimeout(error) || (error instanceof DatabaseError && error.code === QUERY_CANCELED);
 }
 
 /** Whether the client gave up waiting for a response from the server. */
-export function isReadTimeout(error: unknown): boolean {
+export function isClientReadTimeout(error: unknown): boolean {
   return error instanceof Error && error.message === READ_TIMEOUT;
 }

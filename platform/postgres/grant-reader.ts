@@ -27,7 +27,7 @@ const READABLE_TABLES = [
  * Grants SELECT to the reader role, if the role exists. Also makes `readings` mean the view `all_readings` for that
  * role, so that its queries keep seeing every reading: PostgreSQL searches the schema named after a role first.
  */
-export async function grantReadOnlyRole(client: pg.Client): Promise<void> {
+export async function grantSelectToReaderRole(client: pg.Client): Promise<void> {
   const { rows } = await client.query<{ can_add_view: boolean }>(
     `SELECT has_database_privilege(current_database(), 'CREATE') AND NOT EXISTS (
        SELECT FROM pg_namespace WHERE nspname = $1 AND NOT pg_has_role(nspowner, 'USAGE')) AS can_add_view

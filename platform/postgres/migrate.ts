@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { PG_MIGRATE_LOCK_ID, runner } from 'node-pg-migrate';
 import pg from 'pg';
-import { grantReadOnlyRole } from './grant-reader.ts';
+import { grantSelectToReaderRole } from './grant-reader.ts';
 import { isStartupOptionsError, withSessionOptions } from './session-pool.ts';
 
 const DEADLOCK = '40P01';
@@ -27,7 +27,7 @@ export async function migrate(databaseUrl: string, log: (line: string) => void):
   const client = new pg.Client({ connectionString: databaseUrl });
   await client.connect();
   try {
-    await grantReadOnlyRole(client);
+    await grantSelectToReaderRole(client);
   } finally {
     await client.end();
   }

@@ -1,5 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
-import { isConnectionError, isReadTimeout } from './data-error.ts';
+import { isConnectionError, isClientReadTimeout } from './data-error.ts';
 
 /** Runs `work` in a transaction: commits if it resolves, rolls back if it rejects. */
 export async function inTransaction<T>(pool: Pool, work: (client: PoolClient) => Promise<T>): Promise<T> {
@@ -18,7 +18,7 @@ export async function inTransaction<T>(pool: Pool, work: (client: PoolClient) =>
     return result;
   } catch (error) {
     // After a read timeout, ROLLBACK would time out too. Closing the connection aborts the transaction.
-    if (isReadTimeout(error)) broken = true;
+    if (isClientReadTimeout(error)) broken = true;
     else await client.query('ROLLBACK').catch(onError);
     // Discard the connection, or it would fail the pool's next user too.
     if (isConnectionError(error)) broken = true;

@@ -31,14 +31,14 @@ async function checkNodesAreSafe(cluster: Cluster, neededBy: RedisAclScope): Pro
 
 async function checkServerIsSafe(redis: Redis, neededBy: RedisAclScope): Promise<void> {
   const missing = await findMissingAclPermissions(redis, neededBy);
-  if (missing.length > 0) throw new StartupError(`${describeMissingRights(missing)}. ${REDIS_ACL_HINT}.`);
+  if (missing.length > 0) throw new StartupError(`${formatMissingAclPermissions(missing)}. ${REDIS_ACL_HINT}.`);
   const [unsafe] = await findUnsafeRedisSettings(redis);
   if (unsafe !== undefined) throw new StartupError(`${unsafe.found}. ${unsafe.fix}.`);
 }
 
 export const REDIS_ACL_HINT = 'Give it the rights that docs/install.md names under "Redis"';
 
-export function describeMissingRights(missing: readonly string[]): string {
+export function formatMissingAclPermissions(missing: readonly string[]): string {
   return `The user in REDIS_URL lacks permissions that Telltale needs: ${missing.join(', ')}`;
 }
 
@@ -91,7 +91,7 @@ export async function assertWaitAofSupported(redis: Redis): Promise<void> {
 }
 
 /** Stored in place of the shard count, followed by the source folder, while `telltale move` fills this Redis. */
-export const UNFINISHED_MOVE_PREFIX = 'an unfinished move of ';
+export const UNFINISHED_DATA_MOVE_PREFIX = 'an unfinished move of ';
 
 /**
  * The first service to start records the shard count. A different count is rejected: it would split a device's history.
@@ -99,7 +99,7 @@ export const UNFINISHED_MOVE_PREFIX = 'an unfinished move of ';
 export async function initOrVerifyShardCount(redis: Redis, shardCount: number): Promise<void> {
   await redis.setnx(redisKeys.shardCount, String(shardCount));
   const recorded = await redis.get(redisKeys.shardCount);
-  if (recorded?.startsWith(UNFINISHED_MOVE_PREFIX) === true) {
+  if (recorded?.startsWith(UNFINISHED_DATA_MOVE_PREFIX) === true) {
     throw new StartupError('"telltale move" has not finished copying into this Redis. Wait for it, or run it again.');
   }
   if (recorded !== String(shardCount)) {

@@ -11,7 +11,7 @@ const intervalsSchema = z.array(z.tuple([z.string(), z.number()]));
  * Returns each device's expected report interval and past ingest outages, which decide whether it is offline. An
  * ongoing outage is excluded: no device is online while ingest is down.
  */
-export async function readExpectedReporting(redis: Redis): Promise<(device: string) => ExpectedReporting> {
+export async function loadExpectedReportingLookup(redis: Redis): Promise<(device: string) => ExpectedReporting> {
   const [json, { outages }] = await Promise.all([redis.get(redisKeys.reportIntervals), readIngestUptime(redis)]);
   const learned = { downtime: new IngestDowntime(outages) };
   const intervals = intervalsSchema.parse(JSON.parse(json ?? '[]'));

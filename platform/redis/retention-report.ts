@@ -10,12 +10,12 @@ const reportSchema = z.record(z.string(), z.number());
 type Report = Readonly<Record<string, number | undefined>>;
 
 /** Publishes a worker's retention periods for the command line, which does not have its environment. */
-export async function reportRetention(redis: Redis, days: Report): Promise<void> {
+export async function publishRetentionSettings(redis: Redis, days: Report): Promise<void> {
   await redis.set(redisKeys.retention, JSON.stringify(days), 'PX', TTL_MS);
 }
 
 /** The latest report, or undefined if no worker has reported within the TTL. */
-export async function readRetentionReport(redis: Redis): Promise<Report | undefined> {
+export async function readPublishedRetentionSettings(redis: Redis): Promise<Report | undefined> {
   const json = await redis.get(redisKeys.retention);
   return json === null ? undefined : reportSchema.parse(JSON.parse(json));
 }

@@ -1,10 +1,10 @@
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import {
   SOURCE_BLOCK_CHANGE_FIELD,
-  encodeBlockChange,
+  encodeSourceBlockChange,
   encodeSourceBlockRecord,
   formatBlockedSource,
-  parseBlockChange,
+  parseSourceBlockChange,
   parseBlockedSource,
   parseSourceBlockRecord,
   type SourceBlockChange,
@@ -25,7 +25,7 @@ const MAX_KEYS_PER_CALL = 256;
 /** Compare-and-set retries; one of the competing processes wins each round. */
 const MAX_ATTEMPTS = 5;
 
-export type BlockVerdict = BlockPeriod | 'admitted';
+export type BlockSourceResult = BlockPeriod | 'admitted';
 
 export class SourceBlockStore {
   readonly #redis: Redis;
@@ -69,11 +69,11 @@ export class SourceBlockStore {
     );
     const entries = parseStreamReply(reply, SOURCE_BLOCK_CHANGE_FIELD).get(redisKeys.blockChanges) ?? [];
     this.#cursor = entries.at(-1)?.id ?? this.#cursor;
-    return entries.flatMap(({ value }) => parseBlockChange(value ?? '') ?? []);
+    return entries.flatMap(({ value }) => parseSourceBlockChange(value ?? '') ?? []);
   }
 
   /** Blocks a source for a duration based on its earlier offences, unless it was recently admitted. */
-  async block(source: BlockedSource, policy: BlockBackoffPolicy, nowMs: number): Promise<BlockVerdict> {
+  async block(source: BlockedSource, policy: BlockBackoffPolicy, nowMs: number): Promise<BlockSourceResult> {
     const field = formatBlockedSource(source);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const before = (await this.#redis.hget(redisKeys.blocks, field)) ?? '';
@@ -90,7 +90,7 @@ export class SourceBlockStore {
           encodeSourceBlockRecord(next),
           next.until_ms + policy.quietMs,
           nowMs,
-          encodeBlockChange({ ...source, ...next }),
+          encodeSourceBlockChange({ ...source, ...next }),
           MAX_BLOCKS,
           MAX_CHANGES,
         ],
@@ -105,7 +105,7 @@ export class SourceBlockStore {
   async end(sources: readonly BlockedSource[]): Promise<void> {
     for (const source of sources) {
       const field = formatBlockedSource(source);
-      const change = encodeBlockChange({ ...source, offence: 1, until_ms: 0 });
+      const change = encodeSourceBlockChange({ ...source, offence: 1, until_ms: 0 });
       const results = await this.#redis
         .multi()
         .hdel(redisKeys.blocks, field)

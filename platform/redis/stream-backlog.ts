@@ -13,7 +13,7 @@ const replySchema = z.tuple([z.number(), z.number()]).nullable();
 /** Resolves to undefined if the stream or group does not exist. */
 export type BacklogReader = (stream: string, group: string) => Promise<StreamBacklog | undefined>;
 
-export function openBacklogReader(redis: Redis): BacklogReader {
+export function createBacklogReader(redis: Redis): BacklogReader {
   const script = defineLuaScript(redis, 'ttBacklog', 'backlog.lua', import.meta.url);
   return async (stream, group) => {
     const reply = replySchema.parse(await script([stream], [group]));

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { AddressResults } from '../../core/notifications/delivery.ts';
+import type { SendResultsByAddress } from '../../core/notifications/delivery.ts';
 import { sendFailure, type SendFailure, type Sent } from './sent.ts';
 
 /** Tracks one message to several addresses across attempts, so that none gets it twice and no rejection is lost. */
@@ -10,7 +10,7 @@ export class RecipientDeliveryTracker {
   readonly #failures: SendFailure[] = [];
   #hasProgressed = false;
 
-  constructor(messageId: string, earlier?: AddressResults) {
+  constructor(messageId: string, earlier?: SendResultsByAddress) {
     this.#messageId = messageId;
     this.#accepted = [...(earlier?.accepted ?? [])];
     this.#refused = { ...earlier?.refused };

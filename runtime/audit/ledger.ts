@@ -48,11 +48,11 @@ export function parseLedgerLine(text: string): readonly AcknowledgedReading[] {
   });
 }
 
-export async function loadAcknowledged(path: string): Promise<AcknowledgedReadingKeys> {
-  return await collectAcknowledged(readLedger(path));
+export async function loadAcknowledgedReadingKeys(path: string): Promise<AcknowledgedReadingKeys> {
+  return await collectAcknowledgedReadingKeys(readLedger(path));
 }
 
-export async function collectAcknowledged(
+export async function collectAcknowledgedReadingKeys(
   readings: Iterable<AcknowledgedReading> | AsyncIterable<AcknowledgedReading>,
 ): Promise<AcknowledgedReadingKeys> {
   const keys = new Map<string, Map<string, Set<number>>>();

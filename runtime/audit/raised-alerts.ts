@@ -3,7 +3,7 @@ import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { withRedis } from '../../cli/stores/with-stores.ts';
 
 /** Returns the cursor of the newest alert transition, as a starting point for `countRaisedAlerts`. */
-export async function readAlertCursor(redisUrl: string): Promise<string> {
+export async function readLatestAlertCursor(redisUrl: string): Promise<string> {
   const newest = await withRedis(redisUrl, (redis) => redis.xrevrange(redisKeys.alerts, '+', '-', 'COUNT', 1));
   return newest[0]?.[0] ?? '0-0';
 }

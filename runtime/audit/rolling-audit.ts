@@ -4,13 +4,13 @@ import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { listSeries } from '../../platform/postgres/readings/read-series.ts';
 import { streamReadings } from '../../platform/postgres/readings/stream-readings.ts';
-import { type AcknowledgedReadingKeys, collectAcknowledged, parseLedgerLine } from './ledger.ts';
+import { type AcknowledgedReadingKeys, collectAcknowledgedReadingKeys, parseLedgerLine } from './ledger.ts';
 import type { RunCounts } from './run-summary.ts';
 
 const POLL_MS = 500;
 
 /** Counts the acknowledged readings that are in the database, polling until all are found or the deadline passes. */
-export async function countStoredReadings(
+export async function pollStoredReadingCount(
   databaseUrl: string,
   acknowledged: AcknowledgedReadingKeys,
   deadlineMs: number,
@@ -61,14 +61,14 @@ const AUDIT_INTERVAL_MS = 20_000;
 const STORED_DEADLINE_MS = 60_000;
 
 export type ReadingCounts = Pick<RunCounts, 'accepted' | 'stored' | 'duplicates' | 'lost'>;
-export const NO_READINGS: ReadingCounts = { accepted: 0, stored: 0, duplicates: 0, lost: 0 };
+export const ZERO_READING_COUNTS: ReadingCounts = { accepted: 0, stored: 0, duplicates: 0, lost: 0 };
 
 /** Checks during a run that acknowledged readings reach the database. Memory use does not grow with the run's length. */
-export class RollingAudit implements AsyncDisposable {
+export class DataLossChecker implements AsyncDisposable {
   readonly #databaseUrl: string;
   readonly #loop: RunLoop;
   readonly #unchecked: string[] = [];
-  readonly #counts = { ...NO_READINGS };
+  readonly #counts = { ...ZERO_READING_COUNTS };
 
   constructor(databaseUrl: string) {
     this.#databaseUrl = databaseUrl;
@@ -93,8 +93,8 @@ export class RollingAudit implements AsyncDisposable {
 
   async #check(): Promise<void> {
     const lineCount = this.#unchecked.length;
-    const acknowledged = await collectAcknowledged(this.#unchecked.flatMap(parseLedgerLine));
-    const stored = await countStoredReadings(this.#databaseUrl, acknowledged, STORED_DEADLINE_MS);
+    const acknowledged = await collectAcknowledgedReadingKeys(this.#unchecked.flatMap(parseLedgerLine));
+    const stored = await pollStoredReadingCount(this.#databaseUrl, acknowledged, STORED_DEADLINE_MS);
     this.#unchecked.splice(0, lineCount);
     this.#counts.accepted += acknowledged.count;
     this.#counts.stored += stored;

@@ -16,7 +16,7 @@ const DUE_TABLES = `
  * Does the work of PostgreSQL's checkpointer and autovacuum, which single-process PGlite lacks. Uses an ordinary
  * connection, so that no command lands inside another client's transaction.
  */
-export async function maintainDatabase(database: Pool, signal: AbortSignal): Promise<void> {
+export async function runPgliteMaintenance(database: Pool, signal: AbortSignal): Promise<void> {
   const due = await database.query<{ name: string; vacuum: boolean; analyze: boolean }>(DUE_TABLES);
   for (const { name, vacuum, analyze } of due.rows) {
     if (signal.aborted) return;

@@ -8,7 +8,7 @@ const OUTAGE_CODE = /^(ECONNREFUSED|ECONNRESET|ETIMEDOUT|E(HOST|NET)UNREACH|ENOT
 const OUTAGE_MESSAGE = /^(timeout expired|Connection terminated|connect ENOENT)/;
 
 /** Returns why the server is unreachable. Undefined if it responds, even with a login error that waiting would not fix. */
-export async function findDatabaseOutage(databaseUrl: string): Promise<string | undefined> {
+export async function findDatabaseUnreachableReason(databaseUrl: string): Promise<string | undefined> {
   let client: pg.Client | undefined;
   try {
     client = new pg.Client({ connectionString: databaseUrl, connectionTimeoutMillis: CONNECT_TIMEOUT_MS });

@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { brotliDecompress } from 'node:zlib';
 import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions, type Extension } from '@electric-sql/pglite';
 import { postgis } from '@electric-sql/pglite-postgis';
-import { readBundledFiles, type BundledFile } from '../settings/bundled-files.ts';
+import { readTarGzEntries, type TarEntry } from '../settings/bundled-files.ts';
 
 /** PostgreSQL's installation prefix in PGlite's virtual file system. */
 const INSTALLATION = '/pglite';
@@ -20,14 +20,14 @@ interface FileTarget {
  * libraries at every start, including raster and topology, which costs 3 s of CPU time.
  */
 class PostgisOnDemand {
-  #files: Promise<readonly BundledFile[]> = Promise.resolve([]);
+  #files: Promise<readonly TarEntry[]> = Promise.resolve([]);
 
   /** The extension to pass in PGlite's options. */
   readonly extension: Extension = {
     name: postgis.name,
     setup: async (db, settings) => {
       const { bundlePath, ...result } = await postgis.setup(db, settings);
-      this.#files = readBundledFiles(bundlePath);
+      this.#files = readTarGzEntries(bundlePath);
       return result;
     },
   };

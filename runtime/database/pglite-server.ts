@@ -4,7 +4,7 @@ import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { CommandFailure, runMain } from '../process/failure.ts';
-import { maintainDatabase } from './database-maintenance.ts';
+import { runPgliteMaintenance } from './database-maintenance.ts';
 import { openPgliteFolder } from './embedded-database.ts';
 
 /** Room for all services' pools. Connections are cheap, because PGlite runs one statement at a time. */
@@ -27,7 +27,7 @@ await runMain(async () => {
     { url, name: 'maintenance', maxConnections: 1, statementTimeoutMs: MAINTENANCE_TIMEOUT_MS },
     log,
   );
-  const pass = (signal: AbortSignal): Promise<void> => maintainDatabase(pool, signal);
+  const pass = (signal: AbortSignal): Promise<void> => runPgliteMaintenance(pool, signal);
   const maintenance = new RunLoop({ name: 'maintenance', log, pauseMs: MAINTENANCE_INTERVAL_MS, pass });
   maintenance.start();
   await stop;

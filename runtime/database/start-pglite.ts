@@ -1,7 +1,7 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { canConnect } from './can-connect.ts';
-import type { ProcessGuard } from '../process/guard.ts';
+import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
@@ -20,7 +20,7 @@ export interface PgliteOptions {
 
 export async function startPglite(
   options: PgliteOptions,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
 ): Promise<{ process: RunningProcess; url: string }> {
   await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
   const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);

@@ -1,10 +1,15 @@
 import { z } from 'zod';
-import { DEMO_STATUS_TTL_S, START_DEMO_QUAKE_COMMAND, STOP_DEMO, type DemoStatus } from '../../contracts/redis/demo.ts';
+import {
+  DEMO_STATUS_TTL_S,
+  START_DEMO_QUAKE_COMMAND,
+  STOP_DEMO_COMMAND,
+  type DemoStatus,
+} from '../../contracts/redis/demo.ts';
 import { redisChannels, redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, openSubscriber, type Redis, type RedisConnection } from '../../platform/redis/open-redis.ts';
 import { databaseScopedChannel } from '../../platform/redis/scoped-channel.ts';
-import { NO_READINGS, RollingAudit, type ReadingCounts } from '../audit/rolling-audit.ts';
+import { ZERO_READING_COUNTS, DataLossChecker, type ReadingCounts } from '../audit/rolling-audit.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings, type StackConnections } from '../settings/environment.ts';
@@ -30,7 +35,7 @@ class DemoControls implements AsyncDisposable {
     this.#subscriber.on('message', (_channel: string, message: string) => {
       if (message === START_DEMO_QUAKE_COMMAND) simulator.shake();
       const close = (): Promise<void> => this[Symbol.asyncDispose]();
-      if (message === STOP_DEMO) void simulator.stop().then(close, close);
+      if (message === STOP_DEMO_COMMAND) void simulator.stop().then(close, close);
     });
     // The client resubscribes automatically after a reconnect.
     this.#subscriber.subscribe(databaseScopedChannel(this.#subscriber, redisChannels.demo)).catch(() => undefined);
@@ -70,10 +75,10 @@ type FleetCounts = ReadingCounts & z.infer<typeof simSummarySchema>;
 
 export class DemoFleet {
   readonly #running: RunningProcess;
-  readonly #audit: RollingAudit | undefined;
+  readonly #audit: DataLossChecker | undefined;
   #stopped: Promise<FleetCounts> | undefined;
 
-  constructor(running: RunningProcess, audit: RollingAudit | undefined) {
+  constructor(running: RunningProcess, audit: DataLossChecker | undefined) {
     this.#running = running;
     this.#audit = audit;
   }
@@ -89,7 +94,7 @@ export class DemoFleet {
 
   async #drain(): Promise<FleetCounts> {
     await this.#running.stop(DRAIN_DEADLINE_MS);
-    const counts = (await this.#audit?.finish()) ?? NO_READINGS;
+    const counts = (await this.#audit?.finish()) ?? ZERO_READING_COUNTS;
     try {
       return { ...counts, ...simSummarySchema.parse(JSON.parse(this.#running.result)) };
     } catch {
@@ -99,7 +104,7 @@ export class DemoFleet {
 }
 
 export async function startDemoFleet(stack: LocalStack, options: DemoFleetOptions): Promise<DemoFleet> {
-  const audit = options.counted ? new RollingAudit(options.stores.databaseUrl) : undefined;
+  const audit = options.counted ? new DataLossChecker(options.stores.databaseUrl) : undefined;
   if (audit !== undefined) stack.onClose(audit);
   const running = await stack.startSupervised((guard) =>
     startProcess(

@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
-import { readNewRules } from '../../cli/rules-file.ts';
+import { readRulesToApply } from '../../cli/rules-file.ts';
 import { waitForProjection, withRedis } from '../../cli/stores/with-stores.ts';
 import { unwrapOutcome } from '../../cli/unwrap-outcome.ts';
 import { createLocalOperator, type Actor } from '../../control/actor.ts';
-import { loadDemoRecord } from '../../control/system/demo/demo-manifest.ts';
+import { loadDemoInstallation } from '../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
 import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
@@ -55,13 +55,13 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
 function readManifest(path: string): DemoManifest {
   return {
     devices: existsSync(path) ? parseManifest(readTextFile(path)) : [],
-    rules: readNewRules(projectFilePath('deploy/demo/rules.json')),
+    rules: readRulesToApply(projectFilePath('deploy/demo/rules.json')),
   };
 }
 
 export async function findReasonToSkipDemo({ database }: DatabaseStore, choice: DemoMode): Promise<string | undefined> {
   if (choice === 'on') return undefined;
-  const record = await loadDemoRecord(database);
+  const record = await loadDemoInstallation(database);
   if (record !== undefined && record.state !== 'installed') return 'it was removed; --demo installs it again';
   const hasFleet = record !== undefined && record.devices.length > 0;
   if (choice === 'off') return hasFleet ? '--no-sim; "telltale demo remove" deletes its devices' : '--no-sim';

@@ -3,7 +3,11 @@ import { settingsFilePath } from '../../platform/config/settings-file.ts';
 import type { MoveResult, MoveTargetUrls } from './move-installation.ts';
 
 /** Summarises what was copied and how to start on the new servers. */
-export function describeMove({ rows, redis }: MoveResult, folder: string, target: MoveTargetUrls): readonly string[] {
+export function formatMoveSummary(
+  { rows, redis }: MoveResult,
+  folder: string,
+  target: MoveTargetUrls,
+): readonly string[] {
   const total = Object.values(rows).reduce((sum, count) => sum + count, 0);
   const main = ['readings', ...(rows['chunks'] ? ['chunks'] : []), 'devices', 'alerts', 'accounts'].map(
     (table) => `${table}: ${rows[table] ?? 0}`,

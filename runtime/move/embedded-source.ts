@@ -4,12 +4,12 @@ import type { PGlite } from '@electric-sql/pglite';
 import { Redis } from 'ioredis';
 import { INITIALISED_MARKER_FILE, openPgliteFolder } from '../database/embedded-database.ts';
 import { lockFolder } from '../settings/lock-folder.ts';
-import { loadSecret } from '../settings/secrets.ts';
+import { loadOrCreateSecret } from '../settings/secrets.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import { startRedis } from '../servers/start-redis.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { isPortFree } from '../process/free-port.ts';
-import type { ProcessGuard } from '../process/guard.ts';
+import type { OrphanProcessGuard } from '../process/guard.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 
@@ -48,9 +48,12 @@ export function hasEmbeddedRedis(folder: string): boolean {
   return existsSync(join(folder, 'redis'));
 }
 
-export async function openSourceRedis(settings: StackSettings, guard: ProcessGuard): Promise<Redis & AsyncDisposable> {
+export async function openSourceRedis(
+  settings: StackSettings,
+  guard: OrphanProcessGuard,
+): Promise<Redis & AsyncDisposable> {
   const { TELLTALE_DEV_DIR: folder, TELLTALE_DEV_REDIS_PORT: port } = settings;
-  const password = await loadSecret(folder, 'redis-password');
+  const password = await loadOrCreateSecret(folder, 'redis-password');
   const server = await startRedis({ port, password, folder: join(folder, 'redis') }, guard);
   const redis = new Redis(server.url, { protocol: 2, retryStrategy: () => null });
   // A lost connection fails the next command.

@@ -5,14 +5,14 @@ import { withRedis } from '../../cli/stores/with-stores.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
-import { recordMove } from '../settings/moved-marker.ts';
+import { writeMovedMarker } from '../settings/moved-marker.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import { CommandFailure } from '../process/failure.ts';
-import { openProcessGuard } from '../process/guard.ts';
+import { startOrphanProcessGuard } from '../process/guard.ts';
 import { copyDatabase } from './copy-database.ts';
 import { copyRedis } from './copy-redis.ts';
 import { hasEmbeddedRedis, lockSourceInstallation, openSourceDatabase, openSourceRedis } from './embedded-source.ts';
-import { openTargetDatabase, releaseRedis, reserveRedis } from './targets.ts';
+import { openTargetDatabase, markRedisMoveComplete, markRedisMoveInProgress } from './targets.ts';
 
 export interface MoveTargetUrls {
   readonly databaseUrl: string;
@@ -37,12 +37,12 @@ export async function moveInstallation(
   await using _lock = await lockSourceInstallation(settings);
   await using database = await openTargetDatabase(databaseUrl);
   const moved = await withRedis(redisUrl, async (redis) => {
-    if (hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) await reserveRedis(redis, settings.TELLTALE_DEV_DIR);
+    if (hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) await markRedisMoveInProgress(redis, settings.TELLTALE_DEV_DIR);
     const copied = await copyStores(settings, database, redis).catch(failUnfinished);
     // Mark the source before the commit, so that a crash cannot leave a finished copy with an unmarked source.
-    await recordMove(settings.TELLTALE_DEV_DIR);
+    await writeMovedMarker(settings.TELLTALE_DEV_DIR);
     await database.query('COMMIT');
-    if (copied.redis !== null) await releaseRedis(redis, copied.redis.shardCount);
+    if (copied.redis !== null) await markRedisMoveComplete(redis, copied.redis.shardCount);
     return copied;
   });
   // The source may last have run an earlier release.
@@ -56,7 +56,7 @@ async function copyStores(settings: StackSettings, database: Client, redis: Redi
   const rows = await copyDatabase(embedded, database).finally(() => embedded.close());
   if (!hasEmbeddedRedis(settings.TELLTALE_DEV_DIR)) return { rows, redis: null };
   printNotice('Copying Redis...');
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using source = await openSourceRedis(settings, guard);
   return { rows, redis: { keys: await copyRedis(source, redis), shardCount: await source.get(redisKeys.shardCount) } };
 }

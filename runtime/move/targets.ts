@@ -1,7 +1,7 @@
 import { Cluster } from 'ioredis';
 import pg from 'pg';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { assertSafeRedisConfig, UNFINISHED_MOVE_PREFIX } from '../../platform/redis/check-redis.ts';
+import { assertSafeRedisConfig, UNFINISHED_DATA_MOVE_PREFIX } from '../../platform/redis/check-redis.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { listTables } from './catalog.ts';
@@ -51,9 +51,9 @@ const PATTERNS = ['tt:*', '{tt:jobs}:*'];
  * Marks the target as being filled from `folder`, which stops services from starting on it, and deletes the remains of
  * an interrupted move from the same folder. Throws if the target has any other Telltale data.
  */
-export async function reserveRedis(target: Redis, folder: string): Promise<void> {
+export async function markRedisMoveInProgress(target: Redis, folder: string): Promise<void> {
   await assertSafeRedisConfig(target, 'all');
-  const marker = `${UNFINISHED_MOVE_PREFIX}${folder}`;
+  const marker = `${UNFINISHED_DATA_MOVE_PREFIX}${folder}`;
   const isRetry = (await target.get(redisKeys.shardCount)) === marker;
   for await (const keys of scanTelltaleKeys(target)) {
     if (!isRetry) throw notEmpty();
@@ -63,7 +63,7 @@ export async function reserveRedis(target: Redis, folder: string): Promise<void>
 }
 
 /** Replaces the marker with the source's shard count, so that services can start. */
-export async function releaseRedis(target: Redis, shardCount: string | null): Promise<void> {
+export async function markRedisMoveComplete(target: Redis, shardCount: string | null): Promise<void> {
   await (shardCount === null ? target.del(redisKeys.shardCount) : target.set(redisKeys.shardCount, shardCount));
 }
 

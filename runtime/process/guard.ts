@@ -4,7 +4,7 @@ import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Terminates the watched processes if this process dies without stopping them, even on SIGKILL. */
-export class ProcessGuard {
+export class OrphanProcessGuard {
   readonly #guardian: ChildProcess;
 
   constructor(guardian: ChildProcess) {
@@ -29,12 +29,12 @@ export class ProcessGuard {
   }
 }
 
-export function openProcessGuard(): ProcessGuard {
+export function startOrphanProcessGuard(): OrphanProcessGuard {
   const extension = extname(import.meta.filename);
   const program = fileURLToPath(new URL(`guardian${extension}`, import.meta.url));
   // Do not inherit `execArgv`: an `--eval` script would run again and open another guard.
   const loader = extension === '.ts' ? ['--import', import.meta.resolve('tsx')] : [];
-  return new ProcessGuard(
+  return new OrphanProcessGuard(
     spawn(process.execPath, [...loader, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true }),
   );
 }

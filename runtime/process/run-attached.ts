@@ -4,7 +4,7 @@ import { waitForExit } from './exit-status.ts';
 const INTERRUPTED = 130;
 
 /** Runs a command on this terminal and returns its exit code. Sends SIGTERM when `stop` aborts. */
-export async function runAttached(
+export async function runInForeground(
   command: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,

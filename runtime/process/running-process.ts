@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { describeExit, waitForExit, type ExitStatus } from './exit-status.ts';
 import { CommandFailure } from './failure.ts';
-import type { ProcessGuard } from './guard.ts';
+import type { OrphanProcessGuard } from './guard.ts';
 import { RotatingLog } from './rotating-log.ts';
 
 class LineBuffer {
@@ -127,7 +127,7 @@ function readLines(stream: ChildProcess['stdio'][3], onLine: (line: string) => v
 }
 
 /** Spawns a process in its own session, so that Ctrl-C reaches only the parent, which then shuts down in order. */
-export async function startProcess(spec: ProcessSpec, guard?: ProcessGuard): Promise<RunningProcess> {
+export async function startProcess(spec: ProcessSpec, guard?: OrphanProcessGuard): Promise<RunningProcess> {
   const log = spec.logPath === undefined ? undefined : new RotatingLog(spec.logPath);
   const child = spawn(spec.command, spec.args, {
     env: spec.env,
@@ -162,7 +162,7 @@ export async function startProcess(spec: ProcessSpec, guard?: ProcessGuard): Pro
 }
 
 /** Runs a process to completion. Throws with its last output lines if it fails. */
-export async function runProcess(spec: ProcessSpec, guard?: ProcessGuard): Promise<RunningProcess> {
+export async function runProcess(spec: ProcessSpec, guard?: OrphanProcessGuard): Promise<RunningProcess> {
   const running = await startProcess(spec, guard);
   const status = await running.exited;
   if (status.code !== 0) throw running.failure(`failed with ${describeExit(status)}`);

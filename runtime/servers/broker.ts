@@ -5,10 +5,10 @@ import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { refreshBrokerLogins, type BrokerLoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
 import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { findFreePort } from '../process/free-port.ts';
-import type { ProcessGuard } from '../process/guard.ts';
+import type { OrphanProcessGuard } from '../process/guard.ts';
 import type { RunningProcess } from '../process/running-process.ts';
-import type { IngestBroker } from '../settings/environment.ts';
-import { loadSecret } from '../settings/secrets.ts';
+import type { IngestBrokerConfig } from '../settings/environment.ts';
+import { loadOrCreateSecret } from '../settings/secrets.ts';
 import { startMosquitto } from './start-mosquitto.ts';
 
 export interface BrokerOptions {
@@ -25,18 +25,18 @@ export interface BrokerOptions {
 export interface LocalBroker {
   readonly process: RunningProcess;
   readonly url: string;
-  readonly ingest: IngestBroker;
+  readonly ingest: IngestBrokerConfig;
   readonly logins: BrokerLoginsTarget;
 }
 
-export const hasSavedLogins = (devDir: string): boolean =>
+export const hasBrokerLoginFiles = (devDir: string): boolean =>
   [PASSWORD_FILE, ACL_FILE].every((name) => existsSync(join(devDir, 'mosquitto', name)));
 
-export async function startBroker(options: BrokerOptions, guard: ProcessGuard): Promise<LocalBroker> {
+export async function startBroker(options: BrokerOptions, guard: OrphanProcessGuard): Promise<LocalBroker> {
   const { host, port, devDir, databaseUrl, logPath } = options;
   const folder = join(devDir, 'mosquitto');
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const password = await loadSecret(devDir, 'mqtt-ingest-password');
+  const password = await loadOrCreateSecret(devDir, 'mqtt-ingest-password');
   const logins = { databaseUrl, folder, ingestHash: hashForMosquitto(password) };
   if (options.useSavedLogins !== true) await refreshBrokerLogins(logins);
   const ingestPort = await findFreePort();
@@ -46,7 +46,7 @@ export async function startBroker(options: BrokerOptions, guard: ProcessGuard): 
     url: running.url,
     ingest: {
       url: `mqtt://${INGEST_LOGIN}:${password}@127.0.0.1:${ingestPort}`,
-      group: await loadSecret(devDir, 'mqtt-group'),
+      group: await loadOrCreateSecret(devDir, 'mqtt-group'),
     },
     logins,
   };

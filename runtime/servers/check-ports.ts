@@ -1,4 +1,4 @@
-import { SERVICES, type Service } from '../../contracts/services.ts';
+import { SERVICES, type ServiceDescriptor } from '../../contracts/services.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { isPortFree } from '../process/free-port.ts';
 import type { StackSettings } from '../settings/settings.ts';
@@ -13,7 +13,7 @@ interface RequiredPort {
 }
 
 function listPorts(settings: StackSettings): readonly RequiredPort[] {
-  const ofServices = Object.values<Service>(SERVICES).flatMap(({ name, settingsPrefix }) => {
+  const ofServices = Object.values<ServiceDescriptor>(SERVICES).flatMap(({ name, settingsPrefix }) => {
     const { host, port, adminPort } = settings.services[name];
     return [
       ...(port === undefined ? [] : [{ variable: `${settingsPrefix}PORT`, host, port }]),

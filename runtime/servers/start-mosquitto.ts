@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { delimiter, join } from 'node:path';
-import type { ProcessGuard } from '../process/guard.ts';
+import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { ACL_FILE, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
@@ -84,7 +84,7 @@ function loginReplacements({ folder, ingestPort }: MosquittoLogins): readonly (r
 }
 
 /** Starts Mosquitto with the production configuration. */
-export async function startMosquitto(options: MosquittoOptions, guard?: ProcessGuard): Promise<RunningMosquitto> {
+export async function startMosquitto(options: MosquittoOptions, guard?: OrphanProcessGuard): Promise<RunningMosquitto> {
   const { port, folder, logPath } = options;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const configPath = join(folder, 'mosquitto.conf');

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import type { ProcessGuard } from '../process/guard.ts';
+import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
@@ -12,7 +12,7 @@ const READY_DEADLINE_MS = 30_000;
 export const FSYNC_POLICIES = ['always', 'everysec', 'no'] as const;
 export type FsyncPolicy = (typeof FSYNC_POLICIES)[number];
 
-export interface RedisOptions {
+export interface RedisServerOptions {
   readonly port: number;
   readonly password: string;
   readonly folder: string;
@@ -20,13 +20,13 @@ export interface RedisOptions {
   /** Defaults to `always`, which Telltale requires. */
   readonly fsync?: FsyncPolicy;
   /** Starts the server as a cluster node; the caller forms the cluster. */
-  readonly cluster?: ClusterNode;
+  readonly cluster?: RedisClusterNodeOptions;
   /** Alternative Redis-compatible binary, such as valkey-server. */
   readonly program?: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-export interface ClusterNode {
+export interface RedisClusterNodeOptions {
   readonly busPort: number;
   readonly announcedPort: number;
   /** Time after which an unresponsive node counts as failed. */
@@ -51,7 +51,7 @@ async function respondsToPing(url: string): Promise<boolean> {
 }
 
 /** Starts redis-server with the settings that Telltale requires: fsync before every reply, and no eviction. */
-export async function startRedis(options: RedisOptions, guard?: ProcessGuard): Promise<RunningRedis> {
+export async function startRedis(options: RedisServerOptions, guard?: OrphanProcessGuard): Promise<RunningRedis> {
   await mkdir(options.folder, { recursive: true, mode: 0o700 });
   const configPath = join(options.folder, 'redis.conf');
   // The password goes in a file, because command-line arguments are visible to all users.
@@ -86,7 +86,10 @@ export async function startRedis(options: RedisOptions, guard?: ProcessGuard): P
   return { process: running, url };
 }
 
-function clusterSettings({ busPort, announcedPort, nodeTimeoutMs }: ClusterNode, password: string): readonly string[] {
+function clusterSettings(
+  { busPort, announcedPort, nodeTimeoutMs }: RedisClusterNodeOptions,
+  password: string,
+): readonly string[] {
   return [
     'cluster-enabled yes',
     `cluster-port ${busPort}`,

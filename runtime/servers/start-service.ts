@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
-import type { ProcessGuard } from '../process/guard.ts';
+import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type ProcessSpec, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
@@ -30,7 +30,7 @@ export interface StartedService {
 }
 
 /** Starts a compiled service as a separate process, as in production. */
-export async function startService(options: ServiceOptions, guard?: ProcessGuard): Promise<StartedService> {
+export async function startService(options: ServiceOptions, guard?: OrphanProcessGuard): Promise<StartedService> {
   const { service, name = service, env, tree, nodeOptions = [], logPath, onLine } = options;
   const { program, settingsPrefix, adminPort: defaultAdminPort } = SERVICES[service];
   const setting = `${settingsPrefix}ADMIN_PORT`;

@@ -13,7 +13,10 @@ export interface AlertStreamAccess {
 }
 
 /** How local tools can subscribe to the broadcaster that was started with this environment. */
-export async function findAlertAccess(env: NodeJS.ProcessEnv, stores: StackConnections): Promise<AlertStreamAccess> {
+export async function resolveAlertStreamAccess(
+  env: NodeJS.ProcessEnv,
+  stores: StackConnections,
+): Promise<AlertStreamAccess> {
   const settings = serviceSettings('broadcaster', env, stores);
   const read = (name: string): string | undefined => readSettingValues([name], settings).values[name];
   const mode = read('TELLTALE_BROADCASTER_PUBLIC');

@@ -8,7 +8,7 @@ const SIZE = { from: 124, to: 136 };
 const TYPE = 156;
 const IS_FILE = '0';
 
-export interface BundledFile {
+export interface TarEntry {
   readonly name: string;
   readonly content: Uint8Array;
 }
@@ -19,9 +19,9 @@ function readField(header: Buffer, { from, to }: { readonly from: number; readon
 }
 
 /** Reads the files of a .tar.gz archive. Names longer than 100 bytes are not supported. */
-export async function readBundledFiles(path: URL): Promise<readonly BundledFile[]> {
+export async function readTarGzEntries(path: URL): Promise<readonly TarEntry[]> {
   const tar = await promisify(gunzip)(await readFile(path));
-  const files: BundledFile[] = [];
+  const files: TarEntry[] = [];
   // A tar archive ends with zero blocks.
   for (let at = 0; at < tar.length && tar[at] !== 0;) {
     const header = tar.subarray(at, at + BLOCK);

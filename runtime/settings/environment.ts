@@ -1,23 +1,23 @@
 import { join } from 'node:path';
-import { SERVICES, type Service, type ServiceName } from '../../contracts/services.ts';
+import { SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
 
 export interface StackConnections {
   readonly databaseUrl: string;
   readonly redisUrl: string;
   /** Undefined if MQTT is disabled. */
-  readonly broker?: IngestBroker | undefined;
+  readonly broker?: IngestBrokerConfig | undefined;
   /** Keys for the services that handle accounts and secrets. */
-  readonly people?: IdentityResources | undefined;
+  readonly people?: StackAuthConfig | undefined;
 }
 
-export interface IdentityResources {
+export interface StackAuthConfig {
   readonly keyRing: string;
   readonly tokensFolder: string;
   /** False for the embedded database, where all connections share one session. */
   readonly hasOwnDatabase: boolean;
 }
 
-export interface IngestBroker {
+export interface IngestBrokerConfig {
   /** Broker URL, including credentials. */
   readonly url: string;
   /** Default name of the shared subscription group; the user's setting overrides it. */
@@ -51,7 +51,7 @@ export function serviceSettings(
   stores: StackConnections,
 ): Readonly<Record<string, string>> {
   const { needs } = SERVICES[service];
-  const foreign = Object.values<Service>(SERVICES).filter(({ name }) => name !== service);
+  const foreign = Object.values<ServiceDescriptor>(SERVICES).filter(({ name }) => name !== service);
   // The key ring is passed by value, and a service rejects a setting given both by value and as a file.
   const excluded = [
     ...foreign.map(({ settingsPrefix }) => settingsPrefix),
@@ -75,7 +75,7 @@ export function serviceSettings(
 }
 
 /** Alerts are public unless the user configures a JWKS. Console users get tokens for their own zones. */
-function publicSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefined): Record<string, string> {
+function publicSettings(env: NodeJS.ProcessEnv, people: StackAuthConfig | undefined): Record<string, string> {
   if ((env['TELLTALE_BROADCASTER_JWKS_PATH'] ?? '') !== '') return {};
   return {
     TELLTALE_BROADCASTER_PUBLIC: 'true',
@@ -85,7 +85,7 @@ function publicSettings(env: NodeJS.ProcessEnv, people: IdentityResources | unde
 }
 
 /** @param env supplies the other services' ports if they differ from the defaults */
-function apiSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefined): Record<string, string> {
+function apiSettings(env: NodeJS.ProcessEnv, people: StackAuthConfig | undefined): Record<string, string> {
   if (people === undefined) return {};
   const { keyRing, tokensFolder, hasOwnDatabase } = people;
   const { port } = SERVICES.broadcaster;
@@ -98,7 +98,7 @@ function apiSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefin
   };
 }
 
-function jobsSettings(people: IdentityResources | undefined): Record<string, string> {
+function jobsSettings(people: StackAuthConfig | undefined): Record<string, string> {
   if (people === undefined) return {};
   return {
     TELLTALE_API_KEY_RING: people.keyRing,
@@ -107,7 +107,7 @@ function jobsSettings(people: IdentityResources | undefined): Record<string, str
 }
 
 /** The notifier needs the key ring to decrypt channel secrets, and the console URL for links in notifications. */
-function notifierSettings(env: NodeJS.ProcessEnv, people: IdentityResources | undefined): Record<string, string> {
+function notifierSettings(env: NodeJS.ProcessEnv, people: StackAuthConfig | undefined): Record<string, string> {
   if (people === undefined) return {};
   const publicUrl =
     env['TELLTALE_API_PUBLIC_URL'] || `http://127.0.0.1:${env['TELLTALE_API_PORT'] || SERVICES.api.port}`;
@@ -120,7 +120,7 @@ function notifierSettings(env: NodeJS.ProcessEnv, people: IdentityResources | un
   };
 }
 
-function brokerSettings(broker: IngestBroker | undefined): Record<string, string> {
+function brokerSettings(broker: IngestBrokerConfig | undefined): Record<string, string> {
   if (broker === undefined) return {};
   return { MQTT_URL: broker.url, ...(broker.group !== undefined && { TELLTALE_INGEST_MQTT_GROUP: broker.group }) };
 }

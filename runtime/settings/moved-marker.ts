@@ -8,7 +8,7 @@ import type { StackSettings } from './settings.ts';
 const markerIn = (folder: string): string => join(folder, 'moved');
 
 /** Marks the embedded data as superseded by external servers. */
-export async function recordMove(folder: string): Promise<void> {
+export async function writeMovedMarker(folder: string): Promise<void> {
   const text = `"telltale move" copied this installation at ${new Date().toISOString()}. See docs/move-to-production.md.\n`;
   await writeFile(markerIn(folder), text, { flush: true });
 }

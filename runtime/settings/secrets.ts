@@ -6,14 +6,16 @@ import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { CommandFailure } from '../process/failure.ts';
 
 /** Loads the key ring shared by all services: the configured one, or else one generated for this installation. */
-export async function loadKeyRing(folder: string, env: EnvironmentVariables): Promise<string> {
+export async function loadOrCreateKeyRing(folder: string, env: EnvironmentVariables): Promise<string> {
   const { values, problems } = readSettingValues(['TELLTALE_API_KEY_RING'], env);
   if (problems.length > 0) throw new CommandFailure(problems.join('\n'));
-  return values['TELLTALE_API_KEY_RING'] ?? (await loadSecret(folder, 'key-ring', () => KeyRing.createKey('first')));
+  return (
+    values['TELLTALE_API_KEY_RING'] ?? (await loadOrCreateSecret(folder, 'key-ring', () => KeyRing.createKey('first')))
+  );
 }
 
 /** Loads a secret from an owner-only file, creating it on first use. */
-export async function loadSecret(folder: string, name: string, create = randomSecret): Promise<string> {
+export async function loadOrCreateSecret(folder: string, name: string, create = randomSecret): Promise<string> {
   const path = join(folder, name);
   const saved = await readFile(path, 'utf8').catch(() => undefined);
   if (saved !== undefined && saved.trim() !== '') return saved.trim();

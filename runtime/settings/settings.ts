@@ -9,7 +9,7 @@ import { lanHostSchema } from './lan-access.ts';
 
 const port = (defaultPort: number) => z.coerce.number().int().min(1).max(65535).default(defaultPort);
 
-export const stackSettings = {
+export const stackSettingsShape = {
   DATABASE_URL: z.url().optional(),
   REDIS_URL: redisUrlSetting.optional(),
   MQTT_URL: z.url().optional(),
@@ -33,7 +33,7 @@ type ServiceAddresses = {
   };
 };
 
-const ownSchema = z.object(stackSettings);
+const ownSchema = z.object(stackSettingsShape);
 
 /** Settings that the development stack reads itself; all others are passed through to the services. */
 export type StackSettings = z.infer<typeof ownSchema> & {
@@ -41,7 +41,7 @@ export type StackSettings = z.infer<typeof ownSchema> & {
 };
 
 const schema = z.object({
-  ...stackSettings,
+  ...stackSettingsShape,
   ...Object.fromEntries(
     Object.values(SERVICES).map(({ settingsPrefix }) => [`${settingsPrefix}HOST`, z.string().default('127.0.0.1')]),
   ),

@@ -7,7 +7,7 @@ export function withoutCredentials(url: string): string {
   return parsed.href;
 }
 
-export function listenUrl(
+export function toConnectableUrl(
   scheme: 'http' | 'ws',
   { host, port }: { readonly host: string; readonly port: number },
 ): string {

@@ -11,7 +11,7 @@ const logRecordSchema = z.object({
 });
 
 /** Forwards a service's warnings, errors and non-JSON output to stderr. */
-export function showImportantLines(name: string): (line: string) => void {
+export function createWarningLogForwarder(name: string): (line: string) => void {
   return (line) => {
     const record = parseJsonWithSchema(logRecordSchema, line);
     if (record === undefined) console.error(`[${name}] ${line}`);

@@ -1,5 +1,5 @@
 import type { AlertListener } from './alert-listener.ts';
-import { readMetrics, sumMetric } from './read-metrics.ts';
+import { scrapeMetricsText, sumMetric } from './read-metrics.ts';
 import type { StackSettings } from '../settings/settings.ts';
 
 const TERMINAL_INTERVAL_MS = 1000;
@@ -36,8 +36,8 @@ export class StatusLine {
 
   async #show(): Promise<void> {
     const [ingest, worker] = await Promise.all([
-      readMetrics(this.#settings.services.ingest.adminPort),
-      readMetrics(this.#settings.services.worker.adminPort),
+      scrapeMetricsText(this.#settings.services.ingest.adminPort),
+      scrapeMetricsText(this.#settings.services.worker.adminPort),
     ]);
     if (this.#timer === undefined) return;
     const accepted = sumMetric(ingest, 'ingest_readings_total');

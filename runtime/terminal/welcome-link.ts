@@ -1,4 +1,4 @@
-import { createWelcomeLink } from '../../control/identity/accounts/welcome.ts';
+import { createFirstAdminSignInLink } from '../../control/identity/accounts/welcome.ts';
 import { createLocalOperator } from '../../control/actor.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -6,14 +6,17 @@ import { closePostgresPool, openPostgresPool } from '../../platform/postgres/ope
 import type { StackConnections } from '../settings/environment.ts';
 
 /** Creates the first admin's one-time sign-in link. The code is in the URL fragment, which servers never log. */
-export async function makeWelcomeLink({ databaseUrl, people }: StackConnections, consoleUrl: string): Promise<string> {
+export async function createFirstAdminSignInUrl(
+  { databaseUrl, people }: StackConnections,
+  consoleUrl: string,
+): Promise<string> {
   const database = openPostgresPool(
     { url: databaseUrl, name: 'start', maxConnections: 1 },
     createLogger('start', 'silent'),
   );
   try {
     const stores = { database, keyRing: KeyRing.parse(people?.keyRing ?? '') };
-    const link = await createWelcomeLink(stores, createLocalOperator('start', 'localhost'));
+    const link = await createFirstAdminSignInLink(stores, createLocalOperator('start', 'localhost'));
     if (!link.ok) throw new Error(link.error.detail);
     return `${consoleUrl}/#welcome=${link.value.code}`;
   } finally {

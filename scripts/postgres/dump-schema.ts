@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { findPostgresInstallations } from './find-postgres.ts';
 import { openTemporaryPostgres } from './private-cluster.ts';
 
@@ -13,7 +13,7 @@ export const SCHEMA_DUMP_MAJOR = 15;
 const DATABASE = 'schema';
 
 /** Dumps the schema that the migrations produce; undefined if PostgreSQL 15 is not installed. */
-export async function dumpSchema(guard: ProcessGuard): Promise<string | undefined> {
+export async function dumpSchema(guard: OrphanProcessGuard): Promise<string | undefined> {
   const installation = findPostgresInstallations().find(({ major }) => major === SCHEMA_DUMP_MAJOR);
   if (installation === undefined) return undefined;
   await using cluster = await openTemporaryPostgres(installation, guard);

@@ -23,7 +23,7 @@ export function findPostgresInstallations(): readonly PostgresInstallation[] {
 }
 
 /** Prefers PostgreSQL 15, which the schema dump is made with. */
-export function choosePostgres(): PostgresInstallation {
+export function choosePostgresInstallation(): PostgresInstallation {
   const installations = findPostgresInstallations();
   const chosen = installations.find(({ major }) => major === MIN_MAJOR) ?? installations.at(-1);
   if (chosen === undefined) {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import type { PostgresInstallation } from './find-postgres.ts';
@@ -56,7 +56,7 @@ export class TemporaryPostgres {
  */
 export async function openTemporaryPostgres(
   installation: PostgresInstallation,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
   overrides: Readonly<Record<string, string>> = {},
   parent = tmpdir(),
 ): Promise<TemporaryPostgres> {

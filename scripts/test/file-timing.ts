@@ -14,15 +14,15 @@ const fileTimingSchema = z.strictObject({
   /** Number of starts and time spent waiting for readiness, by kind of process. */
   starts: z.record(z.string(), startsSchema),
 });
-export type FileTiming = z.output<typeof fileTimingSchema>;
+export type TestFileTiming = z.output<typeof fileTimingSchema>;
 
-export function timingsPath(folder: string): string {
+export function testTimingsPath(folder: string): string {
   return join(folder, 'accounts.jsonl');
 }
 
 /** Returns an empty list if no file finished. */
-export async function readFileTimings(folder: string): Promise<readonly FileTiming[]> {
-  const text = await readFile(timingsPath(folder), 'utf8').catch(() => '');
+export async function readTestFileTimings(folder: string): Promise<readonly TestFileTiming[]> {
+  const text = await readFile(testTimingsPath(folder), 'utf8').catch(() => '');
   return text
     .split('\n')
     .filter((line) => line !== '')

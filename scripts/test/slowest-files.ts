@@ -1,4 +1,4 @@
-import type { FileTiming } from './file-timing.ts';
+import type { TestFileTiming } from './file-timing.ts';
 
 const SHOWN = 20;
 
@@ -6,7 +6,7 @@ function seconds(ms: number): string {
   return (ms / 1000).toFixed(1);
 }
 
-function describeStarts(starts: FileTiming['starts']): string {
+function describeStarts(starts: TestFileTiming['starts']): string {
   return Object.entries(starts)
     .sort(([, a], [, b]) => b.ms - a.ms)
     .map(([kind, { count, ms }]) => `${count} ${kind} ${seconds(ms)}`)
@@ -14,8 +14,8 @@ function describeStarts(starts: FileTiming['starts']): string {
 }
 
 /** Formats a table of the slowest files and their startup waits, in seconds. */
-export function describeSlowest(timings: readonly FileTiming[]): string {
-  const total = (part: (timing: FileTiming) => number): string =>
+export function formatSlowestTestFiles(timings: readonly TestFileTiming[]): string {
+  const total = (part: (timing: TestFileTiming) => number): string =>
     seconds(timings.reduce((sum, timing) => sum + part(timing), 0));
   const slowest = [...timings].sort((a, b) => b.tookMs - a.tookMs).slice(0, SHOWN);
   const width = Math.max(...slowest.map(({ file }) => file.length));

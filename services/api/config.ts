@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { SERVICES } from '../../contracts/services.ts';
-import { DEFAULT_PROVIDER_SESSION_MAX_AGE_S } from '../../control/identity/sessions/open-session.ts';
+import { DEFAULT_SSO_SESSION_MAX_AGE_S } from '../../control/identity/sessions/open-session.ts';
 import { isValidCapSender } from '../../core/alerts/cap.ts';
 import {
   otherServiceEnvPrefixes,
@@ -128,7 +128,7 @@ export const apiSettings = {
     .default('auto')
     .describe('`client_secret_basic` or `client_secret_post`; `auto` posts the secret if the provider offers that'),
   TELLTALE_API_OIDC_SESSION_MAX_AGE_S: integerSetting(300, 31_622_400)
-    .default(DEFAULT_PROVIDER_SESSION_MAX_AGE_S)
+    .default(DEFAULT_SSO_SESSION_MAX_AGE_S)
     .describe('time after which a single sign-on session ends, even while it is in use'),
   TELLTALE_API_OIDC_NAME: z
     .string()

@@ -72,7 +72,7 @@ export function observeRequests(server: FastifyInstance, { requests }: ApiMetric
 }
 
 /** Records how long a connection is held, which is one statement or one transaction. */
-export function observeDatabase(pool: Pool, { database }: ApiMetrics): void {
+export function observeConnectionHoldTime(pool: Pool, { database }: ApiMetrics): void {
   const taken = new WeakMap<PoolClient, number>();
   pool.on('acquire', (client) => taken.set(client, performance.now()));
   pool.on('release', (_error, client) => {

@@ -9,7 +9,7 @@ import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { addInvitationRoutes } from './identity/accounts/invitation-routes.ts';
 import { addCredentialRoutes } from './fleet/credential-routes.ts';
 import { addDeviceChangeRoutes } from './fleet/device-changes.ts';
-import { addDeviceFileRoutes } from './fleet/device-files.ts';
+import { addDeviceImportExportRoutes } from './fleet/device-files.ts';
 import { addDeviceRoutes } from './fleet/device-routes.ts';
 import type { OperationRouter } from './http/operation.ts';
 import { IdempotencyStore } from './http/idempotency.ts';
@@ -17,15 +17,15 @@ import { addAuditRoutes } from './security/audit-routes.ts';
 import { addCoverageRoutes } from './fleet/coverage-routes.ts';
 import { addJobRoutes } from './system/jobs/job-routes.ts';
 import { addPlaceRoutes } from './alerting/place-routes.ts';
-import type { BroadcasterAuthCheck } from './system/alert-access.ts';
+import type { BroadcasterAuthModeDetector } from './system/alert-access.ts';
 import { addDemoRoutes } from './system/demo-routes.ts';
 import { addHealthRoutes } from './system/health-routes.ts';
-import { addPlatformRoutes } from './system/platform-routes.ts';
+import { addPlatformStatusRoutes } from './system/platform-routes.ts';
 import { addBacktestRoutes } from './alerting/backtest-routes.ts';
 import { addRuleChangeRoutes } from './alerting/rule-changes.ts';
 import { addRuleRoutes } from './alerting/rule-routes.ts';
 import { addStatisticsRoutes } from './system/statistics-routes.ts';
-import { addTokenRoutes } from './identity/token-routes.ts';
+import { addApiTokenRoutes } from './identity/token-routes.ts';
 import { addZoneChangeRoutes } from './fleet/zone-changes.ts';
 import { addZoneRoutes } from './fleet/zone-routes.ts';
 
@@ -38,14 +38,14 @@ export interface ResourceStores extends Stores {
 export function addResourceRoutes(
   operations: OperationRouter,
   given: ResourceStores,
-  access: BroadcasterAuthCheck,
+  access: BroadcasterAuthModeDetector,
 ): void {
   const { database, redis, keyRing, jobs } = given;
   const stores = { database, redis, contacts: new PresenceReader(redis), rules: new ActiveRuleCache(database) };
-  addPlatformRoutes(operations, stores, access);
+  addPlatformStatusRoutes(operations, stores, access);
   addHealthRoutes(operations, getHealthMonitor(stores));
   addDemoRoutes(operations, stores);
-  addDeviceFileRoutes(operations, stores, jobs);
+  addDeviceImportExportRoutes(operations, stores, jobs);
   addDeviceRoutes(operations, stores);
   const coverage = new CoverageService(stores);
   const idempotency = new IdempotencyStore(redis, keyRing);
@@ -58,7 +58,7 @@ export function addResourceRoutes(
   addPlaceRoutes(operations, stores);
   addRuleRoutes(operations, stores);
   addInvitationRoutes(operations, stores, idempotency);
-  addTokenRoutes(operations, stores, idempotency);
+  addApiTokenRoutes(operations, stores, idempotency);
   addRuleChangeRoutes(operations, { ...stores, idempotency });
   addBacktestRoutes(operations, jobs);
   addJobRoutes(operations, jobs, stores);

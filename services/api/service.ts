@@ -23,36 +23,44 @@ import { reportAnonymousAccess } from '../../platform/redis/anonymous-access.ts'
 import { openRedis, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { AccessTokens } from './access/access-tokens.ts';
 import { AuthAttemptLimiter } from './access/auth-attempt-limiter.ts';
-import { createAuthentication, createQueuesAuthentication, type AuthenticationOptions } from './access/authenticate.ts';
+import {
+  createBearerAuthenticator,
+  createQueueDashboardAuthenticator,
+  type AuthenticationOptions,
+} from './access/authenticate.ts';
 import { isNonLoopbackUrl, HostOriginGuard } from './access/host-origin-guard.ts';
 import { PermissionsCache } from './access/permissions-cache.ts';
 import { sendDenial } from './access/send-denial.ts';
 import { addAccountRoutes } from './identity/accounts/account-routes.ts';
 import { addProfileRoutes } from './identity/accounts/profile-routes.ts';
-import { addSecondFactorRoutes } from './identity/accounts/second-factor-routes.ts';
+import { addTwoFactorRoutes } from './identity/accounts/second-factor-routes.ts';
 import { addSsoRoutes } from './identity/accounts/sso-routes.ts';
 import { addAlertRoutes } from './alerting/alert-routes.ts';
-import { ALERTS_PATH, AlertRelay } from './alerting/alert-sockets/alert-relay.ts';
+import { ALERTS_WEBSOCKET_PATH, AlertWebSocketProxy } from './alerting/alert-sockets/alert-relay.ts';
 import type { ApiConfig } from './config.ts';
 import { serveConsole } from './console/console-files.ts';
-import { addPackRoutes } from './fleet/pack-routes.ts';
+import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { serveOpenApi } from './http/api-document.ts';
 import { createServer } from './http/create-server.ts';
 import { serveHealthChecks } from './http/health-checks.ts';
 import { OperationRouter } from './http/operation.ts';
 import { addSecurityHeaders } from './http/security-headers.ts';
-import { BroadcasterAuthCheck } from './system/alert-access.ts';
-import { createQueueDashboardCookie, serveQueueDashboard, addQueueRoutes } from './system/jobs/queue-pages.ts';
-import { createApiMetrics, observeDatabase, observeRequests, registerApiGauges } from './metrics.ts';
+import { BroadcasterAuthModeDetector } from './system/alert-access.ts';
+import {
+  createQueueDashboardCookie,
+  serveQueueDashboard,
+  addQueueDashboardCookieRoute,
+} from './system/jobs/queue-pages.ts';
+import { createApiMetrics, observeConnectionHoldTime, observeRequests, registerApiGauges } from './metrics.ts';
 import { addUnsubscribeRoutes } from './notifications/unsubscribe-routes.ts';
 import { addNotificationRoutes } from './notifications/notification-routes.ts';
 import { PublicPageCache } from './notifications/public/page-cache.ts';
-import { addPublicRoutes } from './notifications/public/public-routes.ts';
+import { addPublicPageRoutes } from './notifications/public/public-routes.ts';
 import { addResourceRoutes } from './resources.ts';
 import { OidcProvider } from './identity/sessions/provider.ts';
 import { OidcSignInFlow } from './identity/sessions/oidc-sign-in-flow.ts';
 import { addOidcRedirectRoutes } from './identity/sessions/provider-routes.ts';
-import { createSessionCookie, addSessionRoutes } from './identity/sessions/session-routes.ts';
+import { createRefreshTokenCookie, addSessionRoutes } from './identity/sessions/session-routes.ts';
 import { startTrafficControl } from './security/traffic/traffic-control.ts';
 import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
 
@@ -76,7 +84,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     },
     log,
   );
-  observeDatabase(database, metrics);
+  observeConnectionHoldTime(database, metrics);
   resources.defer('database', () => closePostgresPool(database));
   const redis = openRedis({ url: config.REDIS_URL, name: 'api', mode: 'fail-fast' }, log);
   resources.defer('Redis', () => redis.disconnect());
@@ -113,7 +121,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   const { TELLTALE_API_HOST: host, TELLTALE_API_PORT: port, TELLTALE_API_PUBLIC_URL: publicUrl } = config;
   const guard = new HostOriginGuard({ publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl) });
   const origin = { port, isSecure: publicUrl?.startsWith('https:') ?? false };
-  const cookie = createSessionCookie(origin);
+  const cookie = createRefreshTokenCookie(origin);
   const explainDenial = (request: IncomingMessage) => guard.explainDenial(request, cookie.name);
 
   const server = await createServer(log);
@@ -131,7 +139,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     ...{ stores, tokens, permissions, addressOf: ({ raw }) => addressOf(raw) },
     adminsNeedTwoFactors: isNonLoopbackUrl(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
-  const operations = new OperationRouter(server, traffic.guard.limited(createAuthentication(access)));
+  const operations = new OperationRouter(server, traffic.guard.limited(createBearerAuthenticator(access)));
   const attempts = new AuthAttemptLimiter({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
   const maySignUp = config.TELLTALE_API_SIGN_UP === 'open';
   const provider = openProvider(config, log);
@@ -157,7 +165,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   addSsoRoutes(operations, { ...identityOptions, flow, attempts });
   addAccountRoutes(operations, stores);
   addTrafficRoutes(operations, { stores, permissions, places: traffic.places });
-  addSecondFactorRoutes(operations, stores, { attempts, permissions });
+  addTwoFactorRoutes(operations, stores, { attempts, permissions });
   addAlertRoutes(operations, stores, {
     sender: config.TELLTALE_API_CAP_SENDER,
     senderName: config.TELLTALE_API_CAP_SENDER_NAME,
@@ -169,29 +177,33 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     const cache = new PublicPageCache({ ...stores, contacts: new PresenceReader(redis) }, log);
     resources.defer('public page', () => cache.close());
     await cache.start();
-    addPublicRoutes(operations, { ...stores, cache }, addressOfRequest);
+    addPublicPageRoutes(operations, { ...stores, cache }, addressOfRequest);
   }
   const broadcaster = new URL(config.TELLTALE_API_ALERTS_URL);
   const { keys, certificate } = loadServiceCredentials({ config, log, resources });
-  addResourceRoutes(operations, { ...stores, jobs: jobService }, new BroadcasterAuthCheck(broadcaster, certificate));
+  addResourceRoutes(
+    operations,
+    { ...stores, jobs: jobService },
+    new BroadcasterAuthModeDetector(broadcaster, certificate),
+  );
   const ingestUrl = config.TELLTALE_API_INGEST_URL;
-  addPackRoutes(operations, {
+  addIngestProxyRoutes(operations, {
     ingest: ingestUrl === undefined ? undefined : new URL(ingestUrl),
     addressOf: addressOfRequest,
   });
   const queuesCookie = createQueueDashboardCookie(origin);
-  addQueueRoutes(operations, tokens, queuesCookie);
-  const mayOpenQueues = traffic.guard.limited(createQueuesAuthentication(access, queuesCookie));
+  addQueueDashboardCookieRoute(operations, tokens, queuesCookie);
+  const mayOpenQueues = traffic.guard.limited(createQueueDashboardAuthenticator(access, queuesCookie));
   await serveQueueDashboard(server, [jobs.queue, notifications.queue], mayOpenQueues);
   if (!(await serveConsole(server, CONSOLE_FOLDER, config.TELLTALE_API_PUBLIC_PAGE)))
     log.warn({ folder: CONSOLE_FOLDER }, 'the console is not built');
 
-  const relay = new AlertRelay({
+  const relay = new AlertWebSocketProxy({
     ...{ broadcaster, certificate, tokens, addressOf, log },
     sign:
       keys &&
       ((forwardedFor) =>
-        signServiceRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_PATH, forwardedFor })),
+        signServiceRequest(keys, 'api', 'broadcaster', { method: 'GET', path: ALERTS_WEBSOCKET_PATH, forwardedFor })),
     explainDenial: (request) => explainDenial(request) ?? traffic.guard.checkConnection(sourceOf({ raw: request })),
     findPermissions: async ({ session }) =>
       await permissions.get(session, async () => await findSessionPermissions(stores, session)),

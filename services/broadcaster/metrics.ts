@@ -1,6 +1,6 @@
 import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
-import { gapReasonSchema } from '../../contracts/alerts/alert-stream.ts';
+import { streamGapReasonSchema } from '../../contracts/alerts/alert-stream.ts';
 import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
 
 export interface BroadcasterMetrics {
@@ -72,7 +72,7 @@ export function createBroadcasterMetrics(registry: Registry): BroadcasterMetrics
       'alert_gaps_total',
       'Gaps reported to subscribers, by reason.',
       'reason',
-      gapReasonSchema.options,
+      streamGapReasonSchema.options,
     ),
   };
 }

@@ -13,7 +13,7 @@ import { reportAnonymousAccess } from '../../platform/redis/anonymous-access.ts'
 import { openRedis, openSubscriber, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { ConnectQueue } from './access/connect-queue.ts';
-import { ConnectionLimits } from './access/connection-limits.ts';
+import { ConnectionLimiter } from './access/connection-limits.ts';
 import { ConnectionAdmission } from './access/connection-admission.ts';
 import { JwtVerifier } from './access/jwt-verifier.ts';
 import type { BroadcasterConfig } from './config.ts';
@@ -116,7 +116,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const app = createHttpApp();
   const sets = new FilterSetIndex();
   const perS = config.TELLTALE_BROADCASTER_CONNECTS_PER_S;
-  const limits = new ConnectionLimits({
+  const limits = new ConnectionLimiter({
     max: config.TELLTALE_BROADCASTER_MAX_CONNECTIONS,
     maxPerAddress: config.TELLTALE_BROADCASTER_MAX_PER_ADDRESS,
     // In public mode tokens are optional, so presenting one must not add a limit.

@@ -2,7 +2,7 @@ import { PLACEHOLDER_GAUGES } from '../../platform/metrics/placeholder-gauges.ts
 import { createBlockingMetrics } from './blocking/blocking-metrics.ts';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
-import { CAPACITY_CAUSES } from './outcome.ts';
+import { UNAVAILABLE_REASONS } from './outcome.ts';
 
 export interface IngestMetrics {
   /** Labelled by outcome: `accepted`, `registered`, `pending`, `read` or a problem code. */
@@ -64,7 +64,7 @@ export function createIngestMetrics(registry: Registry): IngestMetrics {
       'ingest_reduced_capacity_total',
       'Messages rejected with `temporary-reduced-capacity`, by cause.',
       'cause',
-      CAPACITY_CAUSES,
+      UNAVAILABLE_REASONS,
     ),
     floodRejections: metrics.initialisedCounter(
       'ingest_flood_rejections_total',

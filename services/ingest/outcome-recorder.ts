@@ -1,7 +1,7 @@
 import type { Counter, Histogram } from 'prom-client';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { IngestMetrics } from './metrics.ts';
-import type { HttpOutcome, Rejected } from './outcome.ts';
+import type { HttpOutcome, RejectedOutcome } from './outcome.ts';
 import type { RejectionLog } from './rejections/rejection-log.ts';
 import type { SenderHints } from './rejections/rejected-sender.ts';
 
@@ -37,7 +37,7 @@ export class IngestOutcomeRecorder {
     this.#rejections.record(sender, outcome);
   }
 
-  #recordRejection({ code, cause, rateLimit }: Rejected): void {
+  #recordRejection({ code, cause, rateLimit }: RejectedOutcome): void {
     const { rateLimited, reducedCapacity } = this.#metrics;
     if (code === 'quota-exceeded' && rateLimit !== undefined) rateLimited.inc({ policy: rateLimit.policy.name });
     if (cause !== undefined) reducedCapacity.inc({ cause });

@@ -33,9 +33,9 @@ export interface RegistryResponse extends OutcomeBase {
 /** The result of any HTTP request: telemetry or a registry request. */
 export type HttpOutcome = IngestOutcome | RegistryResponse;
 
-export type Rejected = Extract<IngestOutcome, { kind: 'rejected' }>;
+export type RejectedOutcome = Extract<IngestOutcome, { kind: 'rejected' }>;
 
-export function rejectedOutcome(code: ProblemCode, extras?: ProblemExtensions): Rejected {
+export function rejectedOutcome(code: ProblemCode, extras?: ProblemExtensions): RejectedOutcome {
   return { kind: 'rejected', code, ...(extras !== undefined && { extras }) };
 }
 
@@ -58,10 +58,10 @@ const CAPACITY_DETAILS = {
   fault: 'internal error while processing the message',
 } as const;
 export type UnavailableReason = keyof typeof CAPACITY_DETAILS;
-export const CAPACITY_CAUSES: readonly string[] = Object.keys(CAPACITY_DETAILS);
+export const UNAVAILABLE_REASONS: readonly string[] = Object.keys(CAPACITY_DETAILS);
 
 /** Builds a 503 rejection. Retry-After is jittered, so that devices rejected together do not retry together. */
-export function serviceUnavailable(cause: UnavailableReason): Rejected {
+export function serviceUnavailable(cause: UnavailableReason): RejectedOutcome {
   const retryAfterS = MIN_RETRY_AFTER_S + Math.floor(Math.random() * (RETRY_AFTER_JITTER_S + 1));
   const extras = { detail: CAPACITY_DETAILS[cause] };
   return { kind: 'rejected', code: 'temporary-reduced-capacity', cause, extras, retryAfterS };

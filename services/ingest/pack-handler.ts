@@ -1,15 +1,15 @@
 import type { UnverifiedEnvelope } from '../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
-import { MAX_PACK_ERRORS, type PackValidationError } from '../../core/telemetry/senml/resolver.ts';
+import { MAX_REPORTED_PACK_ERRORS, type PackValidationError } from '../../core/telemetry/senml/resolver.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
 import type { SenderValidator, StaleRegistryResult } from './sender-validator.ts';
-import { findClaimedKey } from './identify/check-claim.ts';
+import { findClaimedDeviceKey } from './identify/check-claim.ts';
 import type { SignedMessage } from './message.ts';
-import { serviceUnavailable, rejectedOutcome, type IngestOutcome, type Rejected } from './outcome.ts';
+import { serviceUnavailable, rejectedOutcome, type IngestOutcome, type RejectedOutcome } from './outcome.ts';
 import type { LoadShedder } from './overload/load-shedder.ts';
-import type { Envelope, MetricWarning, PackMetric } from './verify/envelope.ts';
+import type { EnvelopeToVerify, MetricWarning, PackMetric } from './verify/envelope.ts';
 import type { VerifierThreadPool } from './verify/verify-pool.ts';
 
 export interface PackHandlerDependencies {
@@ -55,7 +55,9 @@ export class PackHandler {
     if (verification.kind === 'refused') return rejectedOutcome(verification.code, verification.extras);
     const errors = verification.warnings.filter((warning) => !matchesRegisteredMetric(device, warning));
     if (errors.length > 0)
-      return schemaInvalid(errors.slice(0, MAX_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })));
+      return schemaInvalid(
+        errors.slice(0, MAX_REPORTED_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })),
+      );
     const metrics = newMetricsOf(device, verification.metrics);
     if ('kind' in metrics) return metrics;
     try {
@@ -78,8 +80,12 @@ export class PackHandler {
   }
 }
 
-function envelopeOf(message: SignedMessage, device: DeviceRecord, claim: UnverifiedEnvelope): Envelope | undefined {
-  const key = findClaimedKey(device, claim);
+function envelopeOf(
+  message: SignedMessage,
+  device: DeviceRecord,
+  claim: UnverifiedEnvelope,
+): EnvelopeToVerify | undefined {
+  const key = findClaimedDeviceKey(device, claim);
   if (key === undefined) return undefined;
   return {
     deviceId: claim.keyName.deviceId,
@@ -105,7 +111,10 @@ function matchesRegisteredMetric(device: DeviceRecord, { about, metric }: Metric
 /**
  * Returns the pack's unregistered metrics, or a rejection if a metric's unit differs from that of its first reading.
  */
-function newMetricsOf(device: DeviceRecord, metrics: readonly PackMetric[]): Map<string, string | null> | Rejected {
+function newMetricsOf(
+  device: DeviceRecord,
+  metrics: readonly PackMetric[],
+): Map<string, string | null> | RejectedOutcome {
   const added = new Map<string, string | null>();
   for (const { name, unit } of metrics) {
     const known = device.metrics.get(name);
@@ -119,11 +128,11 @@ function newMetricsOf(device: DeviceRecord, metrics: readonly PackMetric[]): Map
   return added;
 }
 
-function invalidPack(detail: string): Rejected {
+function invalidPack(detail: string): RejectedOutcome {
   return schemaInvalid([{ pointer: '', detail }]);
 }
 
-function schemaInvalid(errors: readonly PackValidationError[]): Rejected {
+function schemaInvalid(errors: readonly PackValidationError[]): RejectedOutcome {
   return rejectedOutcome('schema-invalid', { errors });
 }
 

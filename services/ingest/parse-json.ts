@@ -3,7 +3,7 @@ import { explainJsonSyntaxError } from '../../core/telemetry/senml/errors/json-s
 import { hasDuplicateJsonKey } from '../../core/telemetry/json-duplicate-keys.ts';
 
 /** Returns undefined unless the content is UTF-8 JSON without duplicate fields. */
-export function parseJson(content: Uint8Array): { readonly json: unknown } | undefined {
+export function parseStrictJson(content: Uint8Array): { readonly json: unknown } | undefined {
   if (!isUtf8(content)) return undefined;
   const text = textOf(content);
   try {

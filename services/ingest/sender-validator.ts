@@ -6,11 +6,11 @@ import { classifyParseFailure, classifyVerificationFailure, type AuthFailureKind
 import type { SourceBlocker } from './blocking/source-blocker.ts';
 import { checkKeyAndFreshness, type FreshnessWindow } from './identify/check-claim.ts';
 import type { DeviceIdentityCache } from './identify/identity-cache.ts';
-import { quotaExceeded } from './limit/limit-outcome.ts';
+import { quotaExceededRejection } from './limit/limit-outcome.ts';
 import { rateLimitStatusOf } from '../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from './limit/rate-limiter.ts';
 import type { SignedMessage } from './message.ts';
-import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type Rejected } from './outcome.ts';
+import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type RejectedOutcome } from './outcome.ts';
 
 /** Limits rechecks while the registry keeps changing. After that the device gets 503 and retries. */
 const MAX_ATTEMPTS = 3;
@@ -35,11 +35,11 @@ export interface StaleRegistryResult {
 }
 
 /** Verifies and processes a message that has passed the sender checks. */
-export type MessageVerifier<Claim, Reply> = (
+export type SignedMessageHandler<Claim, Reply> = (
   claim: Claim,
   device: DeviceRecord,
   registryVersion: number,
-) => Promise<Reply | Rejected | StaleRegistryResult>;
+) => Promise<Reply | RejectedOutcome | StaleRegistryResult>;
 
 /**
  * Checks that run before signature verification: identity, blocks, device and key state, freshness and rate limits.
@@ -61,8 +61,8 @@ export class SenderValidator {
 
   async run<Claim extends ClaimedKeyAndTime, Reply extends HttpOutcome>(
     message: SignedMessage<Claim>,
-    verify: MessageVerifier<Claim, Reply>,
-  ): Promise<Reply | Rejected> {
+    verify: SignedMessageHandler<Claim, Reply>,
+  ): Promise<Reply | RejectedOutcome> {
     const { registry } = this.#parts;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       if (registry.version === undefined) await registry.check();
@@ -77,8 +77,8 @@ export class SenderValidator {
   async #check<Claim extends ClaimedKeyAndTime, Reply extends HttpOutcome>(
     message: SignedMessage<Claim>,
     registryVersion: number,
-    verify: MessageVerifier<Claim, Reply>,
-  ): Promise<Reply | Rejected | StaleRegistryResult> {
+    verify: SignedMessageHandler<Claim, Reply>,
+  ): Promise<Reply | RejectedOutcome | StaleRegistryResult> {
     const { blocker } = this.#parts;
     const { source, receivedMs } = message;
     const addressBlock = blocker.checkAddress(source, receivedMs);
@@ -108,7 +108,7 @@ export class SenderValidator {
     }
     const requester = { deviceId: device.id, deviceClass: device.class, address: source };
     const verdict = this.#parts.limiter.decide(requester, receivedMs * 1000);
-    if (!verdict.allowed) return attributeTo(device, quotaExceeded(verdict));
+    if (!verdict.allowed) return attributeTo(device, quotaExceededRejection(verdict));
     const outcome = claim.ok
       ? await verify(claim.value, device, registryVersion)
       : rejectedOutcome(claim.error.code, { detail: claim.error.detail });
@@ -130,7 +130,7 @@ export class SenderValidator {
     sender,
     source,
     receivedMs,
-  }: Pick<SignedMessage, 'sender' | 'source' | 'receivedMs'>): Rejected {
+  }: Pick<SignedMessage, 'sender' | 'source' | 'receivedMs'>): RejectedOutcome {
     const apiKeyId = sender.kind === 'api-key' ? parseApiKey(sender.text)?.id : undefined;
     const claimant = apiKeyId === undefined ? undefined : `@${apiKeyId}`;
     const { blocker } = this.#parts;
@@ -143,7 +143,7 @@ export class SenderValidator {
   #recordFailure(
     { source, receivedMs }: Pick<SignedMessage, 'source' | 'receivedMs'>,
     device: DeviceRecord,
-    { code }: Rejected,
+    { code }: RejectedOutcome,
     kind: AuthFailureKind | undefined,
   ): void {
     if (kind !== undefined) this.#parts.blocker.recordFailure({ kind, code, source, claimant: device.id }, receivedMs);
@@ -151,6 +151,6 @@ export class SenderValidator {
 }
 
 /** Lets the tarpit distinguish this device from other senders at its address. */
-function attributeTo(device: DeviceRecord, rejection: Rejected): Rejected {
+function attributeTo(device: DeviceRecord, rejection: RejectedOutcome): RejectedOutcome {
   return Object.assign(rejection, { deviceId: device.id });
 }

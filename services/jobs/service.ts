@@ -1,4 +1,4 @@
-import { EMBEDDED_BUDGET, POSTGRES_SERVER_BUDGET } from '../../control/alerting/backtest/database-budget.ts';
+import { EMBEDDED_DATABASE_BUDGET, POSTGRES_SERVER_BUDGET } from '../../control/alerting/backtest/database-budget.ts';
 import { jobDataSchema, type JobData, JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { JOB_OPTIONS } from '../../control/system/jobs/job-service.ts';
 import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-setting.ts';
@@ -37,7 +37,7 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
   const jobs = new JobWorker({
     stores: { database, redis },
     payloads: new JobPayloadStore(jobQueue.redis, keyRing),
-    pace: config.TELLTALE_JOBS_DATABASE_CONNECTIONS === 1 ? EMBEDDED_BUDGET : POSTGRES_SERVER_BUDGET,
+    pace: config.TELLTALE_JOBS_DATABASE_CONNECTIONS === 1 ? EMBEDDED_DATABASE_BUDGET : POSTGRES_SERVER_BUDGET,
     timeLimitS: config.TELLTALE_JOBS_TIME_LIMIT_S,
     isStopped: async (id) => jobDataSchema.safeParse((await jobQueue.queue.getJob(id))?.data).data?.stopped ?? false,
     metrics: createJobsMetrics(registry),

@@ -19,7 +19,7 @@ interface DatabaseDependencies {
 }
 
 export const WRITE_POOL_SIZE = 3;
-export const READ_CONNECTIONS = 2;
+export const READ_POOL_SIZE = 2;
 
 export function openWorkerDatabasePools(
   url: string,
@@ -33,6 +33,6 @@ export function openWorkerDatabasePools(
   };
   return {
     write: open('write', WRITE_POOL_SIZE),
-    read: open('read', READ_CONNECTIONS),
+    read: open('read', READ_POOL_SIZE),
   };
 }

@@ -28,13 +28,13 @@ import { StatisticsStore } from './statistics/statistics-store.ts';
 import { EvidenceLoop } from './evidence/evidence-loop.ts';
 import { whileLeaseHeld } from './lease/leased-pass.ts';
 import { Leases } from './lease/leases.ts';
-import { BacklogMonitor } from './log/backlog-monitor.ts';
+import { StreamBacklogMonitor } from './log/backlog-monitor.ts';
 import { startShardLogMaintenance } from './log/log-loops.ts';
 import { createWorkerMetrics, registerWorkerGauges } from './metrics.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
 import { StorageThread } from './persist/storage-thread.ts';
-import { CHUNK_FLAG_REFRESH_INTERVAL_MS, ChunkFeatureFlag } from './project/chunk-feature-flag.ts';
+import { CHUNK_FLAG_REFRESH_INTERVAL_MS, ChunkFeatureFlagPublisher } from './project/chunk-feature-flag.ts';
 import { MobilePositionUpdater } from './project/position-follower.ts';
 import { RegistryProjector } from './project/projector.ts';
 import { RegistryRequestLoop } from './requests/registry-request-loop.ts';
@@ -75,7 +75,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const storage = new StorageThread({ metrics, connections, pools, fail });
   resources.defer('storing', () => storage.close());
   const projector = new RegistryProjector(redis, context.databases.read, shards.length, context);
-  const backlogs = new BacklogMonitor(redis, leases, shards);
+  const backlogs = new StreamBacklogMonitor(redis, leases, shards);
   const clocks = new ClockSkewMonitor(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
   const loops = [
@@ -193,7 +193,7 @@ function createRegistryLoops(
   { databases, redis, log }: WorkerContext,
   projector: RegistryProjector,
 ): readonly WorkerLoop[] {
-  const chunkSwitch = new ChunkFeatureFlag(redis, databases.read, log);
+  const chunkSwitch = new ChunkFeatureFlagPublisher(redis, databases.read, log);
   const positions = new MobilePositionUpdater(databases.write);
   return [
     { name: 'project', pauseMs: PROJECTION_INTERVAL_MS, pass: () => projector.check() },

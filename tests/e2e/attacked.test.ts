@@ -12,10 +12,10 @@ import { addChannel } from '../../control/notifications/channels/change-channels
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
 import { createApiKey } from '../../core/identity/api-key.ts';
 import { createEnrolmentToken } from '../../core/identity/enrolment-token.ts';
-import { describeMetrics } from '../../generate/docs/metrics-page.ts';
+import { listMetricDescriptions } from '../../generate/docs/metrics-page.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { grantReadOnlyRole } from '../../platform/postgres/grant-reader.ts';
+import { grantSelectToReaderRole } from '../../platform/postgres/grant-reader.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { ALL, openSubscriber } from '../support/alert-subscriber.ts';
 import { AskedDashboards } from '../support/asked-dashboards.ts';
@@ -53,7 +53,7 @@ async function connectAsReader(platform: TestPlatform): Promise<pg.Client> {
   const { rows } = await client.query('SELECT FROM pg_roles WHERE rolname = $1', [READER]);
   // Of the whole cluster: another run may have made it.
   if (rows.length === 0) await client.query(`CREATE ROLE ${READER}`);
-  await grantReadOnlyRole(client);
+  await grantSelectToReaderRole(client);
   await client.query(
     `WITH changed AS (UPDATE registry_state SET version = version + 1 RETURNING version)
      INSERT INTO zones (id, name, area, registry_version)
@@ -180,7 +180,7 @@ test('every query of every panel has an answer from a platform under load, and e
       for (const [, name = ''] of (await (await fetch(`${url}/metrics`)).text()).matchAll(/^# TYPE (\w+) /gm))
         scraped.add(name);
     }
-    const described = new Set(describeMetrics().map(({ name }) => name));
+    const described = new Set(listMetricDescriptions().map(({ name }) => name));
     assert.deepEqual(
       [...scraped].filter((name) => !described.has(name)),
       [],

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import pg from 'pg';
 import { readLedger, type AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
-import { readMetrics, sumMetric } from '../../runtime/terminal/read-metrics.ts';
+import { scrapeMetricsText, sumMetric } from '../../runtime/terminal/read-metrics.ts';
 import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { openConsoleBrowser, says } from '../support/console-browser.ts';
@@ -77,7 +77,7 @@ test(
     const settings = { ...ports, TELLTALE_DEV_DIR: folder };
     const ledgers = [join(folder, 'before.ndjson'), join(folder, 'after.ndjson')] as const;
     const storedRows = async () =>
-      sumMetric(await readMetrics(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
+      sumMetric(await scrapeMetricsText(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
 
     await using embedded = await npmStart([], settings);
     await eventually(async () => assert.ok((await storedRows()) > 0, 'the demo has stored nothing'), DEADLINE_MS);

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { pointAtBearing, distanceM, type Position } from '../../core/geo/position.ts';
 import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
-import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
-import { S_SPEED_KM_S, shakingAt, type SensorSite } from '../../firmware-sim/ground-motion/shaking.ts';
+import { S_SPEED_KM_S, groundAccelerationAt, type SensorSite } from '../../firmware-sim/ground-motion/shaking.ts';
 import { createAccelerationPack, type AccelerationSample } from '../../firmware-sim/pack.ts';
 import { AlarmScreen } from '../support/alarm-screen.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
@@ -55,8 +55,8 @@ async function sendMotion(port: number, station: Station, quake: Quake, fromUs: 
   const samples: AccelerationSample[] = [];
   for (let timeUs = fromUs; timeUs < toUs; timeUs += SAMPLE_US) {
     const sinceUs = timeUs - quake.originMs * 1000;
-    const [x, y, z] = shakingAt(station, quake, timeUs);
-    const [nx, ny, nz] = noiseAt(quake.seed, station.index, sinceUs, NOISE_MS2);
+    const [x, y, z] = groundAccelerationAt(station, quake, timeUs);
+    const [nx, ny, nz] = sensorNoiseAt(quake.seed, station.index, sinceUs, NOISE_MS2);
     samples.push({ timeUs, acceleration: [x + nx, y + ny, z + nz] });
   }
   const { device, apiKey } = station;

@@ -6,7 +6,7 @@ import { newAccountSchema } from '../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../contracts/operations/routes.ts';
 import { addAccount } from '../../control/identity/accounts/register-account.ts';
-import { loadAlertCap } from '../../control/alerting/alerts/alert-cap.ts';
+import { loadAlertCapXml } from '../../control/alerting/alerts/alert-cap.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
@@ -102,7 +102,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
       Array.from({ length: DIPS }, () => [true, 'cleared', 0.2]),
     );
     assert.match(await telltale('alerts', 'history'), /past +Severe +Too cold +fridge/);
-    const cap = await loadAlertCap({ database, redis }, ADMIN, alerts[0]?.id ?? '', { sender: 'test' });
+    const cap = await loadAlertCapXml({ database, redis }, ADMIN, alerts[0]?.id ?? '', { sender: 'test' });
     assert.match(cap.ok ? '' : cap.error.detail, /past alert/);
 
     await eventually(async () =>

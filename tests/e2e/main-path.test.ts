@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import pg from 'pg';
-import { DATA_PLANE_SERVICES, SERVICES, type Service, type ServiceName } from '../../contracts/services.ts';
+import { DATA_PLANE_SERVICES, SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
 import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
@@ -140,7 +140,7 @@ interface PortCase {
   readonly other?: string;
 }
 
-const services = Object.values<Service>(SERVICES).filter(({ name }) => DATA_PLANE_SERVICES.includes(name));
+const services = Object.values<ServiceDescriptor>(SERVICES).filter(({ name }) => DATA_PLANE_SERVICES.includes(name));
 const PORTS = services.flatMap(({ name: service, settingsPrefix, port }): PortCase[] => {
   const [variable, admin] = [`${settingsPrefix}PORT`, `${settingsPrefix}ADMIN_PORT`];
   return port === undefined

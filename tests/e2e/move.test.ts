@@ -10,7 +10,7 @@ import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { openSourceRedis } from '../../runtime/move/embedded-source.ts';
 import { moveInstallation } from '../../runtime/move/move-installation.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
 import { Town } from '../support/compat/town.ts';
@@ -39,7 +39,7 @@ function pickSettings(settings: ServiceSettings, service: ServiceName): ServiceS
 
 /** Runs ingest without a worker, so that acknowledged readings are in the Redis log only. */
 async function leaveReadingsInLog(settings: ServiceSettings, town: Town): Promise<void> {
-  await using guard = openProcessGuard();
+  await using guard = startOrphanProcessGuard();
   await using redis = await openSourceRedis(parseStackSettings(settings), guard);
   const url = `redis://:${redis.options.password}@127.0.0.1:${redis.options.port}`;
   await using _ingest = await startService('ingest', { ...pickSettings(settings, 'ingest'), REDIS_URL: url });

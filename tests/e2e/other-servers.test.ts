@@ -9,7 +9,7 @@ import type { PipelineStage } from '../../contracts/api/probe.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
 import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { shakenDeviceRule } from '../support/detecting.ts';
 import { diagnose } from '../support/doctor.ts';
 import { eventually } from '../support/eventually.ts';
@@ -49,7 +49,7 @@ function versionOf(program: string | undefined): string | undefined {
 
 /** Of another version of PostgreSQL, which runs for this test alone. */
 async function startDatabase(bin: string): Promise<TestDatabase> {
-  const guard = openProcessGuard();
+  const guard = startOrphanProcessGuard();
   const cluster = await openTemporaryPostgres({ major: 0, bin }, guard);
   const client = new pg.Client({ connectionString: cluster.url('postgres') });
   await client.connect();

@@ -10,14 +10,14 @@ import { after, before, test } from 'node:test';
 import { connectAsync } from 'mqtt';
 import { z } from 'zod';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
-import { newTokenSchema } from '../../contracts/operations/tokens.ts';
+import { newApiTokenSchema } from '../../contracts/operations/tokens.ts';
 import { createLocalOperator } from '../../control/actor.ts';
 import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { isPortFree } from '../../runtime/process/free-port.ts';
-import { loadSecret } from '../../runtime/settings/secrets.ts';
+import { loadOrCreateSecret } from '../../runtime/settings/secrets.ts';
 import { compileApiProgram } from '../support/api-program.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { valueOf } from '../support/control.ts';
@@ -73,11 +73,11 @@ test('it runs a broker: devices that register while it runs publish with their l
 
 /** Creates an account and returns an API token with all of its permissions. */
 async function createToken(handle: string, role: 'operator' | 'admin'): Promise<string> {
-  const accounts = { database: stores.database, keyRing: KeyRing.parse(await loadSecret(folder, 'key-ring')) };
+  const accounts = { database: stores.database, keyRing: KeyRing.parse(await loadOrCreateSecret(folder, 'key-ring')) };
   const actor = createLocalOperator('test', 'localhost');
   const account = { handle, email: `${handle}@example.org`, role, zones: null } as const;
   valueOf(await addAccount(accounts, actor, account));
-  const input = parseInput(newTokenSchema, {
+  const input = parseInput(newApiTokenSchema, {
     name: 'example',
     account: handle,
     scopes: [role === 'admin' ? 'administer' : 'operate'],
@@ -129,7 +129,7 @@ test('the key ring is rotated by the commands in the manual', async () => {
   const token = await createToken('ben', 'admin');
   const added = await runShellExamples([addKey], settings);
   assert.equal(added.code, 0, added.errors);
-  const { newest } = KeyRing.parse(await loadSecret(folder, 'key-ring'));
+  const { newest } = KeyRing.parse(await loadOrCreateSecret(folder, 'key-ring'));
   assert.notEqual(newest, 'first');
 
   await start[Symbol.asyncDispose]();

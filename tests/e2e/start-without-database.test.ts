@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { writeBrokerLoginFiles } from '../../cli/fleet/broker-logins/write-logins.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
-import { loadSecret } from '../../runtime/settings/secrets.ts';
+import { loadOrCreateSecret } from '../../runtime/settings/secrets.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { eventually } from '../support/eventually.ts';
@@ -35,7 +35,7 @@ test('npm start sends a pending all-clear while PostgreSQL is down, and becomes 
 
   // The state that a previous run leaves: broker logins, and a siren that is on.
   await mkdir(join(folder, 'mosquitto'));
-  const ingestHash = hashForMosquitto(await loadSecret(folder, 'mqtt-ingest-password'));
+  const ingestHash = hashForMosquitto(await loadOrCreateSecret(folder, 'mqtt-ingest-password'));
   await writeBrokerLoginFiles(join(folder, 'mosquitto'), { ingestHash, devices: [] });
   await platform.addChannel({ kind: 'webhook', name: 'Siren', url: siren.url });
   await platform.addRoute({ channels: ['siren'] });

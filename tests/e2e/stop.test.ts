@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
-import type { DeliveryTally } from '../../firmware-sim/report/tally.ts';
+import type { DeliveryCounters } from '../../firmware-sim/report/tally.ts';
 import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { assertNothingUnusual } from '../support/assert-nothing-unusual.ts';
 import { shakenDeviceRule } from '../support/detecting.ts';
@@ -47,7 +47,7 @@ async function inFlight(atLeast: number): Promise<void> {
   });
 }
 
-function assertEveryReply({ packsAlreadyDelivered, retriesByReason: sentAgainByReason }: DeliveryTally): void {
+function assertEveryReply({ packsAlreadyDelivered, retriesByReason: sentAgainByReason }: DeliveryCounters): void {
   assertNoReplyLost(packsAlreadyDelivered, Object.fromEntries(sentAgainByReason));
 }
 

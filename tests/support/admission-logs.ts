@@ -1,20 +1,16 @@
 import assert from 'node:assert/strict';
 import { ADMITTED_PACK_FIELD } from '../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { formatShardEpoch } from '../../contracts/redis/shard-epoch.ts';
+import { serialiseShardEpoch } from '../../contracts/redis/shard-epoch.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
-import {
-  AdmitScript,
-  type AdmissionResult,
-  type AdmissibleEnvelope,
-} from '../../services/ingest/admit/admit-script.ts';
+import { AdmitScript, type AdmissionResult, type EnvelopeToAdmit } from '../../services/ingest/admit/admit-script.ts';
 import { startRedis, type TestRedis } from './redis.ts';
 
 export const CREATED_MS = 1_734_567_891_000;
-export const EPOCH = formatShardEpoch({ createdMs: CREATED_MS - 1000, rejectAtOrBeforeMs: 0 });
+export const EPOCH = serialiseShardEpoch({ createdMs: CREATED_MS - 1000, rejectAtOrBeforeMs: 0 });
 
-export function createAdmittable(nonce: number, changes: Partial<AdmissibleEnvelope> = {}): AdmissibleEnvelope {
+export function createAdmittable(nonce: number, changes: Partial<EnvelopeToAdmit> = {}): EnvelopeToAdmit {
   return {
     registryVersion: 1,
     deviceId: 'dev-1',
@@ -38,7 +34,7 @@ export function createAdmitScript(logs: AdmissionLogs, replayWindow: number): Ad
 export async function admitAll(
   script: AdmitScript,
   shard: number,
-  envelopes: readonly AdmissibleEnvelope[],
+  envelopes: readonly EnvelopeToAdmit[],
 ): Promise<readonly AdmissionResult[]> {
   const [reply] = await script.run([{ shard, epoch: EPOCH, envelopes }]);
   assert.ok(reply?.kind === 'decided', JSON.stringify(reply));

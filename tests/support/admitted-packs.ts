@@ -1,6 +1,6 @@
 import {
   ADMITTED_PACK_FIELD,
-  formatReadingsAsPack,
+  serialiseReadingsAsPack,
   parseAdmittedPack,
   type AdmittedPack,
 } from '../../contracts/redis/admitted-pack.ts';
@@ -41,7 +41,7 @@ export function positionReadings(timeUs: number, lat: number, lon: number, altM?
 export function encodePack(pack: DevicePack): string {
   const { device, readings, receivedUs = Date.now() * 1000, createdUs = receivedUs } = pack;
   const origin = { device, key: 'thumbprint', nonce: receivedUs, createdUs, receivedUs };
-  return formatReadingsAsPack(origin, readings);
+  return serialiseReadingsAsPack(origin, readings);
 }
 
 /** As the worker reads it from the log. */

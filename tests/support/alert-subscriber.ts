@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import {
   alertMessageSchema,
-  serverMessageSchema,
+  streamServerMessageSchema,
   ALERT_STREAM_SUBPROTOCOL,
   type AlertMessage,
   type StreamClientMessage,
@@ -31,7 +31,7 @@ export class AlertSubscriber {
     socket.on('message', (data: Buffer) => {
       const text = data.toString('utf8');
       if (text.startsWith('{"type":"alert"')) this.frames.push(text);
-      else this.others.push(serverMessageSchema.parse(JSON.parse(text)));
+      else this.others.push(streamServerMessageSchema.parse(JSON.parse(text)));
     });
     socket.on('error', () => undefined);
     this.closed = new Promise((resolve) => socket.once('close', resolve));

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { SERVICES, type Service } from '../../contracts/services.ts';
+import { SERVICES, type ServiceDescriptor } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import type { ProcessSpec } from '../../runtime/process/running-process.ts';
 import type { ComposeFile, ComposeService } from './compose-file.ts';
 import type { DockerImage } from './docker-image.ts';
 
-const OURS = Object.values<Service>(SERVICES);
+const OURS = Object.values<ServiceDescriptor>(SERVICES);
 const PORTS = [6379, 1883, 1885, 9104, ...OURS.flatMap(({ port, adminPort }) => [port ?? [], adminPort].flat())];
 const IS_ROOT = process.getuid?.() === 0;
 

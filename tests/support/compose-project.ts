@@ -1,7 +1,7 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openProcessGuard } from '../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import type { ComposeFile } from './compose-file.ts';
@@ -19,7 +19,7 @@ export class ComposeProject {
   readonly running = new Map<string, RunningProcess>();
   readonly #started = new Set<string>();
   readonly #folder: string;
-  readonly #guard = openProcessGuard();
+  readonly #guard = startOrphanProcessGuard();
 
   constructor(host: ComposeHost, database: TestDatabase, folder: string) {
     this.host = host;

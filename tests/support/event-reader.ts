@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { serverMessageSchema, type StreamServerMessage } from '../../contracts/alerts/alert-stream.ts';
+import { streamServerMessageSchema, type StreamServerMessage } from '../../contracts/alerts/alert-stream.ts';
 import { eventually } from './eventually.ts';
 
 interface Event {
@@ -46,7 +46,11 @@ export class EventReader implements Disposable {
       if (id !== undefined) this.lastEventId = id;
       const data = fields.get('data');
       if (data === undefined) continue;
-      this.events.push({ id, type: fields.get('event') ?? '', data: serverMessageSchema.parse(JSON.parse(data)) });
+      this.events.push({
+        id,
+        type: fields.get('event') ?? '',
+        data: streamServerMessageSchema.parse(JSON.parse(data)),
+      });
     }
   }
 

@@ -1,5 +1,5 @@
 import { appendFileSync } from 'node:fs';
-import { timingsPath, type FileTiming } from '../../scripts/test/file-timing.ts';
+import { testTimingsPath, type TestFileTiming } from '../../scripts/test/file-timing.ts';
 import { readStartedCpuMs } from './processor-time.ts';
 import { requireVariable } from './require-variable.ts';
 
@@ -27,7 +27,7 @@ export function openFileAccount(file: string): () => void {
   return () => {
     lastStartedCpuMs = readStartedCpuMs();
     const { user, system } = process.cpuUsage(own);
-    const account: FileTiming = {
+    const account: TestFileTiming = {
       file,
       tookMs: performance.now() - beganMs,
       ownCpuMs: (user + system) / 1000,
@@ -35,6 +35,6 @@ export function openFileAccount(file: string): () => void {
       startedCpuMs: Math.max(0, lastStartedCpuMs - startedCpuMs),
       starts,
     };
-    appendFileSync(timingsPath(requireVariable('TELLTALE_TEST_FOLDER')), `${JSON.stringify(account)}\n`);
+    appendFileSync(testTimingsPath(requireVariable('TELLTALE_TEST_FOLDER')), `${JSON.stringify(account)}\n`);
   };
 }

@@ -1,4 +1,4 @@
-import { formatShardEpoch, type ShardEpoch } from '../../contracts/redis/shard-epoch.ts';
+import { serialiseShardEpoch, type ShardEpoch } from '../../contracts/redis/shard-epoch.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../contracts/redis/shard.ts';
 import { bumpPermissionsVersion } from '../../platform/postgres/registry-version.ts';
@@ -59,6 +59,6 @@ export class IngestRegistry {
 
   /** Another log in the shard of the device, as after the loss of Redis. */
   async replaceEpoch(device: SignedDevice, epoch: ShardEpoch): Promise<void> {
-    await this.#stores.redis.set(redisKeys.epoch(shardOf(device.id, SHARD_COUNT)), formatShardEpoch(epoch));
+    await this.#stores.redis.set(redisKeys.epoch(shardOf(device.id, SHARD_COUNT)), serialiseShardEpoch(epoch));
   }
 }

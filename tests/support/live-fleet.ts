@@ -8,11 +8,11 @@ import { Outbox } from '../../firmware-sim/device/outbox.ts';
 import { SimulatedDevice } from '../../firmware-sim/device/simulated-device.ts';
 import { createSigner } from '../../firmware-sim/envelope/create-signer.ts';
 import { prepareScenarioFleet, type PreparedFleet } from '../../firmware-sim/prepare-fleet.ts';
-import { formatManifest } from '../../firmware-sim/fleet/manifest.ts';
+import { formatFleetManifest } from '../../firmware-sim/fleet/manifest.ts';
 import type { NonceCounter } from '../../firmware-sim/fleet/nonce-counter.ts';
-import { reserveNonces } from '../../firmware-sim/fleet/reserve-nonces.ts';
+import { createNonceCounters } from '../../firmware-sim/fleet/reserve-nonces.ts';
 import type { Pack } from '../../firmware-sim/pack.ts';
-import { DeliveryTally } from '../../firmware-sim/report/tally.ts';
+import { DeliveryCounters } from '../../firmware-sim/report/tally.ts';
 import { createCalmScenario } from '../../firmware-sim/scenarios/calm.ts';
 import { createQuakeScenario } from '../../firmware-sim/scenarios/quake.ts';
 import { ScenarioSource } from '../../firmware-sim/scenarios/scenario-source.ts';
@@ -34,7 +34,7 @@ const DRAINED_WITHIN_MS = 40_000;
 const REPLY_TIMEOUT_MS = 60_000;
 
 /** What became of the packs of one stretch, and what has to be stored of them. */
-class Account extends DeliveryTally {
+class Account extends DeliveryCounters {
   readonly readings: AcknowledgedReading[] = [];
 
   constructor() {
@@ -72,7 +72,7 @@ export class LiveFleet implements AsyncDisposable {
 
   private constructor(enlisted: PreparedFleet<undefined>, transports: readonly Transport[], databaseUrl: string) {
     this.#enlisted = enlisted;
-    this.#nonces = reserveNonces(enlisted.fleet, enlisted.devices, Math.floor(Date.now() / 1000));
+    this.#nonces = createNonceCounters(enlisted.fleet, enlisted.devices, Math.floor(Date.now() / 1000));
     this.#transports = transports;
     this.#databaseUrl = databaseUrl;
     // Each device listens to it.
@@ -83,7 +83,9 @@ export class LiveFleet implements AsyncDisposable {
   static async open(platform: TestPlatform): Promise<LiveFleet> {
     const options = { folder: join(platform.folder, 'live'), deviceCount: DEVICES, seed: SEED, scenario: 'calm' };
     const enlisted = prepareScenarioFleet({ ...options, attack: 'none' });
-    await platform.register((registry) => registry.registerDevices(parseManifest(formatManifest(enlisted.devices))));
+    await platform.register((registry) =>
+      registry.registerDevices(parseManifest(formatFleetManifest(enlisted.devices))),
+    );
     const url = new URL(platform.ingestUrl);
     const open = await createTransportFactory({
       ...{ transport: 'http', url, mqttUrl: url },
@@ -142,7 +144,7 @@ export class LiveFleet implements AsyncDisposable {
   }
 
   /** The devices measure nothing new. Answers when every reading has its outcome, and none was refused. */
-  async rest(): Promise<DeliveryTally> {
+  async rest(): Promise<DeliveryCounters> {
     const { account, devices, stop, measured } = this.#current();
     stop.abort();
     await measured;

@@ -8,10 +8,14 @@ import type { MuteWindow } from '../../core/detection/rules/active-hours.ts';
 import type { SendResult } from '../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../core/notifications/route-match.ts';
 import type { RoutingAccount, PublicSubscriber } from '../../core/notifications/routing.ts';
-import { snapshotAt, type AlertChange, type TrackedAlertVersion } from '../../core/notifications/tracked-alert.ts';
-import { partOfSubscriber } from '../../services/notifier/directory/parts.ts';
+import {
+  alertVersionOrLatest,
+  type AlertChange,
+  type TrackedAlertVersion,
+} from '../../core/notifications/tracked-alert.ts';
+import { subscriberPartitionOf } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
-import type { DeliveryHistoryEntry } from '../../services/notifier/history/history-entry.ts';
+import type { DeliveryHistoryBatch } from '../../services/notifier/history/history-entry.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
 import type { SendJobDelivery, SendJobAlertItem } from '../../services/notifier/send-job.ts';
 
@@ -59,7 +63,7 @@ export class NotificationWorld {
   nowMs: number;
   readonly attempts: Attempted[] = [];
   /** The rows that PostgreSQL would have. */
-  readonly history = new Map<string, DeliveryHistoryEntry['deliveries'][number]>();
+  readonly history = new Map<string, DeliveryHistoryBatch['deliveries'][number]>();
   /** The last transition of each alert, oldest alert first. */
   readonly alerts = new Map<string, AlertChange>();
   readonly routes = new Map<string, StoredRoute>();
@@ -114,7 +118,7 @@ export class NotificationWorld {
   addSubscribers(count: number, more: Partial<PublicSubscriber> = {}, name = ''): void {
     for (let index = 0; index < count; index += 1) {
       const id = `${(index % 256).toString(16).padStart(2, '0')}-${name}${index}`;
-      const part = partOfSubscriber(id);
+      const part = subscriberPartitionOf(id);
       this.#subscribers.set(part, [
         ...(this.#subscribers.get(part) ?? []),
         { id, position: ORIGIN, radiusM: 1000, confirmedMs: 0, ...more },
@@ -288,7 +292,7 @@ export class NotificationWorld {
     for (const { id: job, alerts, messages } of jobs) {
       for (const message of messages as SendJobDelivery[]) {
         const attempted = message.items.map((item): Attempted => {
-          const snapshot = snapshotAt(alerts[item.alert]!, item.version);
+          const snapshot = alertVersionOrLatest(alerts[item.alert]!, item.version);
           return { ...message, ...item, snapshot, atMs: this.nowMs, outcome: 'in flight' };
         });
         for (const each of attempted) this.onAttempt(each);

@@ -20,7 +20,7 @@ import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadNotifierConfig } from '../../services/notifier/config.ts';
 import { loadApiConfig } from '../../services/api/config.ts';
 import { startApi } from '../../services/api/service.ts';
-import { AUDIT_HEAD_FIELD } from '../../services/notifier/directory/parts.ts';
+import { LAST_AUDIT_ENTRY_FIELD } from '../../services/notifier/directory/parts.ts';
 import { startNotifier } from '../../services/notifier/service.ts';
 import { loadRegistryRows } from '../../services/worker/project/registry-source.ts';
 import { transitionRequest } from './alert-requests.ts';
@@ -158,7 +158,7 @@ export class Notifying implements AsyncDisposable {
       const [seconds] = await redis.time();
       const isRunning = Number(await redis.hget(redisKeys.notifyLease, 'until')) > (Number(seconds) + 1) * 1000;
       if (!isRunning || heads.length === 0) return;
-      const projected = await redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD_FIELD);
+      const projected = await redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD);
       if (heads.includes(projected ?? '')) return;
       heads = [...heads, (await database.query<{ hash: string }>('SELECT hash FROM audit_head')).rows[0]?.hash ?? ''];
       assert.fail('the directory is not projected');

@@ -1,7 +1,11 @@
 import type { Result } from '../../core/result.ts';
 import type { Reading, ReadingWarning } from '../../core/telemetry/reading.ts';
 import { resolveSenmlPack } from '../../core/telemetry/senml/resolve-pack.ts';
-import type { PackContext, PackValidationError, ResolvedSenmlPack } from '../../core/telemetry/senml/resolver.ts';
+import type {
+  SenmlResolveContext,
+  PackValidationError,
+  ResolvedSenmlPack,
+} from '../../core/telemetry/senml/resolver.ts';
 
 export interface ResolvedReading extends Reading {
   readonly isRelative: boolean;
@@ -29,7 +33,7 @@ export function readingsOf({ columns, relative, warnings, secondaryUnits }: Reso
 
 export function parsePack(
   input: unknown,
-  context: PackContext,
+  context: SenmlResolveContext,
 ): Result<readonly ResolvedReading[], readonly PackValidationError[]> {
   const pack = resolveSenmlPack(input, context);
   return pack.ok ? { ok: true, value: readingsOf(pack.value) } : pack;

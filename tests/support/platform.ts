@@ -14,9 +14,9 @@ import {
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
-import { serviceSettings, type IdentityResources, type StackConnections } from '../../runtime/settings/environment.ts';
+import { serviceSettings, type StackAuthConfig, type StackConnections } from '../../runtime/settings/environment.ts';
 import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
-import { makeWelcomeLink } from '../../runtime/terminal/welcome-link.ts';
+import { createFirstAdminSignInUrl } from '../../runtime/terminal/welcome-link.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import type { ExitStatus } from '../../runtime/process/exit-status.ts';
 import { eventually } from './eventually.ts';
@@ -53,7 +53,7 @@ export class TestPlatform {
   /** The build that runs, unless `start` is told another one. */
   readonly tree: string;
   readonly #database: TestDatabase;
-  readonly #people: IdentityResources;
+  readonly #people: StackAuthConfig;
   readonly #settings: Readonly<Record<ServiceName, ServiceSettings>>;
   readonly #running = new Map<ServiceName, TestService>();
 
@@ -133,7 +133,7 @@ export class TestPlatform {
 
   /** Signs the first admin in to the console, once. */
   async createWelcomeLink(): Promise<string> {
-    return await makeWelcomeLink({ ...this.stores, people: this.#people }, this.consoleUrl);
+    return await createFirstAdminSignInUrl({ ...this.stores, people: this.#people }, this.consoleUrl);
   }
 
   /** Sum over all labels. */

@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { z } from 'zod';
 import { startRedis, type FsyncPolicy } from '../../runtime/servers/start-redis.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import type { RunningProcess } from '../../runtime/process/running-process.ts';
 import { standBefore, type CutOffServer } from './cut-off-server.ts';
 import { eventually } from './eventually.ts';
@@ -57,7 +57,7 @@ export interface PreparedCluster extends AsyncDisposable {
 /** Not started. */
 export async function prepareRedisCluster(
   folder: string,
-  guard: ProcessGuard | undefined,
+  guard: OrphanProcessGuard | undefined,
   options: { readonly fsync?: FsyncPolicy } = {},
 ): Promise<PreparedCluster> {
   const password = randomBytes(18).toString('base64url');

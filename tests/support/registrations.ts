@@ -3,7 +3,7 @@ import { createApiKey } from '../../core/identity/api-key.ts';
 import { parsePublicKey } from '../../platform/crypto/p256-key.ts';
 import { parseApiKeyText, type ApiKeyRegistration } from '../../control/fleet/credentials/write-api-keys.ts';
 import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
-import { parseKeyBytes, type DeviceKeyRegistration } from '../../control/fleet/credentials/write-keys.ts';
+import { parsePublicKeyBytes, type DeviceKeyRegistration } from '../../control/fleet/credentials/write-keys.ts';
 import { valueOf } from './control.ts';
 
 export function newDeviceKey(id: string): DeviceKeyRegistration {
@@ -33,7 +33,7 @@ export function deviceRegistration(id: string, changes: Partial<DeviceRegistrati
 
 /** @param bytes SEC 1 point */
 export function keyRegistration(device: string, keyId: string, bytes: Uint8Array): DeviceKeyRegistration {
-  return valueOf(parseKeyBytes(device, keyId, bytes));
+  return valueOf(parsePublicKeyBytes(device, keyId, bytes));
 }
 
 export function apiKeyRegistration(text: string): ApiKeyRegistration {

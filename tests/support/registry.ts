@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
-import { deviceChangeSchema } from '../../contracts/operations/device.ts';
+import { deviceUpdateSchema } from '../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../contracts/operations/enrolment.ts';
 import type { RegistryWriteResult } from '../../control/change-registry.ts';
 import { revokeApiKey, rotateApiKey } from '../../control/fleet/credentials/change-api-keys.ts';
@@ -28,7 +28,7 @@ export class Registry {
   }
 
   async describeDevice(id: string, change: object): Promise<string> {
-    const parsed = valueOf(parseInput(deviceChangeSchema, change));
+    const parsed = valueOf(parseInput(deviceUpdateSchema, change));
     return versionOf(await updateDevice(this.#stores, ADMIN, id, parsed));
   }
 

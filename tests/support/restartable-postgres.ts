@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import pg from 'pg';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
-import { choosePostgres } from '../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../scripts/postgres/find-postgres.ts';
 import { canConnect } from '../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
@@ -52,7 +52,7 @@ export function startPostgres(): Promise<RestartablePostgres> {
 }
 
 async function startServer(): Promise<RestartablePostgres> {
-  const { bin } = choosePostgres();
+  const { bin } = choosePostgresInstallation();
   const user = findUnprivilegedUser();
   const folder = await mkdtemp(join(requireVariable('TELLTALE_TEST_DATA'), 'postgres-'));
   if (user !== undefined) await chown(folder, user.uid, user.gid);

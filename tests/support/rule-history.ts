@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
+import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
 import { evaluateRule } from '../../core/detection/engine/evaluate.ts';
-import { initialState, type RuleState } from '../../core/detection/engine/state.ts';
+import { initialRuleState, type RuleState } from '../../core/detection/engine/state.ts';
 import type { NumericReading, RuleTransition } from '../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';
 
@@ -19,15 +19,15 @@ export function evaluateReading(
   reading: NumericReading,
 ): { readonly state: RuleState; readonly transition: RuleTransition | undefined } {
   const surroundings = { arrivedUs: reading.timeUs, areaOf: () => undefined };
-  const { state, transitions } = evaluateRule(rule, before ?? initialState(rule, false), reading, surroundings);
+  const { state, transitions } = evaluateRule(rule, before ?? initialRuleState(rule, false), reading, surroundings);
   assert.ok(transitions.length <= 1, 'one reading has one transition');
   return { state, transition: transitions[0]?.transition };
 }
 
 /** The state as another worker finds it. */
 export function throughCheckpoint(state: RuleState): RuleState {
-  const hash = formatDetectCheckpoint({ position: '1-0', states: new Map([['key', state]]) });
-  const kept = parseDetectCheckpoint(hash).states.get('key');
+  const hash = serialiseDetectionCheckpoint({ position: '1-0', states: new Map([['key', state]]) });
+  const kept = parseDetectionCheckpoint(hash).states.get('key');
   assert.ok(kept !== undefined);
   return kept;
 }

@@ -1,5 +1,5 @@
 import fc, { type Arbitrary } from 'fast-check';
-import { anyText } from '../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../measure/fuzz/arbitraries/any-text.ts';
 
 /** A JSON schema as OpenAPI 3.1 has it, as far as the API uses it. */
 export interface JsonSchema {
@@ -29,7 +29,7 @@ const MOST_CHARACTERS = 40;
 
 /** What nobody should send: it must be refused as well as anything else. */
 const junk: Arbitrary<unknown> = fc.oneof(
-  anyText({ maxLength: MOST_CHARACTERS }),
+  unicodeStringArbitrary({ maxLength: MOST_CHARACTERS }),
   fc.constantFrom(
     '',
     ' ',

@@ -1,5 +1,5 @@
 import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
-import { parseDetectCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
+import { parseDetectionCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
 import { parseDeviceRecord, type DeviceRecord } from '../../contracts/redis/registry.ts';
 import { decideTransition, type AlertState } from '../../core/alerts/alert-state.ts';
 import { RuleIndex } from '../../core/detection/engine/rule-index.ts';
@@ -113,7 +113,7 @@ export async function tellHistory(
     }
   };
   const detectorOf = (fields: Readonly<Record<string, string>>): ShardDetector =>
-    new ShardDetector(parseDetectCheckpoint(fields), {
+    new ShardDetector(parseDetectionCheckpoint(fields), {
       active: new Set([...alerts].filter(([, { active }]) => active).map(([key]) => key)),
       cancelled: new Set([...alerts].filter(([, { cancelled }]) => cancelled).map(([key]) => key)),
       emitsTriggers: (id) => index.emitsTriggers(id),

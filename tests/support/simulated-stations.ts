@@ -5,8 +5,8 @@ import type { QuorumTransition } from '../../core/detection/quorum/quorum-event.
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import { LocalPlaneProjection } from '../../core/geo/local-plane.ts';
 import type { Position } from '../../core/geo/position.ts';
-import { noiseAt } from '../../firmware-sim/ground-motion/noise.ts';
-import { shakingAt } from '../../firmware-sim/ground-motion/shaking.ts';
+import { sensorNoiseAt } from '../../firmware-sim/ground-motion/noise.ts';
+import { groundAccelerationAt } from '../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector3 } from '../../firmware-sim/pack.ts';
 import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
 
@@ -42,11 +42,11 @@ export const SPARSE_NETWORK = stationsAt([
 
 export function quakeAt(position: Position, magnitude: number, atS: number, startUs = START_US): Motion {
   const quake = { ...position, depthKm: 15, magnitude, originMs: startUs / 1000 + atS * 1000, seed: 7 };
-  const sites = new Map<number, Parameters<typeof shakingAt>[0]>();
+  const sites = new Map<number, Parameters<typeof groundAccelerationAt>[0]>();
   return ({ index, position: at }, elapsedS) => {
     const site = sites.get(index) ?? { index, position: at, sampleUs: SAMPLE_US };
     sites.set(index, site);
-    return shakingAt(site, quake, startUs + Math.round(elapsedS * 1e6));
+    return groundAccelerationAt(site, quake, startUs + Math.round(elapsedS * 1e6));
   };
 }
 
@@ -68,7 +68,7 @@ export function packsOf({ stations, motions, fromS = 0, untilS, startUs = START_
       const firstUs = second * 1e6 + Math.floor((25 * station.index) / stations.length) * SAMPLE_US;
       const readings = Array.from({ length: 25 }, (_, sample) => firstUs + sample * SAMPLE_US).flatMap((elapsedUs) => {
         const parts = motions.map((motion) => motion(station, elapsedUs / 1e6));
-        const vector = sumVectors([[0, 0, 9.81], noiseAt(1, station.index, elapsedUs, 0.0005), ...parts]);
+        const vector = sumVectors([[0, 0, 9.81], sensorNoiseAt(1, station.index, elapsedUs, 0.0005), ...parts]);
         return AXES.map((metric, axis) => {
           const value = (vector[axis] ?? 0) * (gainOf?.(station) ?? 1);
           return { device: station.device, metric, timeUs: startUs + elapsedUs, value };

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { parseFleet } from '../../firmware-sim/fleet/fleet-device.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { initShardStreams, countEntries, projectFleet } from '../../measure/bench/load/prepare-log.ts';
+import { initShardStreams, countStreamEntries, writeFleetProjection } from '../../measure/bench/load/prepare-log.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startProgram, startService, type ServiceSettings } from './process.ts';
 import { startRedis } from './redis.ts';
@@ -38,7 +38,7 @@ export async function runSimulator(
     const fleetArgs = ['--fleet', folder, ...args.filter((_, index) => isFleetOption(args, index))];
     await runProgram('firmware-sim/main.js', ['manifest', ...fleetArgs, '--out', join(folder, 'manifest.json')], {});
     await initShardStreams(redis, SHARD_COUNT);
-    await projectFleet(redis, parseFleet(await readFile(join(folder, 'sim.json'), 'utf8')));
+    await writeFleetProjection(redis, parseFleet(await readFile(join(folder, 'sim.json'), 'utf8')));
     const port = await findFreePort();
     await using _ingest = await startService('ingest', {
       ...{ REDIS_URL: server.url, TELLTALE_SHARDS: String(SHARD_COUNT), TELLTALE_INGEST_PORT: String(port) },
@@ -50,7 +50,7 @@ export async function runSimulator(
     return {
       exitCode: code,
       summary: summarySchema.parse(JSON.parse(started.running.result)),
-      admitted: await countEntries(redis, SHARD_COUNT),
+      admitted: await countStreamEntries(redis, SHARD_COUNT),
       lines: started.running.lastLines(Infinity),
     };
   } finally {

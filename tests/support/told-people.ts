@@ -7,7 +7,7 @@ import { changeAccount } from '../../control/identity/accounts/change-account.ts
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addPushTarget } from '../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../control/notifications/channels/stored-channel.ts';
-import { createDrillReceipt } from '../../control/notifications/drills/receipts.ts';
+import { createDrillReceiptToken } from '../../control/notifications/drills/receipts.ts';
 import { startDrill } from '../../control/notifications/drills/start-drill.ts';
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
 import { createOptOutToken } from '../../control/notifications/routes/email-opt-out.ts';
@@ -48,7 +48,7 @@ export async function tellPeople(stores: ChannelStores, made: Map<string, string
   const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM deliveries WHERE about->>'drill' = $1`, [
     made.get('north-drill'),
   ]);
-  made.set('receipt', createDrillReceipt(stores.keyRing, rows[0]?.id ?? ''));
+  made.set('receipt', createDrillReceiptToken(stores.keyRing, rows[0]?.id ?? ''));
   const { rows: people } = await stores.database.query<{ id: string }>(
     `SELECT id FROM accounts WHERE handle = 'viewer'`,
   );

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
-import { extractChunks } from '../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks } from '../../core/telemetry/chunk/pack-columns.ts';
 import { listSeries, readSeries } from '../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz, unixMicrosecondsSql } from '../../platform/postgres/readings/series-query.ts';
 import { metricName } from './admitted-packs.ts';
@@ -41,7 +41,7 @@ export function rowPack(waveform: Waveform): AdmittedPack {
   };
 }
 
-export const chunkPack = (waveform: Waveform): AdmittedPack => extractChunks(rowPack(waveform));
+export const chunkPack = (waveform: Waveform): AdmittedPack => compressIntoChunks(rowPack(waveform));
 
 export async function countTableRows(database: Pool, table: 'chunks' | 'readings', device: string): Promise<number> {
   return (await database.query(`SELECT FROM ${table} WHERE device_id = $1`, [device])).rowCount ?? 0;

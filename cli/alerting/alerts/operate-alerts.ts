@@ -11,7 +11,7 @@ import { localOperator } from '../../operator.ts';
 import { describeEvidence } from '../../output/describe-evidence.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { requireRedisUrl } from '../../stores/find-stores.ts';
-import { withRedis, withStores } from '../../stores/with-stores.ts';
+import { withRedis, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { describeAlertSubject } from './describe-alert-subject.ts';
 
@@ -85,7 +85,7 @@ function operatorOf({ by }: Pick<ActionOptions, 'by'>): Actor {
 
 export async function withDatabaseAndRedis<T>(use: (stores: Stores) => Promise<Outcome<T>>): Promise<T> {
   const redisUrl = await requireRedisUrl();
-  return await withStores(async ({ database }) =>
+  return await withCommandStores(async ({ database }) =>
     withRedis(redisUrl, async (redis) => unwrapOutcome(await use({ database, redis }))),
   );
 }

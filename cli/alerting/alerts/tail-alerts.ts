@@ -4,7 +4,7 @@ import { AlertClient, type AlertFilter, type AlertMessage } from '../../../clien
 import { listZones } from '../../../control/fleet/zones/visible-zones.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../../core/alerts/warned-area.ts';
-import { explainZoneName } from '../../../core/detection/rules/rule-validation.ts';
+import { explainInvalidZoneName } from '../../../core/detection/rules/rule-validation.ts';
 import { closestWord } from '../../../core/text/closest-word.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -12,10 +12,10 @@ import { createInterruptSignal } from '../../options/interrupt.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { describeEvidence } from '../../output/describe-evidence.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { DEFAULT_ALERTS_URL, findAlertsUrl } from '../../stores/find-service-urls.ts';
-import { loadLocalPlatform, resolveStoreUrls } from '../../stores/find-stores.ts';
-import { withStores } from '../../stores/with-stores.ts';
-import { createLocalTokenSource } from '../../identity/tokens/sign-token.ts';
+import { DEFAULT_ALERTS_URL, resolveAlertStreamUrl } from '../../stores/find-service-urls.ts';
+import { findLocalRuntimeInfo, resolveStoreUrls } from '../../stores/find-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
+import { createLocalAlertTokenProvider } from '../../identity/tokens/sign-token.ts';
 import { describeAlertSubject } from './describe-alert-subject.ts';
 
 type Token = string | (() => Promise<string>);
@@ -38,7 +38,7 @@ export async function tailAlerts(options: TailOptions): Promise<void> {
   const filter = parseFilter(options);
   await warnAboutUnknownZones(options.zone ?? []);
   const maxCount = options.count === undefined ? Infinity : parseCount(options.count);
-  const url = await findAlertsUrl(options.url);
+  const url = await resolveAlertStreamUrl(options.url);
   const token = options.tokenFile === undefined ? await findLocalToken(url) : readTextFile(options.tokenFile).trim();
   const interrupt = createInterruptSignal();
   const finished = new AbortController();
@@ -86,12 +86,12 @@ export async function tailAlerts(options: TailOptions): Promise<void> {
 /** Warns about zones that do not exist yet; the subscription still includes them. Skipped without database access. */
 async function warnAboutUnknownZones(zones: readonly string[]): Promise<void> {
   for (const zone of zones) {
-    const invalid = explainZoneName(zone);
+    const invalid = explainInvalidZoneName(zone);
     if (invalid !== undefined) throw new UsageFailure(`--zone ${invalid}; separate multiple values with spaces`);
   }
   const { databaseUrl } = await resolveStoreUrls();
   if (zones.length === 0 || databaseUrl === undefined) return;
-  const known = await withStores((stores) => listZones(stores, localOperator())).catch(() => undefined);
+  const known = await withCommandStores((stores) => listZones(stores, localOperator())).catch(() => undefined);
   if (known === undefined) return;
   const ids = known.map(({ zone }) => zone);
   for (const zone of zones.filter((each) => !ids.includes(each))) {
@@ -104,9 +104,9 @@ async function warnAboutUnknownZones(zones: readonly string[]): Promise<void> {
 
 /** Returns a token source only if `url` is the local platform, so its tokens are never sent to another server. */
 async function findLocalToken(url: string): Promise<Token | undefined> {
-  const running = await loadLocalPlatform();
+  const running = await findLocalRuntimeInfo();
   return running?.alerts_url === url && running.alert_tokens
-    ? createLocalTokenSource(running.alert_tokens, 'cli')
+    ? createLocalAlertTokenProvider(running.alert_tokens, 'cli')
     : undefined;
 }
 

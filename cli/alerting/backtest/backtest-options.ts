@@ -12,7 +12,7 @@ export interface BacktestOptions {
 
 const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d+)?(?:Z|[+-]\d{2}:\d{2})$/;
 
-export function parseTime(text: string): number {
+export function parseTimestampUs(text: string): number {
   const ms = TIME.test(text) ? Date.parse(text) : NaN;
   if (Number.isNaN(ms)) {
     throw new InvalidArgumentError('It must be a time with its offset, such as 2026-11-22T10:00:00Z.');
@@ -24,10 +24,12 @@ export function addBacktestOptions(command: Command): Command {
   return command
     .addOption(new Option('--rule <file>', 'JSON file with one rule or a list of rules').makeOptionMandatory())
     .addOption(
-      new Option('--from <time>', 'readings received at this time or later').argParser(parseTime).makeOptionMandatory(),
+      new Option('--from <time>', 'readings received at this time or later')
+        .argParser(parseTimestampUs)
+        .makeOptionMandatory(),
     )
     .addOption(
-      new Option('--to <time>', 'readings measured before this time').argParser(parseTime).makeOptionMandatory(),
+      new Option('--to <time>', 'readings measured before this time').argParser(parseTimestampUs).makeOptionMandatory(),
     );
 }
 

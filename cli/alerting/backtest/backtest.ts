@@ -1,6 +1,6 @@
 import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
 import {
-  historyFilterOf,
+  historyFilterForRules,
   streamStoredPacks,
   loadBacktestFleet,
 } from '../../../control/alerting/backtest/stream-stored-packs.ts';
@@ -15,7 +15,7 @@ import { printNotice, printResult, type OutputOptions } from '../../output/print
 import { openProgressBar } from '../../output/progress.ts';
 import { formatTable } from '../../output/table.ts';
 import { readBacktestRules } from '../../rules-file.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { currentCommandIo } from '../../terminal.ts';
 import { validatePeriod, type BacktestOptions } from './backtest-options.ts';
 
@@ -70,9 +70,9 @@ export async function backtestStoredReadings(
 ): Promise<void> {
   const interrupt = createInterruptSignal();
   const actor = localOperator();
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const { devices, areas, withoutPosition } = await loadBacktestFleet(stores, actor);
-    const packs = streamStoredPacks(stores, actor, period, historyFilterOf(rules));
+    const packs = streamStoredPacks(stores, actor, period, historyFilterForRules(rules));
     using progress = openProgressBar('seconds', Math.round((period.toUs - period.fromUs) / 1e6));
     const onPack = ({ arrivedUs }: ReplayPack): Promise<void> =>
       progress.advance(Math.round((arrivedUs - period.fromUs) / 1e6));

@@ -49,7 +49,7 @@ type FieldName = (typeof READING_FIELDS)[number];
 const MISSING_VALUE = /^(|null|nan|na|n\/a|none)$/i;
 
 /** Typed accessors for the fields of one reading. An invalid field throws with its name, value and the reason. */
-export class ReadingFields {
+export class ReadingFieldParser {
   readonly #values: ReadonlyMap<string, unknown>;
   readonly #errorPrefix: string;
   readonly #comma: CsvNumberParser;

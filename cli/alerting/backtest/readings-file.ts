@@ -8,7 +8,7 @@ import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { CsvNumberParser } from '../../../core/text/decimal-comma.ts';
 import { parseCsv } from '../../../core/text/parse-csv.ts';
-import { READING_FIELDS, ReadingFields, trimmedText } from './reading-fields.ts';
+import { READING_FIELDS, ReadingFieldParser, trimmedText } from './reading-fields.ts';
 
 interface RawReading {
   /** First line of any error about this reading: its location in the file and an example of the format. */
@@ -30,7 +30,7 @@ export function parseReadingsFile(text: string, file: string): readonly ReplayPa
     rawReadings.flatMap(({ values }) => ['value', 'lat', 'lon'].map((name) => trimmedText(values.get(name)))),
   );
   return rawReadings
-    .flatMap(({ errorPrefix, values }) => readingOf(new ReadingFields(values, errorPrefix, comma)) ?? [])
+    .flatMap(({ errorPrefix, values }) => readingOf(new ReadingFieldParser(values, errorPrefix, comma)) ?? [])
     .sort((a, b) => a.timeUs - b.timeUs)
     .map((reading) => ({ device: reading.device, arrivedUs: reading.timeUs, readings: [reading] }));
 }
@@ -105,7 +105,7 @@ function isReadingColumn(column: string): boolean {
 }
 
 /** Returns undefined if the row has no value (a gap). */
-function readingOf(fields: ReadingFields): NumericReading | undefined {
+function readingOf(fields: ReadingFieldParser): NumericReading | undefined {
   const [device, timeUs] = [fields.text('device'), fields.timeUs()];
   if (parseDeviceId(device) === undefined) fields.reject('device', 'is not a valid device id');
   if (!fields.isEmpty('lat') || !fields.isEmpty('lon')) {

@@ -7,7 +7,7 @@ import { parsePosition, type PositionOptions } from '../../fleet/devices/positio
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { applyRegistryChange, withStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 export interface PlaceOptions extends PositionOptions, OutputOptions {
@@ -39,7 +39,7 @@ export async function runRemovePlace(id: string, options: OutputOptions): Promis
 }
 
 export async function runListPlaces(options: OutputOptions): Promise<void> {
-  const named = await withStores(({ database }) => listNamedPlaces(database, localOperator()));
+  const named = await withCommandStores(({ database }) => listNamedPlaces(database, localOperator()));
   const places = named.map(toApiPlace).map(toJson);
   const rows = places.map(({ place, name, lat, lon }) => [place, name, String(lat), String(lon)]);
   const lines = places.length === 0 ? ['no named places'] : formatTable(['place', 'name', 'lat', 'lon'], rows);

@@ -6,17 +6,17 @@ import * as control from '../../../control/alerting/rules/mute-rule.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { confirm } from '../../options/confirm.ts';
-import { parseDuration } from '../../options/duration.ts';
-import { countWithVerb } from '../../output/counted.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
+import { parseDurationMs } from '../../options/duration.ts';
+import { formatCountWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { readNewRules } from '../../rules-file.ts';
-import { waitForProjection, withConfiguredStores, applyRegistryChange } from '../../stores/with-stores.ts';
+import { readRulesToApply } from '../../rules-file.ts';
+import { waitForProjection, withDatabaseAndOptionalRedis, applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome, unwrapOutcome } from '../../unwrap-outcome.ts';
 
 export async function applyRules(file: string, options: OutputOptions): Promise<void> {
-  const rules = readNewRules(file);
-  const { applied, warnings } = await withConfiguredStores(async (stores, redisUrl) => {
+  const rules = readRulesToApply(file);
+  const { applied, warnings } = await withDatabaseAndOptionalRedis(async (stores, redisUrl) => {
     const outcome = await apply(stores, localOperator(), rules);
     const head = `${file}: nothing was applied`;
     const { result, registryVersion } = unwrapFileOutcome(
@@ -27,7 +27,7 @@ export async function applyRules(file: string, options: OutputOptions): Promise<
     await waitForProjection(redisUrl, registryVersion);
     return result;
   });
-  printConfirmation(options, { applied }, `${countWithVerb(rules.length, 'rule')} applied`);
+  printConfirmation(options, { applied }, `${formatCountWithVerb(rules.length, 'rule')} applied`);
   // Health warnings already start with the rule id.
   for (const { rule, warning } of warnings)
     printNotice(`warning: ${warning.startsWith('rule ') ? '' : `rule ${rule}: `}${warning}`);
@@ -39,7 +39,7 @@ interface DeleteOptions extends OutputOptions {
 
 export async function deleteRule(id: string, options: DeleteOptions): Promise<void> {
   const actor = localOperator();
-  await withConfiguredStores(async ({ database, redis }, redisUrl) => {
+  await withDatabaseAndOptionalRedis(async ({ database, redis }, redisUrl) => {
     if (!(await listRules({ database }, actor)).some(({ rule }) => rule === id)) {
       throw new CommandFailure(`there is no rule ${id}: see "telltale rules list"`, { code: 'not-found' });
     }
@@ -47,8 +47,8 @@ export async function deleteRule(id: string, options: DeleteOptions): Promise<vo
       throw new CommandFailure('this command needs Redis: set REDIS_URL as well as DATABASE_URL');
     const raised = await countActiveAlertsOfRule(redis, id);
     if (!options.yes) {
-      const alerts = raised === 0 ? '' : ` (${countWithVerb(raised, 'alert')} active and will be cancelled)`;
-      await confirm(`delete the rule ${id}${alerts}?`, `${id} was not deleted`);
+      const alerts = raised === 0 ? '' : ` (${formatCountWithVerb(raised, 'alert')} active and will be cancelled)`;
+      await confirmOrThrow(`delete the rule ${id}${alerts}?`, `${id} was not deleted`);
     }
     const { result, registryVersion } = unwrapOutcome(await remove({ database, redis }, actor, id));
     await waitForProjection(redisUrl, registryVersion);
@@ -56,7 +56,7 @@ export async function deleteRule(id: string, options: DeleteOptions): Promise<vo
     printConfirmation(
       options,
       { rule: id, deleted: true, cancelled },
-      `${id} is deleted, and ${countWithVerb(cancelled, 'alert')} cancelled`,
+      `${id} is deleted, and ${formatCountWithVerb(cancelled, 'alert')} cancelled`,
     );
   });
 }
@@ -68,7 +68,7 @@ interface MuteOptions extends OutputOptions {
 
 export async function muteRule(id: string, options: MuteOptions): Promise<void> {
   if (options.for === undefined) throw new UsageFailure('--for <duration> is missing, such as 30m, 1h or 7d');
-  const input = { for_s: parseDuration(options.for) / 1000, devices: options.device };
+  const input = { for_s: parseDurationMs(options.for) / 1000, devices: options.device };
   const parsed = parseInput(muteRequestSchema, input);
   const deviceError = parsed.ok
     ? undefined

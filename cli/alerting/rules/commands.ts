@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { parseTime } from '../backtest/backtest-options.ts';
+import { parseTimestampUs } from '../backtest/backtest-options.ts';
 import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { deleteRule, muteRule } from './change-rules.ts';
@@ -36,8 +36,8 @@ export function addRuleCommands(program: Command): void {
       'rules test rules.json --readings readings.jsonl',
     ],
   })
-    .addOption(new Option('--from <time>', 'readings received at this time or later').argParser(parseTime))
-    .addOption(new Option('--to <time>', 'readings measured before this time').argParser(parseTime))
+    .addOption(new Option('--from <time>', 'readings received at this time or later').argParser(parseTimestampUs))
+    .addOption(new Option('--to <time>', 'readings measured before this time').argParser(parseTimestampUs))
     .option('--readings <file>', 'file with readings: JSON or CSV with device, metric, time and value')
     .action(async (file: string, options: Parameters<typeof testRules>[1]) =>
       (await import('./test-rules.ts')).testRules(file, options),

@@ -4,10 +4,10 @@ import { muteWindowSchema } from '../../../core/detection/rules/active-hours.ts'
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 
 export async function listRules(options: OutputOptions): Promise<void> {
-  const rules = await withStores((stores) => list(stores, localOperator()));
+  const rules = await withCommandStores((stores) => list(stores, localOperator()));
   const rows = rules.map((rule) => [
     rule.rule,
     String(rule.version),

@@ -9,7 +9,7 @@ import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { resolveStoreUrls } from '../../stores/find-stores.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { readBacktestRules } from '../../rules-file.ts';
 
 interface TestOptions extends OutputOptions {
@@ -43,7 +43,7 @@ async function loadDevicesAndZones(packs: readonly ReplayPack[]): Promise<Pick<B
   const placeholders = placeholderDevices(packs);
   const { databaseUrl } = await resolveStoreUrls();
   if (databaseUrl === undefined) return { devices: placeholders, areas: new Map() };
-  const { devices, areas } = await withStores((stores) => loadBacktestFleet(stores, localOperator()));
+  const { devices, areas } = await withCommandStores((stores) => loadBacktestFleet(stores, localOperator()));
   const known = new Map(devices.map((each) => [each.device, each]));
   return { devices: placeholders.map((placeholder) => known.get(placeholder.device) ?? placeholder), areas };
 }

@@ -1,6 +1,6 @@
 import * as control from '../../../control/fleet/credentials/change-api-keys.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 
@@ -9,7 +9,7 @@ export async function rotateApiKey(
   deviceId: string,
   options: OutputOptions & { readonly overlap: string },
 ): Promise<void> {
-  const overlapS = parseDuration(options.overlap) / 1000;
+  const overlapS = parseDurationMs(options.overlap) / 1000;
   await applyRegistryChange(
     (stores) => control.rotateApiKey(stores, localOperator(), deviceId, { overlap_s: overlapS }),
     (created) => printResult(options, created, [created.api_key]),

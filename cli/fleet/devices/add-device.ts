@@ -6,7 +6,7 @@ import { localOperator } from '../../operator.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange, ProjectionFailure } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { readKeyOption, type KeyFileOptions } from './key-file.ts';
+import { readOrGeneratePublicKey, type KeyFileOptions } from './key-file.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
 
 interface AddDeviceOptions extends PositionOptions, KeyFileOptions, OutputOptions {
@@ -34,7 +34,7 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
     ...parsePosition(options),
   };
   const device = unwrapOutcome(parseInput(newDeviceSchema, { device: deviceId, ...attributes }), DEVICE_OPTION_NAMES);
-  const publicKey = Buffer.from(readKeyOption(options)).toString('base64url');
+  const publicKey = Buffer.from(readOrGeneratePublicKey(options)).toString('base64url');
   const withKey = { ...device, keys: [{ key_id: keyId, public_key: publicKey }] };
   try {
     await applyRegistryChange(

@@ -4,7 +4,7 @@ import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { waitForProjection, withRedis, withStores } from '../../stores/with-stores.ts';
+import { waitForProjection, withRedis, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 const NO_UNIT = 'none';
@@ -12,7 +12,7 @@ const NO_UNIT = 'none';
 /** Changes the unit that a metric accepts, for when its first reading had a wrong or missing unit. */
 export async function correctUnit(device: string, metric: string, text: string, options: OutputOptions): Promise<void> {
   const unit = parseUnit(text);
-  await withStores(async ({ database, redisUrl }) => {
+  await withCommandStores(async ({ database, redisUrl }) => {
     const outcome = await correct({ database }, localOperator(), device, metric, unit);
     const hint = outcome.ok ? undefined : hintOf(outcome.error.code, device, text);
     if (!outcome.ok && hint !== undefined) {

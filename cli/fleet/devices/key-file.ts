@@ -15,7 +15,7 @@ export interface KeyFileOptions {
  * Returns the public key from `--public-key`, or generates a pair for `--new-key`. The result is a SEC 1 point or DER
  * SubjectPublicKeyInfo.
  */
-export function readKeyOption({ publicKey, newKey }: KeyFileOptions): Uint8Array {
+export function readOrGeneratePublicKey({ publicKey, newKey }: KeyFileOptions): Uint8Array {
   if ((publicKey === undefined) === (newKey === undefined)) {
     throw new UsageFailure('specify exactly one of --public-key <file> and --new-key <file>');
   }

@@ -1,13 +1,13 @@
 import { loadClockSkewSummary, type ClockSkewSummary } from '../../../control/fleet/devices/device-clock.ts';
 import { listDevices as list, type DeviceListEntry } from '../../../control/fleet/devices/device-directory.ts';
-import { explainTagName, explainZoneName } from '../../../core/detection/rules/rule-validation.ts';
+import { explainInvalidTagName, explainInvalidZoneName } from '../../../core/detection/rules/rule-validation.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 
 const CLOCK_OFFSET_FIX =
   'synchronise them with NTP or with the server_time in ingest responses; "telltale devices clocks" lists them';
@@ -40,9 +40,9 @@ interface ListOptions extends OutputOptions {
 export async function listDevices(options: ListOptions): Promise<void> {
   const { zone, tag, disabled, retired, after } = options;
   const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
-  validateName('--zone', zone, explainZoneName);
-  validateName('--tag', tag, explainTagName);
-  const { devices, total, clocks } = await withStores(async ({ database }) => ({
+  validateName('--zone', zone, explainInvalidZoneName);
+  validateName('--tag', tag, explainInvalidTagName);
+  const { devices, total, clocks } = await withCommandStores(async ({ database }) => ({
     ...(await list({ database }, localOperator(), { zone, tag, disabled, retired, after, limit })),
     clocks: await loadClockSkewSummary(database, MAX_NAMED_CLOCKS),
   }));

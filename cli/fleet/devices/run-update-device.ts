@@ -1,9 +1,9 @@
-import { deviceChangeSchema } from '../../../contracts/operations/device.ts';
+import { deviceUpdateSchema } from '../../../contracts/operations/device.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
-import { parseInput, rejectWith } from '../../../control/outcome.ts';
+import { parseInput, errorOutcome } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
@@ -29,7 +29,7 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
     tags: options.tags === false ? [] : options.tag,
     report_interval_s: parseInterval(options.reportInterval),
   };
-  const change = unwrapOutcome(parseInput(deviceChangeSchema, input), {
+  const change = unwrapOutcome(parseInput(deviceUpdateSchema, input), {
     ...DEVICE_OPTION_NAMES,
     report_interval_s: '--report-interval',
   });
@@ -44,7 +44,7 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
   } = await applyRegistryChange(async (stores) => {
     const outcome = await updateDevice(stores, localOperator(), deviceId, change);
     if (outcome.ok || outcome.error.code !== 'not-found') return outcome;
-    return rejectWith('not-found', `no device has the id ${deviceId}`);
+    return errorOutcome('not-found', `no device has the id ${deviceId}`);
   });
   printConfirmation(
     options,
@@ -61,5 +61,5 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
 
 function parseInterval(text: string | undefined): number | null | undefined {
   if (text === undefined) return undefined;
-  return text === 'auto' ? null : parseDuration(text) / 1000;
+  return text === 'auto' ? null : parseDurationMs(text) / 1000;
 }

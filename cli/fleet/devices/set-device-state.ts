@@ -5,10 +5,10 @@ import type { Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { confirm } from '../../options/confirm.ts';
-import { countWithVerb } from '../../output/counted.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
+import { formatCountWithVerb } from '../../output/counted.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { applyRegistryChange, waitForProjection, withStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, waitForProjection, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 const PAGE_SIZE = 10_000;
@@ -100,23 +100,23 @@ async function setDeviceState(ids: readonly string[], options: DeviceStateOption
     printConfirmation(options, { device, ...result }, `${device} is ${state}${note}`);
     return;
   }
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const selected = await selectDevices(stores, ids, options);
     const devices = selected.map((each) => each.device);
     const retired = selected.filter((each) => each.retired_at !== null).map((each) => each.device);
     if (state === 'enabled' && options.retired !== true && retired.length > 0) {
       throw new CommandFailure(
-        `${countWithVerb(retired.length, 'device')} retired (${preview(retired)}): add --retired`,
+        `${formatCountWithVerb(retired.length, 'device')} retired (${preview(retired)}): add --retired`,
       );
     }
     if (state === 'retired' && hasSelector(options) && options.yes !== true) {
-      await confirm(`retire ${preview(devices)}?`, 'nothing was retired');
+      await confirmOrThrow(`retire ${preview(devices)}?`, 'nothing was retired');
     }
     // One transaction per device. Each change is idempotent, so an interrupted command can be repeated.
     let version = '0';
     for (const id of devices) version = unwrapOutcome(await write(stores, id)).registryVersion;
     await waitForProjection(stores.redisUrl, version);
-    printConfirmation(options, { devices, ...result }, `${countWithVerb(devices.length, 'device')} ${state}`);
+    printConfirmation(options, { devices, ...result }, `${formatCountWithVerb(devices.length, 'device')} ${state}`);
   });
 }
 

@@ -1,7 +1,7 @@
 import type { SensorHealth, SensorProblemView } from '../../../contracts/api/sensor-health.ts';
 import {
-  describeSensorHealth,
-  describeSensorProblems,
+  toApiSensorHealth,
+  toApiSensorProblems,
   readSensorState,
 } from '../../../control/fleet/devices/sensor-health.ts';
 import { findDeviceRecord, type DeviceRecord } from '../../../control/fleet/devices/device-directory.ts';
@@ -11,7 +11,7 @@ import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
-import { withRedis, withStores, type CommandStores } from '../../stores/with-stores.ts';
+import { withRedis, withCommandStores, type CommandStores } from '../../stores/with-stores.ts';
 
 const rounded = (value: number): number => Number(value.toPrecision(3));
 
@@ -45,12 +45,12 @@ function formatHealth(health: SensorHealth | undefined, problems: readonly Senso
 }
 
 export async function showDevice(deviceId: string, options: OutputOptions): Promise<void> {
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const device = await findDeviceRecord(stores, localOperator(), deviceId);
     if (!device.ok)
       throw new CommandFailure(`${device.error.detail}: see "telltale devices list"`, { code: device.error.code });
     const { refusals, sensor } = (await loadFromRedis(stores, deviceId)) ?? {};
-    const [health, problems] = [sensor && describeSensorHealth(sensor), describeSensorProblems(sensor?.problems ?? [])];
+    const [health, problems] = [sensor && toApiSensorHealth(sensor), toApiSensorProblems(sensor?.problems ?? [])];
     const learnedUs = sensor && new SensorHealthMonitor(sensor).intervalUs;
     printResult(options, { ...device.value, refusals: refusals ?? null, health: health ?? null, problems }, [
       ...format(device.value, learnedUs),

@@ -3,7 +3,7 @@ import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enr
 import { parseInput } from '../../../control/outcome.ts';
 import { parsePosition, type PositionOptions } from '../devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
@@ -23,7 +23,7 @@ export async function printEnrolmentToken(options: EnrolmentTokenOptions): Promi
     site,
     owner,
     class: deviceClass,
-    ttl_s: parseDuration(ttl) / 1000,
+    ttl_s: parseDurationMs(ttl) / 1000,
     ...parsePosition(options),
   };
   const request = unwrapOutcome(parseInput(newEnrolmentTokenSchema, input), { device: '', ttl_s: '--ttl' });

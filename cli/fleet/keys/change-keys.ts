@@ -3,9 +3,9 @@ import * as control from '../../../control/fleet/credentials/change-keys.ts';
 import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import { readKeyOption, type KeyFileOptions } from '../devices/key-file.ts';
+import { readOrGeneratePublicKey, type KeyFileOptions } from '../devices/key-file.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange, ProjectionFailure } from '../../stores/with-stores.ts';
 
@@ -22,7 +22,7 @@ export async function rotateKey(
   deviceId: string,
   options: NewKeyOptions & { readonly overlap: string },
 ): Promise<void> {
-  const overlapS = parseDuration(options.overlap) / 1000;
+  const overlapS = parseDurationMs(options.overlap) / 1000;
   await withNewKey(options, (stores, key) =>
     control.rotateKey(stores, localOperator(), deviceId, { ...key, overlap_s: overlapS }),
   );
@@ -50,7 +50,10 @@ async function withNewKey<T>(
     key: { readonly key_id: string; readonly public_key: string },
   ) => Promise<Outcome<RegistryWriteResult<T>>>,
 ): Promise<void> {
-  const key = { key_id: options.keyId, public_key: Buffer.from(readKeyOption(options)).toString('base64url') };
+  const key = {
+    key_id: options.keyId,
+    public_key: Buffer.from(readOrGeneratePublicKey(options)).toString('base64url'),
+  };
   try {
     await applyRegistryChange((stores) => write(stores, key));
   } catch (error) {

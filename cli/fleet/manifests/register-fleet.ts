@@ -1,10 +1,10 @@
-import { createRegistration, parseManifestDevices } from '../../../control/fleet/devices/fleet-manifest.ts';
+import { toDeviceRegistration, parseManifestDevices } from '../../../control/fleet/devices/fleet-manifest.ts';
 import { type DeviceRegistration, registerDevices } from '../../../control/fleet/devices/register-devices.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import { readJsonFile } from '../../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { countWithVerb } from '../../output/counted.ts';
+import { formatCountWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
@@ -15,7 +15,7 @@ import { printFleetWarnings } from '../devices/warn-about-fleet.ts';
 export function parseManifest(json: string): readonly DeviceRegistration[] {
   const input = parseJsonText(json);
   if (!input.ok) throw new CommandFailure(`the manifest is not valid JSON: ${input.error}`);
-  return unwrapOutcome(parseManifestDevices(input.value)).map((device) => unwrapOutcome(createRegistration(device)));
+  return unwrapOutcome(parseManifestDevices(input.value)).map((device) => unwrapOutcome(toDeviceRegistration(device)));
 }
 
 export async function registerFleet(file: string, options: OutputOptions): Promise<void> {
@@ -23,7 +23,7 @@ export async function registerFleet(file: string, options: OutputOptions): Promi
   using progress = openProgressBar('devices', listed.length);
   const devices: DeviceRegistration[] = [];
   for (const device of listed) {
-    devices.push(unwrapOutcome(createRegistration(device)));
+    devices.push(unwrapOutcome(toDeviceRegistration(device)));
     await progress.advance();
   }
   const registered = await applyRegistryChange((stores) => registerDevices(stores, localOperator(), devices));
@@ -34,7 +34,7 @@ export async function registerFleet(file: string, options: OutputOptions): Promi
   printConfirmation(
     options,
     { registered: devices.length, added, changed, unchanged },
-    `${countWithVerb(devices.length, 'device')} registered: ${added} new, ${changed.length} changed, ${unchanged} unchanged`,
+    `${formatCountWithVerb(devices.length, 'device')} registered: ${added} new, ${changed.length} changed, ${unchanged} unchanged`,
   );
   await printFleetWarnings();
   if (options.json === true) return;

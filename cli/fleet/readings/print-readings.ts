@@ -1,11 +1,11 @@
 import { listReadings, type StoredReading } from '../../../control/fleet/readings/list-readings.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
 
@@ -29,7 +29,7 @@ export async function printReadings(device: string, options: ReadingOptions): Pr
   if (fromUs !== undefined && toUs !== undefined && fromUs >= toUs)
     throw new UsageFailure('--to must be later than --from');
   const query = { device, metrics: options.metric, fromUs, toUs, limit };
-  const listed = await withStores((stores) => listReadings(stores, localOperator(), query));
+  const listed = await withCommandStores((stores) => listReadings(stores, localOperator(), query));
   if (!listed.ok && listed.error.code === 'not-found') {
     throw new CommandFailure(`${listed.error.detail}: see "telltale devices list"`, { code: 'not-found' });
   }
@@ -64,7 +64,7 @@ function parseTimeOption(option: string, text: string | undefined, nowMs: number
   if (text === undefined) return undefined;
   const ms = TIME.test(text) ? Date.parse(text) : NaN;
   if (!Number.isNaN(ms)) return ms * 1000;
-  if (/^\d+[smhd]$/.test(text)) return (nowMs - parseDuration(text)) * 1000;
+  if (/^\d+[smhd]$/.test(text)) return (nowMs - parseDurationMs(text)) * 1000;
   throw new UsageFailure(
     `${option} ${text} is not a valid time: use a timestamp with an offset, such as 2026-11-22T10:00:00Z, or a duration, such as 1h`,
   );

@@ -6,7 +6,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import {
-  explainTemperatureUnit,
+  explainWrongTemperatureUnit,
   explainCoulombOrFarad,
   metricNeedsUnit,
 } from '../../../core/telemetry/senml/errors/unit-errors.ts';
@@ -15,13 +15,13 @@ import { parsePrivateKeyFile } from '../../../platform/crypto/parse-key-file.ts'
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import { readTextFile, readFileBytes } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { confirm } from '../../options/confirm.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
-import { findIngestUrl } from '../../stores/find-service-urls.ts';
+import { resolveIngestUrl } from '../../stores/find-service-urls.ts';
 import { resolveStoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
-import { toSenmlValue, type ReadingArguments } from './parse-value.ts';
+import { toSenmlValue, type SendReadingArguments } from './parse-value.ts';
 
 interface ApiKeyOptions {
   readonly apiKey?: string;
@@ -62,22 +62,22 @@ function describeForm(text: string): string {
 const NOTHING_SENT = 'nothing was sent';
 
 /** Asks for confirmation if the unit looks unintended, because a metric's first reading fixes its unit. */
-async function confirmUnit(reading: ReadingArguments, value: unknown): Promise<void> {
+async function confirmUnit(reading: SendReadingArguments, value: unknown): Promise<void> {
   const { metric, unit } = reading;
   if (typeof value !== 'number') return;
   const ambiguity = unit === undefined ? undefined : explainCoulombOrFarad(unit, value);
   // Ingest rejects this unit unless the metric has always used it.
-  const isRejected = ambiguity !== undefined && explainTemperatureUnit(metric, unit ?? '', value) !== undefined;
+  const isRejected = ambiguity !== undefined && explainWrongTemperatureUnit(metric, unit ?? '', value) !== undefined;
   if (isRejected && (await isFirstReading(reading))) throw new UsageFailure(ambiguity);
   if (ambiguity !== undefined)
-    await confirm(`${ambiguity}. Send it in ${unit === 'F' ? 'farads' : 'coulombs'} anyway?`, NOTHING_SENT);
+    await confirmOrThrow(`${ambiguity}. Send it in ${unit === 'F' ? 'farads' : 'coulombs'} anyway?`, NOTHING_SENT);
   if (unit !== undefined || !metricNeedsUnit(metric) || !(await isFirstReading(reading))) return;
   const question = `${metric} has no unit, so later readings in Cel or any other unit would be rejected. Continue?`;
-  await confirm(question, NOTHING_SENT);
+  await confirmOrThrow(question, NOTHING_SENT);
 }
 
 /** Whether this is the metric's first reading. Returns false if Redis is not configured or the device is unknown. */
-async function isFirstReading({ device, metric }: ReadingArguments): Promise<boolean> {
+async function isFirstReading({ device, metric }: SendReadingArguments): Promise<boolean> {
   const { redisUrl } = await resolveStoreUrls();
   if (redisUrl === undefined) return false;
   return await withRedis(redisUrl, async (redis) => {
@@ -107,12 +107,12 @@ const MAX_ATTEMPTS = 20;
 const MAX_RETRY_DELAY_MS = 50;
 
 /** Signs one reading and posts it to ingest, as specified in docs/protocol.md. */
-export async function sendReading(reading: ReadingArguments, options: SendOptions): Promise<void> {
+export async function sendReading(reading: SendReadingArguments, options: SendOptions): Promise<void> {
   const apiKey = readApiKey(options);
   const signer = { name: `${reading.device}/${options.keyId}`, key: readKeyFile(options.key) };
   const measured = toSenmlValue(reading, options.text === true);
   if (options.yes !== true) await confirmUnit(reading, 'v' in measured ? measured.v : undefined);
-  const url = new URL(TELEMETRY_PATH, await findIngestUrl(options.url));
+  const url = new URL(TELEMETRY_PATH, await resolveIngestUrl(options.url));
   const attempt = async (): Promise<IngestReply> => {
     // The nonce and the timestamp both derive from the current microsecond, so two senders with the same timestamp also
     // collide on the nonce, and one retries.

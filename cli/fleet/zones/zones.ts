@@ -4,9 +4,9 @@ import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { readJsonFile } from '../../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { countWithVerb } from '../../output/counted.ts';
+import { formatCountWithVerb } from '../../output/counted.ts';
 import { printNotice, printConfirmation, type OutputOptions, printResult } from '../../output/print.ts';
-import { waitForProjection, withStores, applyRegistryChange } from '../../stores/with-stores.ts';
+import { waitForProjection, withCommandStores, applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome } from '../../unwrap-outcome.ts';
 import { deleteZone as remove } from '../../../control/fleet/zones/delete-zone.ts';
 import { listZones as list } from '../../../control/fleet/zones/visible-zones.ts';
@@ -21,14 +21,14 @@ export async function importZones(file: string, options: ImportOptions): Promise
   const zones = parseZoneCollection(readJsonFile(file), { idProperty: options.idProperty, fileName });
   const head = `${file}: nothing was imported`;
   if (!zones.ok) throw new CommandFailure(`${head}\n${zones.error.map((problem) => `  ${problem}`).join('\n')}`);
-  const { imported, changes } = await withStores(async ({ database, redisUrl }) => {
+  const { imported, changes } = await withCommandStores(async ({ database, redisUrl }) => {
     const outcome = await write({ database }, localOperator(), zones.value);
     const { result, registryVersion } = unwrapFileOutcome(outcome, head, ({ detail }) => detail);
     await waitForProjection(redisUrl, registryVersion);
     return result;
   });
   const named = imported.slice(0, MAX_NAMED).join(', ');
-  const done = `${countWithVerb(imported.length, 'zone')} imported: ${named}${imported.length > MAX_NAMED ? ', …' : ''}`;
+  const done = `${formatCountWithVerb(imported.length, 'zone')} imported: ${named}${imported.length > MAX_NAMED ? ', …' : ''}`;
   printConfirmation(options, { imported, ...(changes.length > 0 && { changes }) }, done);
   if (options.json !== true) for (const change of changes) printNotice(change);
 }
@@ -41,7 +41,7 @@ export async function deleteZone(id: string, options: OutputOptions): Promise<vo
 }
 
 export async function listZones(options: OutputOptions): Promise<void> {
-  const zones = await withStores((stores) => list(stores, localOperator()));
+  const zones = await withCommandStores((stores) => list(stores, localOperator()));
   const rows = zones.map(({ zone, name, area_km2: area, positions, devices, bbox }) => [
     zone,
     name,

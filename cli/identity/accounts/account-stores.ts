@@ -5,7 +5,7 @@ import { loadConfig } from '../../../platform/config/load-config.ts';
 import { KeyRing, KeyRingError } from '../../../platform/crypto/key-ring.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
 
 const settings = {
@@ -17,7 +17,9 @@ const settings = {
 export async function withAccountStores<T>(
   use: (stores: AccountStores, redisUrl: string | undefined) => Promise<T>,
 ): Promise<T> {
-  return await withStores(async ({ database, redisUrl }) => await use({ database, keyRing: readKeyRing() }, redisUrl));
+  return await withCommandStores(
+    async ({ database, redisUrl }) => await use({ database, keyRing: readKeyRing() }, redisUrl),
+  );
 }
 
 function readKeyRing(): KeyRing {

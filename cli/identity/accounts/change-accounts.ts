@@ -9,7 +9,7 @@ import { localOperator } from '../../operator.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { withAccountStores } from './account-stores.ts';
-import { findConsoleUrl, formatSignInLink } from './sign-in-link.ts';
+import { resolveConsoleUrl, formatSignInLink } from './sign-in-link.ts';
 
 export interface AccountOptions extends OutputOptions {
   readonly name?: string;
@@ -45,7 +45,7 @@ function readAccountFields({
 /** Creates an account and prints only its sign-in link on stdout. */
 export async function addAccount(handle: string, options: AccountOptions): Promise<void> {
   const account = unwrapOutcome(parseInput(newAccountSchema, { handle, ...readAccountFields(options) }), OPTION_NAMES);
-  const consoleUrl = await findConsoleUrl();
+  const consoleUrl = await resolveConsoleUrl();
   await withAccountStores(async (stores) => {
     const added = unwrapOutcome(await add(stores, localOperator(), account), OPTION_NAMES);
     const link = unwrapOutcome(await createSignInLink(stores, localOperator(), handle));

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { SERVICES } from '../../../contracts/services.ts';
 import { createSignInLink, type SignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
-import { createWelcomeLink } from '../../../control/identity/accounts/welcome.ts';
+import { createFirstAdminSignInLink } from '../../../control/identity/accounts/welcome.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
-import { loadLocalPlatform } from '../../stores/find-stores.ts';
+import { findLocalRuntimeInfo } from '../../stores/find-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { commandEnvironment } from '../../terminal.ts';
 import { withAccountStores } from './account-stores.ts';
@@ -16,10 +16,10 @@ const settings = {
 };
 
 /** Returns the console's public URL, falling back to its local address. */
-export async function findConsoleUrl(): Promise<string> {
+export async function resolveConsoleUrl(): Promise<string> {
   const shape = { shape: settings, foreignPrefixes: ['TELLTALE_'] };
   const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_PORT: port } = loadConfig(shape, commandEnvironment());
-  const running = await loadLocalPlatform();
+  const running = await findLocalRuntimeInfo();
   return publicUrl ?? running?.public_url ?? running?.console_url ?? `http://127.0.0.1:${port}`;
 }
 
@@ -33,10 +33,10 @@ export async function printSignInLink(
   options: OutputOptions,
   method: 'link' | 'reset' = 'link',
 ): Promise<void> {
-  const consoleUrl = await findConsoleUrl();
+  const consoleUrl = await resolveConsoleUrl();
   await withAccountStores(async (stores) => {
     const created = await (handle === undefined
-      ? createWelcomeLink(stores, localOperator())
+      ? createFirstAdminSignInLink(stores, localOperator())
       : createSignInLink(stores, localOperator(), handle, { method }));
     const link = unwrapOutcome(created);
     const { handle: username, expires_at } = link;

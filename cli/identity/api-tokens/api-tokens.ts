@@ -1,23 +1,23 @@
 import type { ApiToken } from '../../../contracts/api/tokens.ts';
-import { listTokens } from '../../../control/identity/tokens/stored-token.ts';
+import { listApiTokens } from '../../../control/identity/tokens/stored-token.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions, printConfirmation } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
+import { newApiTokenSchema } from '../../../contracts/operations/tokens.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 
 const PAGE_SIZE = 1000;
 const HEADERS = ['id', 'name', 'scopes', 'zones', 'account', 'expires', 'last used'];
 
 export async function printApiTokens(options: OutputOptions): Promise<void> {
-  await withStores(async ({ database }) => {
+  await withCommandStores(async ({ database }) => {
     const tokens: ApiToken[] = [];
     for (let after: string | null | undefined; after !== null;) {
-      const page = unwrapOutcome(await listTokens({ database }, localOperator(), { limit: PAGE_SIZE, after }));
+      const page = unwrapOutcome(await listApiTokens({ database }, localOperator(), { limit: PAGE_SIZE, after }));
       tokens.push(...page.items);
       after = page.next;
     }
@@ -41,17 +41,17 @@ const OPTION_NAMES = { name: 'the name', scopes: '--scope', zones: '--zone', exp
 /** Creates an API token and prints only its secret on stdout. The secret cannot be retrieved again. */
 export async function addApiToken(name: string, options: ApiTokenOptions): Promise<void> {
   const { account, scope, zone, ttl } = options;
-  const expiresAt = ttl === undefined ? null : new Date(Date.now() + parseDuration(ttl)).toISOString();
+  const expiresAt = ttl === undefined ? null : new Date(Date.now() + parseDurationMs(ttl)).toISOString();
   const fields = { name, account, scopes: [scope], zones: zone ?? null, expires_at: expiresAt };
-  const input = unwrapOutcome(parseInput(newTokenSchema, fields), OPTION_NAMES);
-  await withStores(async ({ database }) => {
+  const input = unwrapOutcome(parseInput(newApiTokenSchema, fields), OPTION_NAMES);
+  await withCommandStores(async ({ database }) => {
     const added = unwrapOutcome(await addToken({ database }, localOperator(), input), OPTION_NAMES);
     printResult(options, added, [added.secret]);
   });
 }
 
 export async function revokeApiToken(id: string, options: OutputOptions): Promise<void> {
-  await withStores(async ({ database }) => {
+  await withCommandStores(async ({ database }) => {
     unwrapOutcome(await revokeToken({ database }, localOperator(), id));
     printConfirmation(options, { id, revoked: true }, `the token ${id} is revoked`);
   });

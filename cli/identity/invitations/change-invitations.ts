@@ -3,11 +3,11 @@ import * as control from '../../../control/identity/invitations/invitations.ts';
 import { listInvitations as list } from '../../../control/identity/invitations/invitations.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { findConsoleUrl } from '../accounts/sign-in-link.ts';
+import { resolveConsoleUrl } from '../accounts/sign-in-link.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface InvitationOptions extends OutputOptions {
@@ -25,8 +25,8 @@ export async function addInvitation(options: InvitationOptions): Promise<void> {
   if (everywhere && zone !== undefined) throw new UsageFailure('--everywhere and --zone cannot be used together');
   const zones = everywhere ? null : (zone ?? []);
   const input = unwrapOutcome(parseInput(addInvitationSchema, { role, zones }), { zones: '--zone' });
-  const consoleUrl = await findConsoleUrl();
-  await withStores(async ({ database }) => {
+  const consoleUrl = await resolveConsoleUrl();
+  await withCommandStores(async ({ database }) => {
     const added = unwrapOutcome(await control.addInvitation({ database }, localOperator(), input), { zones: '--zone' });
     const link = `${new URL('/', consoleUrl).href}#join=${added.code}`;
     printResult(options, { invitation: added.invitation, link }, [link]);
@@ -34,14 +34,14 @@ export async function addInvitation(options: InvitationOptions): Promise<void> {
 }
 
 export async function withdrawInvitation(id: string, options: OutputOptions): Promise<void> {
-  await withStores(async ({ database }) => {
+  await withCommandStores(async ({ database }) => {
     unwrapOutcome(await control.withdrawInvitation({ database }, localOperator(), id));
     printConfirmation(options, { id, withdrawn: true }, `the invitation ${id} is revoked`);
   });
 }
 
 export async function listInvitations(options: OutputOptions): Promise<void> {
-  await withStores(async ({ database }) => {
+  await withCommandStores(async ({ database }) => {
     const invitations: Invitation[] = [];
     for (let after: string | null | undefined; after !== null;) {
       const page = unwrapOutcome(await list({ database }, localOperator(), { limit: PAGE_SIZE, after }));

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { ZONE_ID } from '../../../core/detection/rules/rule-parts.ts';
+import { ZONE_ID_PATTERN } from '../../../core/detection/rules/rule-parts.ts';
 
 export interface AlertTokenOptions {
   /** Token lifetime in seconds. */
@@ -34,7 +34,7 @@ function parseAccount(text: string): string {
 }
 
 function addZone(text: string, previous: readonly string[] = []): readonly string[] {
-  if (!ZONE_ID.test(text)) {
+  if (!ZONE_ID_PATTERN.test(text)) {
     throw new InvalidArgumentError(
       'A zone id has only lowercase letters, digits and hyphens; see "telltale zones list".',
     );
@@ -42,7 +42,7 @@ function addZone(text: string, previous: readonly string[] = []): readonly strin
   return [...previous, text];
 }
 
-export function addTokenOptions(command: Command): Command {
+export function addAlertTokenOptions(command: Command): Command {
   return command
     .option('--ttl <time>', 'how long it is valid', parseTtl, 3600)
     .option('--account <name>', 'subscriber name (the subject of the token)', parseAccount, 'subscriber')

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
-import { addTokenOptions, type AlertTokenOptions } from './alert-token-options.ts';
+import { addAlertTokenOptions, type AlertTokenOptions } from './alert-token-options.ts';
 
-export function addTokenCommands(program: Command): void {
-  addTokenOptions(
+export function addAlertTokenCommands(program: Command): void {
+  addAlertTokenOptions(
     addCommand(program, {
       usage: 'token',
       description: 'print an alert subscriber token; the first call also generates the signing key',

@@ -29,7 +29,7 @@ async function signSubscriberToken({ privateKey, keyId }: TokenSigningKeys, clai
 }
 
 /** Token source for tools on the same machine as `npm start`, which can read its signing key. */
-export function createLocalTokenSource(
+export function createLocalAlertTokenProvider(
   { folder, ...claims }: NonNullable<LocalRuntimeInfo['alert_tokens']>,
   account: string,
 ): () => Promise<string> {

@@ -6,7 +6,7 @@ import { localOperator } from '../../operator.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
-import { withStores, withConfiguredStores } from '../../stores/with-stores.ts';
+import { withCommandStores, withDatabaseAndOptionalRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 const MAX_LIMIT = 10_000;
@@ -28,7 +28,7 @@ export async function printAuditEntries({ actor, subject, ...options }: ListOpti
   const before =
     options.before === undefined ? undefined : parseLimit('--before', options.before, Number.MAX_SAFE_INTEGER);
   const query = { actor, action, subject, before, limit };
-  const entries = unwrapOutcome(await withStores((stores) => listAudit(stores, localOperator(), query)));
+  const entries = unwrapOutcome(await withCommandStores((stores) => listAudit(stores, localOperator(), query)));
   const rows = entries.map((entry) => [
     ...[String(entry.seq), entry.at, entry.actor, originOf(entry), entry.action, entry.subject, describe(entry)],
   ]);
@@ -57,7 +57,7 @@ function textOf(fields: AuditedFields): string {
 
 export async function verifyAuditLog(options: OutputOptions): Promise<void> {
   const check = unwrapOutcome(
-    await withConfiguredStores(({ database, redis }) =>
+    await withDatabaseAndOptionalRedis(({ database, redis }) =>
       verifyAudit({ database, ...(redis !== undefined && { redis }) }, localOperator()),
     ),
   );

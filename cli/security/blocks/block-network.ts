@@ -6,9 +6,9 @@ import {
 } from '../../../control/security/blocks/list-blocks.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDuration } from '../../options/duration.ts';
+import { parseDurationMs } from '../../options/duration.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { applyRegistryChange, waitForProjection, withConfiguredStores } from '../../stores/with-stores.ts';
+import { applyRegistryChange, waitForProjection, withDatabaseAndOptionalRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 interface BlockOptions extends OutputOptions {
@@ -21,9 +21,9 @@ const OPTION_NAMES = { network: '', for_s: '--for' };
 
 export async function blockNetwork(text: string, options: BlockOptions): Promise<void> {
   const { for: duration, reason, force } = options;
-  const forS = duration === undefined ? null : parseDuration(duration) / 1000;
+  const forS = duration === undefined ? null : parseDurationMs(duration) / 1000;
   const input = { network: text, reason, for_s: forS, even_wide: force };
-  const parsed = control.parseNewBlock(input);
+  const parsed = control.parseIpBlockInput(input);
   if (!parsed.ok && parsed.error.code === 'network-too-wide') {
     throw new UsageFailure(`${parsed.error.detail}: add --force to block it anyway`, { code: parsed.error.code });
   }
@@ -35,7 +35,7 @@ export async function blockNetwork(text: string, options: BlockOptions): Promise
 
 export async function unblockNetwork(text: string, options: OutputOptions): Promise<void> {
   const network = unwrapOutcome(control.parseBlockedNetwork(text), OPTION_NAMES);
-  await withConfiguredStores(async (stores, redisUrl) => {
+  await withDatabaseAndOptionalRedis(async (stores, redisUrl) => {
     const { result, registryVersion } = unwrapOutcome(await control.unblockNetwork(stores, localOperator(), network));
     await waitForProjection(redisUrl, registryVersion);
     const others = result.ended === 0 ? '' : `; automatic blocks removed: ${result.ended}`;
@@ -44,7 +44,9 @@ export async function unblockNetwork(text: string, options: OutputOptions): Prom
 }
 
 export async function printIngestBlocks(options: OutputOptions): Promise<void> {
-  const blocks = unwrapOutcome(await withConfiguredStores((stores) => listIngestBlocks(stores, localOperator())));
+  const blocks = unwrapOutcome(
+    await withDatabaseAndOptionalRedis((stores) => listIngestBlocks(stores, localOperator())),
+  );
   printResult(options, blocks, formatLines(blocks.networks, blocks.sources));
 }
 

@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadChunksEnabled, setChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import {
-  BYTES_PER_ROW,
+  BYTES_PER_READING_ROW,
   estimateChunkSavings,
   loadChunkUsage,
 } from '../../../control/system/chunks/chunk-statistics.ts';
@@ -11,16 +11,16 @@ import { expandStoredChunks } from '../../../control/system/chunks/expand-chunks
 import { countOutdatedWorkers, listOutdatedProcesses } from '../../../control/system/chunks/older-processes.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { openBacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import { localOperator } from '../../operator.ts';
-import { confirm } from '../../options/confirm.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { requireRedisUrl } from '../../stores/find-stores.ts';
-import { withRedis, withStores } from '../../stores/with-stores.ts';
+import { withRedis, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { formatBytes } from '../retention/format-size.ts';
-import { describeSavings } from './describe-savings.ts';
+import { formatChunkSavings } from './describe-savings.ts';
 
 const POLL_MS = 100;
 /** Ingest polls the switch once a second, and may still be verifying a message. */
@@ -28,7 +28,7 @@ const INGEST_DELAY_MS = 2000;
 const DRAIN_TIMEOUT_MS = 60_000;
 
 export async function showChunkStatus(options: OutputOptions): Promise<void> {
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const enabled = await loadChunksEnabled(stores);
     const { bytes, readings } = await loadChunkUsage(stores);
     const savings = enabled ? undefined : await estimateChunkSavings(stores);
@@ -36,7 +36,7 @@ export async function showChunkStatus(options: OutputOptions): Promise<void> {
     printResult(options, { enabled, bytes, estimated_readings: readings, last_day_bytes: estimate ?? null }, [
       `chunks are ${enabled ? 'enabled' : 'disabled'}`,
       readings === 0 ? 'no chunks are stored' : `they hold about ${readings} readings in ${formatBytes(bytes)}`,
-      ...(savings === undefined ? [] : [describeSavings(savings)]),
+      ...(savings === undefined ? [] : [formatChunkSavings(savings)]),
     ]);
   });
 }
@@ -73,8 +73,11 @@ export async function expandChunksToRows(options: OutputOptions & { readonly yes
     await waitUntilDrained(redis);
     const usage = await loadChunkUsage({ database });
     if (usage.readings > 0 && !options.yes) {
-      const size = formatBytes(usage.readings * BYTES_PER_ROW);
-      await confirm(`convert ${formatBytes(usage.bytes)} of chunks to about ${size} of rows?`, 'nothing is converted');
+      const size = formatBytes(usage.readings * BYTES_PER_READING_ROW);
+      await confirmOrThrow(
+        `convert ${formatBytes(usage.bytes)} of chunks to about ${size} of rows?`,
+        'nothing is converted',
+      );
     }
     let readings = 0;
     {
@@ -89,7 +92,9 @@ export async function expandChunksToRows(options: OutputOptions & { readonly yes
 }
 
 async function withDatabaseAndRedis(use: (database: Pool, redis: Redis) => Promise<void>): Promise<void> {
-  await withStores(async ({ database }) => await withRedis(await requireRedisUrl(), (redis) => use(database, redis)));
+  await withCommandStores(
+    async ({ database }) => await withRedis(await requireRedisUrl(), (redis) => use(database, redis)),
+  );
 }
 
 async function describeOlderProcesses(redis: Redis): Promise<string[]> {
@@ -106,7 +111,7 @@ async function describeOlderProcesses(redis: Redis): Promise<string[]> {
 /** Waits until ingest has stopped writing chunks, and the workers have stored everything that it wrote before. */
 async function waitUntilDrained(redis: Redis): Promise<void> {
   const deadlineMs = performance.now() + DRAIN_TIMEOUT_MS;
-  const readBacklog = openBacklogReader(redis);
+  const readBacklog = createBacklogReader(redis);
   const shards = Array.from({ length: Number(await redis.get(redisKeys.shardCount)) }, (_, shard) => shard);
   let lastOnMs = performance.now();
   while (performance.now() < deadlineMs) {

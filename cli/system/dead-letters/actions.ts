@@ -2,7 +2,7 @@ import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/a
 import { DEAD_LETTER_REASONS } from '../../../contracts/redis/dead-letter.ts';
 import { expandChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { confirm } from '../../options/confirm.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
 import { formatTerminalSafeJson } from '../../../core/text/printable.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
@@ -79,7 +79,7 @@ export async function discardDeadLetters(
     before: async (count) => {
       if (names.length > 0 || count === 0 || selection.yes) return;
       const question = `discard ${count} dead ${count === 1 ? 'letter' : 'letters'}? The readings will be lost.`;
-      await confirm(question, 'nothing is discarded');
+      await confirmOrThrow(question, 'nothing is discarded');
     },
   });
 }

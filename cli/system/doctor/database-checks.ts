@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import type { Pool } from 'pg';
 import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
-import { readTriggerSources } from '../../../control/alerting/rules/trigger-sources.ts';
+import { loadQuorumTriggerRules } from '../../../control/alerting/rules/trigger-sources.ts';
 import { recommendEarthquakeFields } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
@@ -10,10 +10,10 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { explainCertificateError, explainFailure, errorMessageOf } from '../../explain-failure.ts';
-import { checkChunks, checkStorage } from './storage-check.ts';
-import { countWithVerb } from '../../output/counted.ts';
+import { checkChunkStorage, checkStorage } from './storage-check.ts';
+import { formatCountWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
-import { checkChannels } from './health-check.ts';
+import { checkUnconfirmedChannels } from './health-check.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { isProblem, okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
@@ -66,8 +66,8 @@ export async function checkDatabase(
       ? []
       : [
           await checkStorage(database, url, await readingsDays),
-          await checkChunks(database),
-          ...(await checkChannels(database)),
+          await checkChunkStorage(database),
+          ...(await checkUnconfirmedChannels(database)),
         ];
     return {
       findings: [reachable, await checkClock(database), postgis, ...findings, ...devices],
@@ -227,7 +227,7 @@ async function checkRules(database: Pool, redisUrl: string | undefined): Promise
     if (rule.kind !== 'quorum') continue;
     for (const { found, add } of recommendEarthquakeFields(
       rule,
-      await readTriggerSources(database, rule, rules, null),
+      await loadQuorumTriggerRules(database, rule, rules, null),
     )) {
       const fix = `add ${add} to it, in the console or with "telltale rules list --json" and "telltale rules apply"`;
       findings.push(warningFinding('rules', `rule ${rule.id}: ${found}`, fix));
@@ -235,7 +235,7 @@ async function checkRules(database: Pool, redisUrl: string | undefined): Promise
   }
   return findings.length > 0
     ? findings
-    : [okFinding('rules', `${countWithVerb(rules.length, 'rule')} enabled, with no configuration warnings`)];
+    : [okFinding('rules', `${formatCountWithVerb(rules.length, 'rule')} enabled, with no configuration warnings`)];
 }
 
 /** Finds zones that an earlier release stored unsplit across the antimeridian, which swaps their inside and outside. */

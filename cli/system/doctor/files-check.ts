@@ -20,7 +20,7 @@ const GEOIP = 'TELLTALE_API_GEOIP_PATH';
 const TLS = /^TELLTALE_INGEST_TLS_/;
 const CERT = 'TELLTALE_INGEST_TLS_CERT_PATH';
 
-export function checkFiles(environment: EnvironmentVariables): readonly DoctorFinding[] {
+export function checkConfiguredFiles(environment: EnvironmentVariables): readonly DoctorFinding[] {
   const { values } = readSettingValues(PATH_SETTINGS, environment);
   const unreadable = new Map<string, DoctorFinding>();
   for (const [setting, path] of Object.entries(values)) {

@@ -5,7 +5,7 @@ import type { HealthReport } from '../../../control/system/health/report.ts';
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import type { Finding as HealthFinding, FindingCode } from '../../../core/health/finding.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
-import { countWithVerb } from '../../output/counted.ts';
+import { formatCountWithVerb } from '../../output/counted.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import {
   okFinding,
@@ -92,15 +92,18 @@ function describeHealthy(
     ({ canFire, notifies }) => canFire === 'yes' && (notifies === 'yes' || notifies === 'stream'),
   );
   const channels = routing?.channels.size ?? 0;
-  const waiting = `${countWithVerb(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
+  const waiting = `${formatCountWithVerb(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
   return [
-    okFinding('leases', `${countWithVerb(workers, 'worker')} running; all shards and quorum evaluation are assigned`),
+    okFinding(
+      'leases',
+      `${formatCountWithVerb(workers, 'worker')} running; all shards and quorum evaluation are assigned`,
+    ),
     okFinding('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
     ...(hasDatabase
       ? [okFinding('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)]
       : []),
     ...(channels > 0
-      ? [okFinding('channels', `${countWithVerb(channels, 'channel')} enabled, and none is failing`)]
+      ? [okFinding('channels', `${formatCountWithVerb(channels, 'channel')} enabled, and none is failing`)]
       : []),
     ...(isWorking && actual.length > 0
       ? [
@@ -117,7 +120,7 @@ function describeHealthy(
  * Warns about shared channels whose destination no global admin has confirmed. Delivery failures are covered by
  * `checkHealth`.
  */
-export async function checkChannels(database: Pool): Promise<readonly DoctorFinding[]> {
+export async function checkUnconfirmedChannels(database: Pool): Promise<readonly DoctorFinding[]> {
   const { rows } = await database.query<{ id: string }>(
     'SELECT id FROM channels WHERE needs_review AND NOT disabled ORDER BY id',
   );

@@ -4,11 +4,11 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import {
-  describeMissingRights,
+  formatMissingAclPermissions,
   findUnsafeRedisSettings,
   REDIS_ACL_HINT,
   readServerInfo,
-  UNFINISHED_MOVE_PREFIX,
+  UNFINISHED_DATA_MOVE_PREFIX,
 } from '../../../platform/redis/check-redis.ts';
 import { findMissingAclPermissions } from '../../../platform/redis/acl-permissions.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
@@ -118,7 +118,7 @@ async function inspect(redis: Redis, shardsSetting: string | undefined): Promise
   const missing = await findMissingAclPermissions(redis);
   if (missing.length > 0) {
     return {
-      findings: [problemFinding('redis', describeMissingRights(missing), REDIS_ACL_HINT)],
+      findings: [problemFinding('redis', formatMissingAclPermissions(missing), REDIS_ACL_HINT)],
       projected: undefined,
     };
   }
@@ -192,7 +192,7 @@ async function checkShards(
     );
     return { finding, count: undefined };
   }
-  if (stored.startsWith(UNFINISHED_MOVE_PREFIX)) {
+  if (stored.startsWith(UNFINISHED_DATA_MOVE_PREFIX)) {
     return {
       finding: problemFinding('shards', `this Redis holds ${stored}`, 'run "telltale move" again'),
       count: undefined,

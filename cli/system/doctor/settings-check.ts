@@ -13,7 +13,7 @@ import { explainIgnoredDotenv } from '../../../platform/config/dotenv-warning.ts
 import { isProcessAlive } from '../../../platform/lifecycle/is-alive.ts';
 import { configurations } from '../../../services/configurations.ts';
 import type { StoreUrls } from '../../stores/find-stores.ts';
-import { checkFiles } from './files-check.ts';
+import { checkConfiguredFiles } from './files-check.ts';
 import { okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 const SETTINGS_REFERENCE = 'see docs/configuration.md';
@@ -27,7 +27,7 @@ const GENERATED_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 export function checkSettings(environment: EnvironmentVariables, stores: StoreUrls): readonly DoctorFinding[] {
   const { running } = stores;
   if (running?.settings === undefined || !isProcessAlive(running.pid)) return validateSettings(environment, stores);
-  const files = checkFiles(running.settings.paths);
+  const files = checkConfiguredFiles(running.settings.paths);
   const findings = files.length === 0 ? [okFinding('settings', 'the running services accepted their settings')] : files;
   const folder = dataFolderOf(environment);
   if (hashSettingsFile(folder) === running.settings.file_digest) return findings;
@@ -58,7 +58,7 @@ function validateSettings(environment: EnvironmentVariables, stores: StoreUrls):
       if (!findings.has(key) || text.includes('did you mean')) findings.set(key, describe(text, name, isElsewhere));
     }
   }
-  const all = [...findings.values(), ...checkFiles(complete)];
+  const all = [...findings.values(), ...checkConfiguredFiles(complete)];
   const unread = explainIgnoredDotenv();
   const notes = unread === undefined ? [] : [okFinding('settings', unread)];
   return [...(all.length === 0 ? [okFinding('settings', 'every service starts with these settings')] : all), ...notes];

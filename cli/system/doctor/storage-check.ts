@@ -3,8 +3,8 @@ import type { Pool } from 'pg';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import { estimateChunkSavings } from '../../../control/system/chunks/chunk-statistics.ts';
 import { loadStorageGrowth, type StorageGrowth } from '../../../control/system/retention/storage-growth.ts';
-import { loadLocalPlatform } from '../../stores/find-stores.ts';
-import { describeSavings } from '../chunks/describe-savings.ts';
+import { findLocalRuntimeInfo } from '../../stores/find-stores.ts';
+import { formatChunkSavings } from '../chunks/describe-savings.ts';
 import { formatBytes } from '../retention/format-size.ts';
 import { okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
@@ -18,7 +18,7 @@ const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
 export async function checkStorage(database: Pool, url: string, readingsDays?: number): Promise<DoctorFinding> {
   const folder = await findDataFolder(database, url);
   const disk = folder === undefined ? undefined : await statfs(folder).catch(() => undefined);
-  return forecastStorage(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize, readingsDays);
+  return checkDiskFullForecast(await loadStorageGrowth({ database }), disk && disk.bavail * disk.bsize, readingsDays);
 }
 
 /**
@@ -26,7 +26,7 @@ export async function checkStorage(database: Pool, url: string, readingsDays?: n
  * @param freeBytes undefined if the disk is not visible from this machine
  * @param readingsDays retention period of readings, if there is one
  */
-export function forecastStorage(
+export function checkDiskFullForecast(
   growth: StorageGrowth,
   freeBytes: number | undefined,
   readingsDays?: number,
@@ -68,7 +68,7 @@ function describeDays(days: number): string {
 }
 
 async function findDataFolder(database: Pool, url: string): Promise<string | undefined> {
-  const running = await loadLocalPlatform();
+  const running = await findLocalRuntimeInfo();
   if (running?.database_url === url && running.database_folder !== undefined) return running.database_folder;
   if (!LOOPBACK.has(new URL(url).hostname)) return undefined;
   // The setting is hidden from unprivileged roles. A server behind a published container port has another address.
@@ -81,10 +81,10 @@ async function findDataFolder(database: Pool, url: string): Promise<string | und
 /** Smaller savings a day are reported, but need no action. */
 const WARNING_SAVED_BYTES = 100_000_000;
 
-export async function checkChunks(database: Pool): Promise<DoctorFinding> {
+export async function checkChunkStorage(database: Pool): Promise<DoctorFinding> {
   if (await loadChunksEnabled({ database })) return okFinding('chunks', 'chunks are enabled');
   const savings = await estimateChunkSavings({ database });
-  const found = `chunks are disabled; ${describeSavings(savings)}`;
+  const found = `chunks are disabled; ${formatChunkSavings(savings)}`;
   if (savings.rowBytes - savings.chunkBytes < WARNING_SAVED_BYTES) return okFinding('chunks', found);
   return warningFinding(
     'chunks',

@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { PASSWORD_FILE, writeBrokerLoginFiles } from '../../fleet/broker-logins/write-logins.ts';
-import { chownIfRoot, createSecrets, CONTAINER_UIDS, type ContainerName } from './secret-files.ts';
+import { chownIfRoot, createMissingSecretFiles, CONTAINER_UIDS, type ContainerName } from './secret-files.ts';
 
 const STANDALONE = 'redis';
 const CLUSTER = 'redis-cluster';
@@ -85,7 +85,7 @@ async function createPrivateFolder(path: string, reader: ContainerName): Promise
  * Creates missing secrets and directories for Docker Compose, and returns a summary. Idempotent, and safe while the
  * services run.
  */
-export async function prepareInstallation(args: readonly string[]): Promise<string> {
+export async function initComposeInstallation(args: readonly string[]): Promise<string> {
   const { secrets, logins, own, redisMode, profiles } = new Command('init')
     .description('Creates the missing secrets of a Docker Compose installation; existing ones are not changed.')
     .requiredOption('--secrets <folder>', 'root folder of the per-service secrets')
@@ -95,7 +95,7 @@ export async function prepareInstallation(args: readonly string[]): Promise<stri
     .option('--profiles <profiles>', 'COMPOSE_PROFILES: the enabled Compose profiles', '')
     .parse(args, { from: 'user' })
     .opts<InitOptions>();
-  const created = await createSecrets(secrets);
+  const created = await createMissingSecretFiles(secrets);
   await enforceRedisMode(secrets, { mode: redisMode, profiles });
   for (const each of own) {
     const [reader = '', path = ''] = each.split(/:(.*)/s);

@@ -25,7 +25,7 @@ const SIGNING_KEY = 'signing-key.json';
 const TOKEN_FILES = [SIGNING_KEY, 'jwks.json'];
 
 /** Creates missing secret files without ever changing existing ones. Returns the paths of the new files. */
-export async function createSecrets(folder: string): Promise<readonly string[]> {
+export async function createMissingSecretFiles(folder: string): Promise<readonly string[]> {
   const created: string[] = [];
 
   const ensure = async (

@@ -1,15 +1,15 @@
 import {
   dropPartition,
   listOldPartitions,
-  type OldPartition,
+  type ExpiredPartition,
 } from '../../../control/system/retention/drop-partition.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { PARTITIONED_TABLES } from '../../../platform/postgres/partitioned-tables.ts';
 import { localOperator } from '../../operator.ts';
-import { confirm } from '../../options/confirm.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { formatBytes } from './format-size.ts';
 
@@ -25,12 +25,12 @@ const TABLES = [...PARTITIONED_TABLES, 'audit_entries'] as const;
 export async function dropOldPartitions(options: DropOptions): Promise<void> {
   const beforeMs = parseDay(options.before);
   const tables = options.table === undefined ? PARTITIONED_TABLES : [...new Set(options.table.flatMap(parseTable))];
-  await withStores(async (stores) => {
+  await withCommandStores(async (stores) => {
     const old = await listOldPartitions(stores, tables, beforeMs);
     const bytes = old.reduce((sum, partition) => sum + partition.bytes, 0);
     const names = old.map(({ name }) => name);
     if (old.length > 0 && !options.yes) {
-      await confirm(`drop ${names.join(', ')} (${formatBytes(bytes)})?`, 'nothing is dropped');
+      await confirmOrThrow(`drop ${names.join(', ')} (${formatBytes(bytes)})?`, 'nothing is dropped');
     }
     using progress = openProgressBar('partitions', old.length);
     for (const partition of old) {
@@ -54,7 +54,7 @@ function parseDay(text: string): number {
 }
 
 /** `readings` includes `chunks`: a reading can be in either table. */
-function parseTable(text: string): OldPartition['table'][] {
+function parseTable(text: string): ExpiredPartition['table'][] {
   const table = TABLES.find((known) => known === text);
   if (table === undefined) throw new UsageFailure(`--table is one of ${TABLES.join(', ')}`);
   return table === 'readings' ? [table, 'chunks'] : [table];

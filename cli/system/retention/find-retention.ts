@@ -1,7 +1,7 @@
 import { retentionDaysOf, type RetentionDays } from '../../../control/system/retention/policies.ts';
 import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
-import { readRetentionReport } from '../../../platform/redis/retention-report.ts';
+import { readPublishedRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
 
@@ -13,7 +13,9 @@ export interface EffectiveRetention {
 /** Returns the retention periods reported by a running worker, falling back to this command's own settings. */
 export async function loadEffectiveRetention(redisUrl: string | undefined): Promise<EffectiveRetention> {
   const reported =
-    redisUrl === undefined ? undefined : await withRedis(redisUrl, readRetentionReport).catch(() => undefined);
+    redisUrl === undefined
+      ? undefined
+      : await withRedis(redisUrl, readPublishedRetentionSettings).catch(() => undefined);
   if (reported !== undefined) return { days: reported, source: 'worker' };
   const config = loadConfig({ shape: retentionSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
   return { days: retentionDaysOf(config), source: 'settings' };

@@ -1,7 +1,7 @@
-import { listGrowingTables, type TableStorageUsage } from '../../../control/system/retention/storage-growth.ts';
+import { listTableStorageUsage, type TableStorageUsage } from '../../../control/system/retention/storage-growth.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { withStores } from '../../stores/with-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
 import { loadEffectiveRetention } from './find-retention.ts';
 import { formatBytes, isoDay } from './format-size.ts';
 
@@ -26,8 +26,8 @@ interface PartitionOutput {
 }
 
 export async function showRetention(options: OutputOptions): Promise<void> {
-  const [stored, { days, source }] = await withStores((stores) =>
-    Promise.all([listGrowingTables(stores), loadEffectiveRetention(stores.redisUrl)]),
+  const [stored, { days, source }] = await withCommandStores((stores) =>
+    Promise.all([listTableStorageUsage(stores), loadEffectiveRetention(stores.redisUrl)]),
   );
   const tables = stored.map((table) => describe(table, days[table.table] ?? null));
   printResult(options, { tables }, format(tables));

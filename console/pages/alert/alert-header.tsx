@@ -12,7 +12,7 @@ import { describeMagnitude, summariseEarthquake } from '../../components/earthqu
 import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { firstWarning } from './warning-times.ts';
+import { findFirstWarningForPlace } from './warning-times.ts';
 
 interface CancelDialogProps {
   readonly alert: Alert;
@@ -117,7 +117,7 @@ export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
 function describeWarningTime(alert: AlertDetails, t: Texts): string | undefined {
   const { places = [], state } = alert;
   const place = places.find(({ named }) => named) ?? places.at(-1);
-  const warning = place && firstWarning(alert, place);
+  const warning = place && findFirstWarningForPlace(alert, place);
   if (place === undefined || warning === undefined || state === 'cancelled') return undefined;
   const { seconds, lowerClass } = warning;
   if (seconds <= 0) return t.earthquake.hadNoWarning(place.name);

@@ -14,13 +14,13 @@ import { LoadingPage } from '../../components/async-content.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
-import { useDeliveries, medianNotifiedAt } from '../../components/use-deliveries.ts';
+import { useAlertDeliveries, medianNotifiedAt } from '../../components/use-deliveries.ts';
 import { IntensityBadge } from '../../components/warned-places.tsx';
 import { formatKm, formatPosition } from '../../format/measures.ts';
 import { formatTimeOfDay, formatTimeZone } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { alertChangeCount } from '../../live/live-alerts.ts';
-import { toScenePlaces, triggeredStationsOf } from '../../map/alert-scene.ts';
+import { toScenePlaces, toStationMarkers } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
@@ -32,7 +32,7 @@ import { DeliveriesPanel } from './deliveries-panel.tsx';
 import { RecordSection } from './record-section.tsx';
 import { buildTimeline } from './timeline-events.ts';
 import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
-import { firstWarning } from './warning-times.ts';
+import { findFirstWarningForPlace } from './warning-times.ts';
 import './alert.css';
 
 const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
@@ -48,7 +48,7 @@ function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readon
       wave,
       intensity: intensityAreas(real?.shaking),
       isExercise: status !== 'Actual',
-      votes: triggeredStationsOf(alert, locale),
+      votes: toStationMarkers(alert, locale),
       alerts: [],
       places: toScenePlaces(real, places),
       devices: [],
@@ -125,7 +125,7 @@ export function AlertPage({ id }: { readonly id: string }) {
   const details = useApi(alertDetailsSchema, path, 30_000);
   const waveforms = useApi(waveformsSchema, `${path}/waveforms`, WAVEFORMS_INTERVAL_MS);
   const places = useResource('places', loadLandmarks);
-  const deliveries = useDeliveries(id);
+  const deliveries = useAlertDeliveries(id);
   const changes = alertChangeCount.value;
   useEffect(() => {
     if (changes > 0) details.refresh();
@@ -208,7 +208,7 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
         </thead>
         <tbody>
           {places.map((place) => {
-            const warning = firstWarning(alert, place);
+            const warning = findFirstWarningForPlace(alert, place);
             const seconds = Math.round(warning?.seconds ?? 0);
             return (
               <tr key={place.id}>

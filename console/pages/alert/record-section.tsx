@@ -3,9 +3,9 @@ import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Plot } from '../../components/plot.tsx';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { buildStationRows, type RecordSectionRowData } from './station-rows.ts';
+import { buildRecordSectionRows, type RecordSectionRowData } from './station-rows.ts';
 import { RecordSectionRow, type RecordSectionScale } from './record-section-row.tsx';
 
 interface SectionProps {
@@ -20,7 +20,7 @@ const NARROW = 600;
 /** Plots all stations' waveforms by distance. The gap between the alert and the S-wave arrival is the warning time. */
 export function RecordSection({ alert, waveforms }: SectionProps) {
   const t = texts.value;
-  const rows = buildStationRows(alert, waveforms);
+  const rows = buildRecordSectionRows(alert, waveforms);
   // The chart covers the first minutes of a live alert; no waveforms are stored for a past one.
   if (rows.length === 0 || alert.past === true) return null;
   const beganMs = Date.parse(alert.wave?.at ?? alert.began_at);
@@ -34,7 +34,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
       header={alert.wave !== null && <span class="end warned">{t.alertPage.legend}</span>}
     >
       <div class="section">
-        <Plot
+        <ResponsiveSvg
           label={isQuorum ? t.alertPage.allStationsLabel : t.alertPage.readings}
           height={TOP + rows.length * ROW + 6}
         >
@@ -77,7 +77,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
               </>
             );
           }}
-        </Plot>
+        </ResponsiveSvg>
       </div>
       {waveforms?.complete === false && (
         <p class="hint" role="status">

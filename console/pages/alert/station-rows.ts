@@ -17,7 +17,7 @@ const MAX_ROWS = 40;
  * Builds the record section's rows, nearest first. Triggered stations are always included; devices in hidden zones have
  * nothing to plot.
  */
-export function buildStationRows(
+export function buildRecordSectionRows(
   alert: AlertDetails,
   waveforms: Waveforms | undefined,
 ): readonly RecordSectionRowData[] {

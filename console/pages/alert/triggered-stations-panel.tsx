@@ -1,9 +1,9 @@
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { Panel } from '../../components/layout.tsx';
-import { formatKm, formatAmplitude, unitSymbol } from '../../format/measures.ts';
+import { formatKm, formatRoundedNumber, unitSymbol } from '../../format/measures.ts';
 import { formatTimeOfDay } from '../../format/times.ts';
-import { triggeredStationsOf } from '../../map/alert-scene.ts';
-import { Plot } from '../../components/plot.tsx';
+import { toStationMarkers } from '../../map/alert-scene.ts';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
@@ -18,7 +18,7 @@ const MAX_SHOWN = 12;
 export function TriggeredStationsPanel({ alert, waveforms }: Props) {
   const t = texts.value.alertPage;
   const { locale } = userLocale.value;
-  const all = [...triggeredStationsOf(alert, locale)].sort((a, b) => a.order - b.order);
+  const all = [...toStationMarkers(alert, locale)].sort((a, b) => a.order - b.order);
   const votes = all.slice(0, MAX_SHOWN);
   if (votes.length === 0) return null;
   const traceOf = (id: string): Waveform | undefined => waveforms?.items.find(({ device }) => device === id);
@@ -91,7 +91,7 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
     return seconds === 0 ? '0 s' : `${ms < 0 ? '−' : '+'}${seconds} s`;
   };
   return (
-    <Plot label={t.traceLabel(witness.name ?? '', clock)} height={bottom + 20}>
+    <ResponsiveSvg label={t.traceLabel(witness.name ?? '', clock)} height={bottom + 20}>
       {(width) => {
         const x = (ms: number): number => LEFT + ((ms - fromMs) / (endMs - fromMs)) * (width - LEFT);
         return (
@@ -120,11 +120,11 @@ function Traces({ witness, near }: { readonly witness: StationEvidence; readonly
               {second(endMs - triggerMs)}
             </text>
             <text class="halo" x={width} y={14} text-anchor="end">
-              {t.peakUpTo(formatAmplitude(strongest, localeSettings.locale))}
+              {t.peakUpTo(formatRoundedNumber(strongest, localeSettings.locale))}
             </text>
           </>
         );
       }}
-    </Plot>
+    </ResponsiveSvg>
   );
 }

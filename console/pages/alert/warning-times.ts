@@ -14,7 +14,7 @@ interface FirstWarning {
  * Finds the first alert version that warned a place. A distant place is often warned only after the magnitude has
  * grown. Undefined without an origin.
  */
-export function firstWarning(
+export function findFirstWarningForPlace(
   { transitions }: Pick<AlertDetails, 'transitions'>,
   place: WarnedPlace,
 ): FirstWarning | undefined {

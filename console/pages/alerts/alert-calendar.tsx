@@ -1,6 +1,6 @@
 import type { DailyAlertCounts } from '../../../contracts/api/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { formatDay } from '../../format/times.ts';
+import { formatShortDate } from '../../format/times.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
@@ -27,7 +27,7 @@ export function AlertCalendar({ days, counted, isActual, chosen, choose }: Alert
       {days.map((day, index) => {
         const alerts = byDay.get(day) ?? {};
         const all = severitySchema.options.flatMap((severity) => Array<Severity>(alerts[severity] ?? 0).fill(severity));
-        const name = formatDay(Date.parse(day), localeSettings);
+        const name = formatShortDate(Date.parse(day), localeSettings);
         const summary = severitySchema.options
           .filter((severity) => alerts[severity] !== undefined)
           .map((severity) => `${alerts[severity]} ${t.severity[severity]}`);

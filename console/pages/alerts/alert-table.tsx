@@ -1,8 +1,8 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
-import { formatTimeOfDay, formatDay, formatTimeZone, roundDuration } from '../../format/times.ts';
-import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { formatTimeOfDay, formatShortDate, formatTimeZone, roundDuration } from '../../format/times.ts';
+import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
 /** Lists alerts in two groups: active, then ended. */
@@ -48,7 +48,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
   return (
     <tr>
       <td>
-        {formatDay(raisedMs, localeSettings, now.value)}, {formatTimeOfDay(raisedMs, localeSettings, 'minute')}
+        {formatShortDate(raisedMs, localeSettings, now.value)}, {formatTimeOfDay(raisedMs, localeSettings, 'minute')}
       </td>
       <td>
         {isActual ? (
@@ -62,7 +62,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
           {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
         <small>
-          {alert.state === 'cancelled' ? t.alert.cancelled : describeEvidence(alert, t, localeSettings.locale)}
+          {alert.state === 'cancelled' ? t.alert.cancelled : summariseAlertEvidence(alert, t, localeSettings.locale)}
         </small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>

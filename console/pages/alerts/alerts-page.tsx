@@ -10,10 +10,10 @@ import { callApi, withQuery } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
-import { currentUrl, setQuery } from '../../app/router.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { needsAcknowledgement, AlertBanner } from '../../components/alert-banner.tsx';
-import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { downloadFile } from '../../components/files.ts';
@@ -25,7 +25,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { formatCsv } from '../../format/csv.ts';
 import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
-import { formatLongDay } from '../../format/times.ts';
+import { formatLongDate } from '../../format/times.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { alertChangeCount, alertStreamStatus } from '../../live/live-alerts.ts';
@@ -84,7 +84,7 @@ export function AlertsPage() {
   const found = past.data.value;
   const counts = countsOf(counted.data.value, day);
   const localeSettings = { locale, timeZone: 'UTC' };
-  const range = [days[0] ?? last, last].map((date) => formatLongDay(Date.parse(date), localeSettings));
+  const range = [days[0] ?? last, last].map((date) => formatLongDate(Date.parse(date), localeSettings));
   return (
     <PageLayout
       class="alerts"
@@ -122,7 +122,7 @@ export function AlertsPage() {
               (value) => ({ value, text: texts.value.severity[value], count: counts && (counts.of[value] ?? 0) }),
             ),
           ]}
-          onChange={(value) => setQuery({ severity: value === 'all' ? undefined : value, pages: undefined })}
+          onChange={(value) => updateQueryParams({ severity: value === 'all' ? undefined : value, pages: undefined })}
         />
         <ZoneFilter zone={param('zone')} />
         <RuleFilter rule={param('rule')} />
@@ -133,7 +133,7 @@ export function AlertsPage() {
             ['', texts.value.status.Actual],
             ['practice', t.exercises],
           ]}
-          onValueChange={(value) => setQuery({ status: value, pages: undefined })}
+          onValueChange={(value) => updateQueryParams({ status: value, pages: undefined })}
         />
       </div>
       <Panel id="month" title={texts.value.statistics.range(range[0] ?? '', range[1] ?? '')}>
@@ -142,7 +142,7 @@ export function AlertsPage() {
           counted={counted.data.value}
           isActual={!isPractice}
           chosen={day}
-          choose={(chosen) => setQuery({ day: chosen, pages: undefined })}
+          choose={(chosen) => updateQueryParams({ day: chosen, pages: undefined })}
         />
         <AsyncList from={past} empty={<NoAlerts isFiltered={query.size > 0} />}>
           {(items) => <AlertTable alerts={items} />}
@@ -150,11 +150,14 @@ export function AlertsPage() {
       </Panel>
       <div class="actions">
         {typeof found?.next === 'string' && (
-          <button class="btn" onClick={() => setQuery({ pages: String(pages + 1) })}>
+          <button class="btn" onClick={() => updateQueryParams({ pages: String(pages + 1) })}>
             {t.older}
           </button>
         )}
-        <button class="btn" onClick={() => setQuery({ until: shift(last, -DAYS), day: undefined, pages: undefined })}>
+        <button
+          class="btn"
+          onClick={() => updateQueryParams({ until: shift(last, -DAYS), day: undefined, pages: undefined })}
+        >
           {t.earlier}
         </button>
         {last < today && (
@@ -162,7 +165,7 @@ export function AlertsPage() {
             class="btn"
             onClick={() => {
               const later = shift(last, DAYS);
-              setQuery({ until: later < today ? later : undefined, day: undefined, pages: undefined });
+              updateQueryParams({ until: later < today ? later : undefined, day: undefined, pages: undefined });
             }}
           >
             {t.later}
@@ -225,7 +228,7 @@ function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string): void 
     alert.severity,
     alert.status,
     formatAlertTitle({ ...alert, status: 'Actual' }, t),
-    describeEvidence(alert, t, locale),
+    summariseAlertEvidence(alert, t, locale),
     alert.zones.map(({ name }) => name).join(', '),
     alert.acknowledged?.by ?? '',
     alert.cause?.text ?? '',
@@ -250,7 +253,7 @@ function UnacknowledgedAlert({
         <h2>
           <a href={`/alerts/${alert.id}`}>{title}</a>
         </h2>
-        <p>{describeEvidence(alert, t, userLocale.value.locale)}</p>
+        <p>{summariseAlertEvidence(alert, t, userLocale.value.locale)}</p>
         <div class="actions">
           {!alert.warned_only && (
             <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>

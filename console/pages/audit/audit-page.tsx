@@ -1,7 +1,7 @@
-import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
+import { auditPageSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
 import { withQuery } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
-import { currentUrl, setQuery } from '../../app/router.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { DateTime } from '../../components/badges.tsx';
 import { PageLayout } from '../../components/layout.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
@@ -19,7 +19,7 @@ export function AuditPage() {
   const [actor, subject] = FILTERS.map((filter) => query.get(filter) ?? undefined);
   const before = query.get('before') ?? undefined;
   const path = withQuery('/v1/audit', { actor, subject, after: before, limit: PAGE_SIZE });
-  const entries = useApi(auditSchema, path);
+  const entries = useApi(auditPageSchema, path);
   const found = entries.data.value;
   return (
     <PageLayout class="audit" title={t.title} header={<span class="soft">{t.hint}</span>}>
@@ -31,7 +31,7 @@ export function AuditPage() {
             aria-label={t[filter]}
             placeholder={t[filter]}
             defaultValue={query.get(filter) ?? ''}
-            onChange={(event) => setQuery({ [filter]: event.currentTarget.value.trim(), before: undefined })}
+            onChange={(event) => updateQueryParams({ [filter]: event.currentTarget.value.trim(), before: undefined })}
           />
         ))}
       </div>
@@ -47,7 +47,7 @@ export function AuditPage() {
         </AsyncList>
       </section>
       {typeof found?.next === 'string' && (
-        <button class="btn" onClick={() => setQuery({ before: found.next ?? undefined })}>
+        <button class="btn" onClick={() => updateQueryParams({ before: found.next ?? undefined })}>
           {t.older}
         </button>
       )}

@@ -8,7 +8,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { TextField, SelectField, Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelFields } from './channel-fields.tsx';
-import { isMachineChannel } from './channel-traits.ts';
+import { isIntegrationChannel } from './channel-traits.ts';
 
 type Settings = Channel['settings'];
 
@@ -74,7 +74,7 @@ export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
     await callApi(channelSchema, path, { method: 'PATCH', body });
     saved(null);
   };
-  const isMachine = channel !== null && isMachineChannel(channel);
+  const isMachine = channel !== null && isIntegrationChannel(channel);
   if (isDeleting && channel !== null) {
     const remove = async (): Promise<void> => {
       await callApi(z.unknown(), path, { method: 'DELETE' });

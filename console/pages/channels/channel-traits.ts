@@ -7,5 +7,5 @@ export const hasFixedRecipients = ({ kind, settings }: Channel): boolean =>
   kind === 'email' ? (settings.recipients ?? 0) > 0 : kind !== 'push';
 
 /** Whether the receiver is a program that tracks alert state. Such channels get no reminders or summaries. */
-export const isMachineChannel = ({ kind, settings: { preset = 'standard' } }: Channel): boolean =>
+export const isIntegrationChannel = ({ kind, settings: { preset = 'standard' } }: Channel): boolean =>
   kind === 'pagerduty' || (kind === 'webhook' && (preset === 'standard' || preset === 'home-assistant'));

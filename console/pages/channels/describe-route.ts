@@ -2,7 +2,7 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { ROLES } from '../../../core/roles.ts';
 import type { Texts } from '../../i18n/en.ts';
-import { hasFixedRecipients, isMachineChannel } from './channel-traits.ts';
+import { hasFixedRecipients, isIntegrationChannel } from './channel-traits.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
@@ -13,7 +13,7 @@ const nameOf = (id: string, all: readonly { readonly id: string; readonly name: 
 const isEmpty = ({ people, roles }: RouteRecipients): boolean => people.length + roles.length === 0;
 
 /** Describes any stored route in words, including values that can be set only through the API. */
-export class RouteDescription {
+export class RouteFormatter {
   readonly #route: NotificationRoute;
   readonly #choices: RouteEditorChoices;
   readonly #t: Texts;
@@ -107,7 +107,7 @@ export class RouteDescription {
     const { and, routes: t } = this.#t;
     const channels = this.#find(this.#route.channels);
     const names = (some: readonly Channel[]): string => and(some.map(({ name }) => name));
-    const machines = channels.filter(isMachineChannel);
+    const machines = channels.filter(isIntegrationChannel);
     const fixed = channels.filter(hasFixedRecipients);
     const personal = channels.filter((channel) => !hasFixedRecipients(channel));
     const reachesPeople = machines.length < this.#route.channels.length;

@@ -14,8 +14,8 @@ export interface RouteFormValues {
 }
 export type RouteFormField = keyof RouteFormValues;
 
-export const OTHER = 'other';
-export const EARTHQUAKES_ONLY = 'quakes';
+export const CUSTOM_VALUE_OPTION = 'other';
+export const EARTHQUAKES_ONLY_OPTION = 'quakes';
 const ALL_DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 const HOURS = { day: { from: '07:00', to: '22:00' }, night: { from: '22:00', to: '07:00' } } as const;
 export const ESCALATION_DELAYS_MIN = [1, 5, 15] as const;
@@ -29,15 +29,15 @@ export function toRouteFormValues(route: NotificationRoute): RouteFormValues {
   return {
     severity:
       rules !== undefined || (kinds !== undefined && !isQuakes)
-        ? OTHER
+        ? CUSTOM_VALUE_OPTION
         : isQuakes
-          ? EARTHQUAKES_ONLY
+          ? EARTHQUAKES_ONLY_OPTION
           : (minSeverity ?? ''),
-    zone: zones === undefined ? '' : zones.length === 1 ? (zones[0] ?? '') : OTHER,
+    zone: zones === undefined ? '' : zones.length === 1 ? (zones[0] ?? '') : CUSTOM_VALUE_OPTION,
     hours: readHours(schedule),
     who: readAudience(to),
-    by: channels.length === 1 ? (channels[0] ?? '') : OTHER,
-    wait: step === undefined ? '' : others.length > 0 ? OTHER : String(step.after_s / 60),
+    by: channels.length === 1 ? (channels[0] ?? '') : CUSTOM_VALUE_OPTION,
+    wait: step === undefined ? '' : others.length > 0 ? CUSTOM_VALUE_OPTION : String(step.after_s / 60),
     next: step === undefined ? 'admin' : readAudience(step.to),
   };
 }
@@ -48,13 +48,13 @@ function readHours(schedule: NotificationRoute['schedule']): string {
   const found = Object.entries(HOURS).find(
     ([, { from, to }]) => window?.from === from && window.to === to && new Set(window.days).size === ALL_DAYS.length,
   );
-  return others.length === 0 ? (found?.[0] ?? OTHER) : OTHER;
+  return others.length === 0 ? (found?.[0] ?? CUSTOM_VALUE_OPTION) : CUSTOM_VALUE_OPTION;
 }
 
 /** Encodes an audience as a role name or `@username`. */
 function readAudience({ people, roles }: Audience): string {
-  if (people.length === 0) return roles.length === 0 ? '' : roles.length === 1 ? (roles[0] ?? '') : OTHER;
-  return people.length === 1 && roles.length === 0 ? `@${people[0] ?? ''}` : OTHER;
+  if (people.length === 0) return roles.length === 0 ? '' : roles.length === 1 ? (roles[0] ?? '') : CUSTOM_VALUE_OPTION;
+  return people.length === 1 && roles.length === 0 ? `@${people[0] ?? ''}` : CUSTOM_VALUE_OPTION;
 }
 
 function writeAudience(value: string): Audience {
@@ -72,11 +72,11 @@ export function withRouteField(
   value: string,
   timeZone: string,
 ): NotificationRoute {
-  if (value === OTHER) return route;
+  if (value === CUSTOM_VALUE_OPTION) return route;
   switch (part) {
     case 'severity': {
       const { min_severity: _minSeverity, kinds: _kinds, rules: _rules, ...rest } = route;
-      if (value === EARTHQUAKES_ONLY) return { ...rest, kinds: ['quorum'] };
+      if (value === EARTHQUAKES_ONLY_OPTION) return { ...rest, kinds: ['quorum'] };
       return value === '' ? rest : { ...rest, min_severity: value as Severity };
     }
     case 'zone': {

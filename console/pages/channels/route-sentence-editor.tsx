@@ -1,10 +1,10 @@
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
-import { RouteDescription } from './describe-route.ts';
+import { RouteFormatter } from './describe-route.ts';
 import {
-  OTHER,
-  EARTHQUAKES_ONLY,
+  CUSTOM_VALUE_OPTION,
+  EARTHQUAKES_ONLY_OPTION,
   toRouteFormValues,
   ESCALATION_DELAYS_MIN,
   type RouteFormField,
@@ -22,7 +22,7 @@ interface Props {
 export function RouteSentenceEditor({ route, saved, choices, disabled, change }: Props) {
   const t = texts.value;
   const [sentence, before] = [toRouteFormValues(route), toRouteFormValues(saved)];
-  const description = new RouteDescription(route, choices, t);
+  const description = new RouteFormatter(route, choices, t);
   const [step] = route.escalation;
   const slot = (part: RouteFormField) => (
     <Slot
@@ -47,7 +47,7 @@ export function RouteSentenceEditor({ route, saved, choices, disabled, change }:
       {route.summary_at === undefined && (
         <>
           {slot('wait')}
-          {step !== undefined && sentence.wait !== OTHER && (
+          {step !== undefined && sentence.wait !== CUSTOM_VALUE_OPTION && (
             <>
               {description.usesAudience(step.channels) && (
                 <>
@@ -111,7 +111,7 @@ function Slot({ part, value, isNew, options, disabled, change }: SlotProps) {
 function optionsOf(
   part: RouteFormField,
   route: NotificationRoute,
-  description: RouteDescription,
+  description: RouteFormatter,
   choices: RouteEditorChoices,
   t: Texts,
 ): Options {
@@ -125,7 +125,7 @@ function currentLabel(
   part: RouteFormField,
   value: string,
   route: NotificationRoute,
-  description: RouteDescription,
+  description: RouteFormatter,
   t: Texts,
 ): string {
   const [step] = route.escalation;
@@ -141,7 +141,7 @@ function currentLabel(
     case 'by':
       return description.channels();
     case 'wait':
-      return value === OTHER ? description.escalation() : waitLabel(step?.after_s ?? 0, description, t);
+      return value === CUSTOM_VALUE_OPTION ? description.escalation() : waitLabel(step?.after_s ?? 0, description, t);
     case 'next':
       return description.audience(step?.to ?? EMPTY_AUDIENCE, step?.channels);
   }
@@ -149,13 +149,13 @@ function currentLabel(
 
 const EMPTY_AUDIENCE: NotificationRoute['to'] = { people: [], roles: [] };
 
-const waitLabel = (seconds: number, description: RouteDescription, { routes }: Texts): string =>
+const waitLabel = (seconds: number, description: RouteFormatter, { routes }: Texts): string =>
   routes.escalate(routes.escalationDelay(description.duration(seconds)));
 
 function standardOptions(
   part: RouteFormField,
   route: NotificationRoute,
-  description: RouteDescription,
+  description: RouteFormatter,
   { channels, zones, people }: RouteEditorChoices,
   t: Texts,
 ): Options {
@@ -163,7 +163,7 @@ function standardOptions(
   switch (part) {
     case 'severity':
       return [
-        [EARTHQUAKES_ONLY, routes.quakes],
+        [EARTHQUAKES_ONLY_OPTION, routes.quakes],
         ...(['Extreme', 'Severe', 'Moderate', 'Minor'] as const).map(
           (severity) => [severity, routes.above(t.severity[severity])] as const,
         ),

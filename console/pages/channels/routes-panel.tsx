@@ -1,6 +1,10 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { routeListItemSchema, routePreviewSchema, type ListedRoute } from '../../../contracts/api/notifications.ts';
+import {
+  routeListItemSchema,
+  routePreviewSchema,
+  type NotificationRouteListItem,
+} from '../../../contracts/api/notifications.ts';
 import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
@@ -19,7 +23,7 @@ import { RouteSentenceEditor } from './route-sentence-editor.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 
 interface RoutesProps {
-  readonly routes: readonly ListedRoute[];
+  readonly routes: readonly NotificationRouteListItem[];
   readonly choices: RouteEditorChoices;
   readonly reload: () => void;
 }
@@ -109,7 +113,7 @@ function DraftRow({ choices, reload, close }: DraftProps) {
 }
 
 interface RowProps {
-  readonly route: ListedRoute;
+  readonly route: NotificationRouteListItem;
   readonly choices: RouteEditorChoices;
   readonly reload: () => void;
 }

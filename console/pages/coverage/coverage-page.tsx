@@ -12,11 +12,11 @@ import { useDocumentTitle } from '../../components/layout.tsx';
 import { formatKm, formatNumber, formatPosition, NBSP } from '../../format/measures.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { toScenePlaces } from '../../map/alert-scene.ts';
-import { AreaLayer } from '../../map/area-layer.ts';
+import { PolygonLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
-import { isCovered, coverageFeatures } from './coverage-shapes.ts';
+import { isCellCovered, coverageFeatures } from './coverage-shapes.ts';
 import './coverage.css';
 
 const REFRESH_INTERVAL_MS = 30_000;
@@ -142,7 +142,7 @@ function CoverageMap({
   readonly devices: readonly MapDevice[];
 }) {
   const t = texts.value.coverage;
-  const layer = useRef<AreaLayer | undefined>(undefined);
+  const layer = useRef<PolygonLayer | undefined>(undefined);
   const cells = useMemo(() => coverageFeatures(report), [report]);
   useEffect(() => layer.current?.show(cells), [cells]);
   const colours = theme.value;
@@ -164,7 +164,7 @@ function CoverageMap({
       padding={PADDING}
       label={t.mapLabel}
       onReady={(map) => {
-        layer.current = new AreaLayer(map, { outlined: false });
+        layer.current = new PolygonLayer(map, { outlined: false });
         layer.current.show(cells);
       }}
     />
@@ -173,7 +173,7 @@ function CoverageMap({
 
 /** What the map must show: the area of interest, all coverage and the named places. */
 function cornersOf({ cells, cell: [width, height], coverage, places }: CoverageReport) {
-  const corners = [...cells, ...coverage.cells.filter(isCovered)].flatMap(({ lon, lat }) =>
+  const corners = [...cells, ...coverage.cells.filter(isCellCovered)].flatMap(({ lon, lat }) =>
     [-0.5, 0.5].map((side) => {
       return { type: 'Point' as const, coordinates: [lon + side * width, lat + side * height] as [number, number] };
     }),

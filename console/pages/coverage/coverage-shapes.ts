@@ -6,7 +6,7 @@ type Cell = CoverageGrid['cells'][number];
 /** Fill opacities; keep in sync with the legend in coverage.css. */
 const SHADES = { soon: 0.3, late: 0.12, never: 0.3 } as const;
 
-export const isCovered = ({ s }: Cell): boolean => s !== null;
+export const isCellCovered = ({ s }: Cell): boolean => s !== null;
 
 /** GeoJSON for the covered cells, their outline, and the uncovered cells within zones. */
 export function coverageFeatures({
@@ -16,8 +16,8 @@ export function coverageFeatures({
   in_zones: inZones,
   soon_s: soonS,
 }: CoverageReport): FeatureCollection {
-  const covered = coverage.cells.filter(isCovered);
-  const missed = inZones ? cells.filter((each) => !isCovered(each)) : [];
+  const covered = coverage.cells.filter(isCellCovered);
+  const missed = inZones ? cells.filter((each) => !isCellCovered(each)) : [];
   return {
     type: 'FeatureCollection',
     features: [
@@ -49,9 +49,9 @@ export function coverageOutline({ cells, cell: [width, height] }: Pick<CoverageG
   if (first === undefined) return [];
   const keyOf = (lon: number, lat: number): string =>
     `${Math.round((lon - first.lon) / width)} ${Math.round((lat - first.lat) / height)}`;
-  const uncovered = new Set(cells.filter((cell) => !isCovered(cell)).map(({ lon, lat }) => keyOf(lon, lat)));
+  const uncovered = new Set(cells.filter((cell) => !isCellCovered(cell)).map(({ lon, lat }) => keyOf(lon, lat)));
   return cells
-    .filter(isCovered)
+    .filter(isCellCovered)
     .flatMap(({ lon, lat }) =>
       NEIGHBOURS.filter(([dx, dy]) => uncovered.has(keyOf(lon + dx * width, lat + dy * height))).map(([dx, dy]) =>
         [-1, 1].map((end) => [lon + ((dx + end * dy) * width) / 2, lat + ((dy + end * dx) * height) / 2]),

@@ -3,7 +3,7 @@ import { useApi } from '../../api/use-api.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatTimeOfDay, roundDuration } from '../../format/times.ts';
-import { Plot } from '../../components/plot.tsx';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { linePath, peakAmplitude } from '../../components/trace.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
@@ -58,7 +58,7 @@ function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonl
   );
   const range = [Math.min(...ahead), Math.max(...ahead)].map((ms) => formatDuration(Math.abs(ms), t, locale));
   return (
-    <Plot label={t.device.clockLabel(range[0] ?? '', range[1] ?? '')} height={HEIGHT}>
+    <ResponsiveSvg label={t.device.clockLabel(range[0] ?? '', range[1] ?? '')} height={HEIGHT}>
       {(width) => {
         const x = (index: number): number => LEFT + (index / (samples.length - 1)) * (width - LEFT);
         return (
@@ -84,6 +84,6 @@ function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonl
           </>
         );
       }}
-    </Plot>
+    </ResponsiveSvg>
   );
 }

@@ -3,7 +3,7 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast } from '../../app/toast.tsx';
-import { formatDay } from '../../format/times.ts';
+import { formatShortDate } from '../../format/times.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
@@ -22,7 +22,7 @@ interface KeyRowProps {
 export function DeviceKeyRow({ item, validLabel, path, reload }: KeyRowProps) {
   const t = texts.value.device;
   const status = keyStatus(item, now.value);
-  const day = (at: string): string => formatDay(Date.parse(at), userLocale.value, now.value);
+  const day = (at: string): string => formatShortDate(Date.parse(at), userLocale.value, now.value);
   const end = item.revoked_at ?? item.not_after;
   const isRevocable = status === 'signs' || status === 'notYet';
   const revoke = async (): Promise<void> => {

@@ -15,7 +15,7 @@ import { TextField, SelectField } from '../../components/form.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
-import { formatDay, roundDuration } from '../../format/times.ts';
+import { formatShortDate, roundDuration } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { ApiKeysPanel } from './api-keys-panel.tsx';
 import { ClockPanel } from './clock-panel.tsx';
@@ -97,7 +97,7 @@ export function DevicePage({ id }: { readonly id: string }) {
         <DeviceStateBadge state={device.state} />
         <span class="soft">
           {device.retired_at !== null
-            ? t.retired(formatDay(Date.parse(device.retired_at), userLocale.value, now.value))
+            ? t.retired(formatShortDate(Date.parse(device.retired_at), userLocale.value, now.value))
             : lastSeenMs === undefined
               ? t.neverSeen
               : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}

@@ -6,7 +6,7 @@ import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
 import { Panel } from '../../components/layout.tsx';
-import { formatQuantity, formatAmplitude, unitSymbol } from '../../format/measures.ts';
+import { formatQuantity, formatRoundedNumber, unitSymbol } from '../../format/measures.ts';
 import { formatTimeOfDay, formatDateTime } from '../../format/times.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
@@ -183,7 +183,7 @@ function readOut({ from, series }: ReadingsResponse, atMs: number): string {
     const next = at.findIndex((ms) => ms >= after);
     const [low, high] = [min[next], max[next]];
     if (typeof low !== 'number' || typeof high !== 'number') return `${metric} –`;
-    return `${metric} ${formatAmplitude(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
+    return `${metric} ${formatRoundedNumber(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
   });
   return [formatTimeOfDay(atMs, userLocale.value), ...values].join('   ');
 }

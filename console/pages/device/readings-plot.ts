@@ -1,8 +1,8 @@
 import UPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { resolveColour } from '../../app/theme.ts';
-import { formatAmplitude } from '../../format/measures.ts';
-import { formatTimeOfDay, formatDay, type LocaleSettings } from '../../format/times.ts';
+import { formatRoundedNumber } from '../../format/measures.ts';
+import { formatTimeOfDay, formatShortDate, type LocaleSettings } from '../../format/times.ts';
 import type { MetricSubplot, ReadingsPlotData } from './lanes.ts';
 
 /** An annotation on the readings plot, such as an alert. */
@@ -63,7 +63,7 @@ export function plotReadings(host: HTMLElement, options: PlotOptions): UPlot {
           values: (_plot, splits) =>
             splits.map((s) =>
               isLong
-                ? formatDay(s * 1000, userLocale)
+                ? formatShortDate(s * 1000, userLocale)
                 : formatTimeOfDay(s * 1000, userLocale, stepOf(splits) < 60 ? 'second' : 'minute'),
             ),
         },
@@ -140,8 +140,8 @@ function drawLanes({ ctx, bbox }: UPlot, lanes: readonly MetricSubplot[], locale
     ctx.textAlign = 'right';
     const isFirst = index === 0 || lanes[index - 1]?.unit !== lanes[index]?.unit;
     if (!isFirst) return;
-    ctx.fillText(formatAmplitude(high, locale), bbox.left - 6 * ratio, middle - height * 0.4);
-    ctx.fillText(formatAmplitude(low, locale), bbox.left - 6 * ratio, middle + height * 0.4);
+    ctx.fillText(formatRoundedNumber(high, locale), bbox.left - 6 * ratio, middle - height * 0.4);
+    ctx.fillText(formatRoundedNumber(low, locale), bbox.left - 6 * ratio, middle + height * 0.4);
   });
   ctx.restore();
 }

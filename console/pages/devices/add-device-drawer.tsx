@@ -22,7 +22,13 @@ import {
   MotionUnavailableError,
   stopPhoneSensor,
 } from '../../live/phone-sensor.ts';
-import { setupCommands, firmwareSnippet, type SetupMethod, enrolmentCommands, type NewDevice } from './commands.ts';
+import {
+  deviceSetupCommands,
+  firmwareSnippet,
+  type DeviceSetupMethod,
+  enrolmentCommands,
+  type NewDevice,
+} from './commands.ts';
 
 const REFRESH_INTERVAL_MS = 2000;
 /** Page size when looking up a device: the search matches every id that contains the text. */
@@ -31,7 +37,7 @@ const SEARCH_LIMIT = 1000;
 /** Drawer that adds a device by enrolment token, command line or this phone, and confirms its first reading. */
 export function AddDeviceDrawer() {
   const t = texts.value.devices;
-  const [kind, setKind] = useState<SetupMethod | 'phone'>(isPhone() ? 'phone' : 'cli');
+  const [kind, setKind] = useState<DeviceSetupMethod | 'phone'>(isPhone() ? 'phone' : 'cli');
   const [name, setName] = useState('my-sensor');
   const [lat, setLat] = useState('19.43');
   const [lon, setLon] = useState('-99.13');
@@ -91,7 +97,7 @@ export function AddDeviceDrawer() {
             ) : (
               <div class="field">
                 {t.commandHint}
-                <CopyableCode text={setupCommands(kind, device)} />
+                <CopyableCode text={deviceSetupCommands(kind, device)} />
               </div>
             )}
             {kind === 'esp32' && (

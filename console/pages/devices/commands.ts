@@ -2,7 +2,7 @@
  * How a device is added: with an enrolment token (`here`), with the CLI, with bash, curl and openssl (`shell`), or with
  * the firmware in examples/esp32.
  */
-export type SetupMethod = 'here' | 'cli' | 'shell' | 'esp32';
+export type DeviceSetupMethod = 'here' | 'cli' | 'shell' | 'esp32';
 
 export interface NewDevice {
   readonly id: string;
@@ -10,7 +10,7 @@ export interface NewDevice {
   readonly lon: number;
 }
 
-export function setupCommands(kind: Exclude<SetupMethod, 'here'>, { id, lat, lon }: NewDevice): string {
+export function deviceSetupCommands(kind: Exclude<DeviceSetupMethod, 'here'>, { id, lat, lon }: NewDevice): string {
   const place = `--lat ${lat} --lon ${lon}`;
   switch (kind) {
     case 'cli':

@@ -1,4 +1,4 @@
-import { activitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
+import { deviceActivitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
 import { withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -21,7 +21,7 @@ export function DeviceTable({ devices }: { readonly devices: readonly DeviceOver
     .map(({ id }) => id)
     .slice(0, MAX_PLOTTED);
   const activity = useApi(
-    activitySchema,
+    deviceActivitySchema,
     ids.length === 0 ? undefined : withQuery('/v1/devices/activity', { device: ids }),
     REFRESH_INTERVAL_MS,
   );

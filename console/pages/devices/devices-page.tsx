@@ -8,11 +8,11 @@ import { jobSchema } from '../../../contracts/api/jobs.ts';
 import { callApi, withQuery, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { currentUrl, setQuery, navigate } from '../../app/router.ts';
+import { currentUrl, updateQueryParams, navigate } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { FileButton } from '../../components/file-button.tsx';
-import { readBase64, downloadFile } from '../../components/files.ts';
+import { readFileAsBase64, downloadFile } from '../../components/files.ts';
 import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { SearchFilter } from '../../components/search.tsx';
@@ -66,7 +66,7 @@ export function DevicesPage() {
           </AsyncList>
         </section>
         {typeof found?.next === 'string' && (
-          <button class="btn" onClick={() => setQuery({ pages: String(pages + 1) })}>
+          <button class="btn" onClick={() => updateQueryParams({ pages: String(pages + 1) })}>
             {t.more}
           </button>
         )}
@@ -112,7 +112,7 @@ function StateFilter({
         { value: 'all' as const, text: t.devices.all, count: totalOf(devices) },
         ...ORDER.map((value) => ({ value, text: t.state[value], count: devices.counts[value] })),
       ]}
-      onChange={(value) => setQuery({ state: value === 'all' ? undefined : value, pages: undefined })}
+      onChange={(value) => updateQueryParams({ state: value === 'all' ? undefined : value, pages: undefined })}
     />
   );
 }
@@ -143,7 +143,7 @@ function NoDevices({ devices, isSearch }: { readonly devices: DeviceListResponse
 function DeviceImportExport() {
   const t = texts.value.jobs;
   const load = async (file: File): Promise<void> => {
-    const body = { name: file.name, content: await readBase64(file) };
+    const body = { name: file.name, content: await readFileAsBase64(file) };
     const job = await callApi(jobSchema, '/v1/devices/imports', { method: 'POST', body });
     navigate(`/settings/jobs/${job.id}`);
   };

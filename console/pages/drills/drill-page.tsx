@@ -5,7 +5,7 @@ import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { DateTime } from '../../components/badges.tsx';
 import { useDocumentTitle, Panel, Table, ListRow } from '../../components/layout.tsx';
-import { formatTimeOfDay, formatLongDay, formatDateTime, roundDuration } from '../../format/times.ts';
+import { formatTimeOfDay, formatLongDate, formatDateTime, roundDuration } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -14,7 +14,7 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 import { ResponseTimePlot } from './response-time-plot.tsx';
 import { DrillResponseTables } from './drill-response-tables.tsx';
 import { isDrillCancelled } from './drill-cancelled.ts';
-import { useDrills } from '../../components/use-drills.ts';
+import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { formatCsv } from '../../format/csv.ts';
 import { downloadFile } from '../../components/files.ts';
 import './drills.css';
@@ -115,7 +115,7 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
       {previous !== null && medianS !== null && (
         <>
           {t.drills.previous(
-            formatLongDay(Date.parse(previous.starts_at), userLocale.value),
+            formatLongDate(Date.parse(previous.starts_at), userLocale.value),
             time(previous.half_within_s),
           )}{' '}
         </>
@@ -195,7 +195,7 @@ function Responses({ participants }: { readonly participants: readonly DrillPart
 
 function NextDrillPanel() {
   const t = texts.value.drills;
-  const drills = useDrills();
+  const drills = useCurrentAndNextDrill();
   if (drills === undefined) return null;
   const { next } = drills;
   return (

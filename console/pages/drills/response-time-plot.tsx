@@ -1,6 +1,6 @@
 import type { DrillReport, DrillParticipant } from '../../../contracts/api/drills.ts';
 import { roundDuration } from '../../format/times.ts';
-import { Plot } from '../../components/plot.tsx';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { texts } from '../../i18n/texts.ts';
 
 const MARKS_S = [5, 10, 30, 60, 120, 300, 900, 3600];
@@ -33,7 +33,7 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
   const endS = Math.min(longest * 1.3, Math.max(60, (Date.parse(endsAt) - Date.parse(startsAt)) / 1000));
   const laneOf = (width: number): number => LANE_PX + (width < NARROW_PX ? NAME_PX : 0);
   return (
-    <Plot label={t.responseTimes} height={(width) => TOP_PX + lanes.size * laneOf(width) + FOOT_PX}>
+    <ResponsiveSvg label={t.responseTimes} height={(width) => TOP_PX + lanes.size * laneOf(width) + FOOT_PX}>
       {(width, height) => {
         const isNarrow = width < NARROW_PX;
         const [left, right] = [isNarrow ? 12 : 88, isNarrow ? 60 : 84];
@@ -76,7 +76,7 @@ export function ResponseTimePlot({ drill }: { readonly drill: DrillReport }) {
           </>
         );
       }}
-    </Plot>
+    </ResponsiveSvg>
   );
 }
 

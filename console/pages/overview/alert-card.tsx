@@ -7,7 +7,12 @@ import { AlertBanner } from '../../components/alert-banner.tsx';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { Icon } from '../../components/icon.tsx';
-import { summariseDeliveries, formatDelay, useDeliveries, isDeliveryDue } from '../../components/use-deliveries.ts';
+import {
+  summariseDeliveries,
+  formatDelay,
+  useAlertDeliveries,
+  isDeliveryDue,
+} from '../../components/use-deliveries.ts';
 
 /** More places would push the buttons off a phone's screen. The alert page lists them all. */
 const MAX_PLACES = 5;
@@ -55,7 +60,7 @@ export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardPro
 
 function DeliverySummary({ alert }: { readonly alert: string }) {
   const t = texts.value;
-  const deliveries = useDeliveries(alert)?.filter(isDeliveryDue);
+  const deliveries = useAlertDeliveries(alert)?.filter(isDeliveryDue);
   if (deliveries === undefined || deliveries.length === 0) return null;
   const { all, arrived, medianS } = summariseDeliveries(deliveries);
   return (

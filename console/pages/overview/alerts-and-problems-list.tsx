@@ -6,13 +6,13 @@ import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
-import { describeEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { LoadFailure } from '../../components/async-content.tsx';
 import { DateTime } from '../../components/badges.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
-import { useDrills } from '../../components/use-drills.ts';
+import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { healthTexts } from '../../i18n/health.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -102,7 +102,7 @@ export function AlertsAndProblemsList({ alerts, platform, devices, error, isStal
   // Exercises and tests get full cards only if there is no actual alert.
   const [first, rest] = actual.length > 0 ? [actual, practice] : [practice, []];
   const acknowledged = active.filter((alert) => !needsAcknowledgement(alert));
-  const { running = [], next = null } = useDrills() ?? {};
+  const { running = [], next = null } = useCurrentAndNextDrill() ?? {};
   const isDisconnected = alertStreamStatus.value.state === 'disconnected';
   const hasNoAlerts = alerts !== undefined && active.length === 0 && !isDisconnected && !isStale;
   return (
@@ -244,7 +244,7 @@ function AlertRow({ alert }: { readonly alert: Alert }) {
         {!needsAcknowledgement(alert) ? (
           <p>{describeAlertState(alert, t, userLocale.value)}</p>
         ) : (
-          alert.shaking === undefined && <p>{describeEvidence(alert, t, locale)}</p>
+          alert.shaking === undefined && <p>{summariseAlertEvidence(alert, t, locale)}</p>
         )}
       </div>
       <time dateTime={alert.raised_at}>

@@ -8,21 +8,21 @@ import { callApi } from '../../api/api.ts';
 import { hasAccessToken } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
-import { compareByImportance, formatMagnitude } from '../../components/earthquake.ts';
+import { compareAlertsByPriority, formatMagnitude } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { triggeredStationsOf, toScenePlaces } from '../../map/alert-scene.ts';
+import { toStationMarkers, toScenePlaces } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView, type MapBounds } from '../../map/map-view.tsx';
-import type { MapScene, SceneAlert, TriggeredStation } from '../../map/scene.ts';
+import type { MapScene, AlertMarker, TriggeredStationMarker } from '../../map/scene.ts';
 import { DemoBanner } from './demo.tsx';
 
 interface SceneInput {
   readonly focus: Alert | undefined;
   readonly alerts: readonly Alert[];
-  readonly votes: readonly TriggeredStation[];
+  readonly votes: readonly TriggeredStationMarker[];
   readonly places: readonly Place[];
   readonly devices: readonly MapDevice[];
   /** Problem descriptions by device id. */
@@ -69,7 +69,7 @@ function buildOverviewScene({ focus, alerts, votes, places, devices, notes }: Sc
 }
 
 /** An alert without a position gets no marker and appears only in the list. */
-function markOf({ id, position, severity, status, headline, device, shaking }: Alert): readonly SceneAlert[] {
+function markOf({ id, position, severity, status, headline, device, shaking }: Alert): readonly AlertMarker[] {
   if (position === null) return [];
   const look = status === 'Actual' ? `sev-${severity.toLowerCase()}` : 'is-exercise sev-severe';
   const icon = severityIcon(severity, status);
@@ -142,7 +142,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   const known = details.data.value;
   const { locale } = userLocale.value;
   const votes = useMemo(
-    () => (known !== undefined && known.id === focus?.id ? triggeredStationsOf(known, locale) : []),
+    () => (known !== undefined && known.id === focus?.id ? toStationMarkers(known, locale) : []),
     [known, focus?.id, locale],
   );
   const scene = useMemo(
@@ -191,7 +191,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
 function focusOf(alerts: readonly Alert[]): Alert | undefined {
   const located = alerts
     .filter(({ wave, shaking }) => wave !== null || shaking !== undefined)
-    .sort(compareByImportance);
+    .sort(compareAlertsByPriority);
   return located.find(({ status }) => status === 'Actual') ?? located[0];
 }
 

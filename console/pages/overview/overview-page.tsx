@@ -5,8 +5,8 @@ import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi, withQuery } from '../../api/api.ts';
-import { currentMinute, serverNowMs } from '../../api/clock.ts';
-import { loadPlatformStatus } from '../../api/load-platform-status.ts';
+import { nowInMinutes, serverNowMs } from '../../api/clock.ts';
+import { loadSystemStatus } from '../../api/load-platform-status.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
@@ -96,7 +96,7 @@ const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number
 
 export function OverviewPage() {
   const t = texts.value.now;
-  const platform = useResource('platform', loadPlatformStatus, 5000);
+  const platform = useResource('platform', loadSystemStatus, 5000);
   const places = useResource('places', loadLandmarks);
   const [first, setFirst] = useState<readonly MapDevice[] | undefined>(undefined);
   const devices: AsyncResource<readonly MapDevice[]> = useResource(
@@ -126,7 +126,7 @@ export function OverviewPage() {
   // Recomputed every minute because the notes contain relative times.
   const notes = useMemo(
     () => deviceProblemNotes(mapDevices ?? [], findings ?? [], all),
-    [mapDevices, findings, all, currentMinute.value],
+    [mapDevices, findings, all, nowInMinutes.value],
   );
   return (
     <main id="main" class="now" tabIndex={-1}>

@@ -37,7 +37,7 @@ const ROLES = [...roleSchema.options].reverse();
 /** Missing two-factor authentication is flagged only for roles that can make changes. */
 const lacksTwoFactor = ({ has_second_factor: hasFactor, role }: Account): boolean => !hasFactor && role !== 'viewer';
 
-export function AccountPanel({ accounts, loaded }: AccountPanelProps) {
+export function AccountListPanel({ accounts, loaded }: AccountPanelProps) {
   const t = texts.value.people;
   const [text, setText] = useState('');
   const [role, setRole] = useState<Role | 'all'>('all');

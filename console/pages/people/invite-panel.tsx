@@ -13,7 +13,7 @@ import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Form, Checkbox } from '../../components/form.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
-import { formatLongDay } from '../../format/times.ts';
+import { formatLongDate } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
@@ -77,7 +77,7 @@ export function InvitePanel() {
           <div class="field" role="status">
             {t.sendLink}
             <CopyableCode text={created.link} />
-            <small>{t.linkHint(formatLongDay(Date.parse(created.until), userLocale.value))}</small>
+            <small>{t.linkHint(formatLongDate(Date.parse(created.until), userLocale.value))}</small>
           </div>
         )}
       </Form>
@@ -103,7 +103,7 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
     <ListRow
       icon="clock"
       title={t.invitationGrant(t.role[role], formatZoneAccess(zones))}
-      description={t.invitationPending(formatLongDay(Date.parse(createdAt), userLocale.value))}
+      description={t.invitationPending(formatLongDate(Date.parse(createdAt), userLocale.value))}
     >
       <button class="link act" onClick={() => void revoke()}>
         {t.revokeInvitation}

@@ -5,7 +5,7 @@ import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { PageLayout } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { AccountPanel } from './account-panel.tsx';
+import { AccountListPanel } from './account-panel.tsx';
 import { InvitePanel } from './invite-panel.tsx';
 import { ApiTokenPanel } from './token-panel.tsx';
 import './people.css';
@@ -29,7 +29,9 @@ export function PeoplePage() {
       <div class="cols">
         <div>
           {isAdmin && (
-            <AsyncContent from={accounts}>{(all) => <AccountPanel accounts={all} loaded={accounts} />}</AsyncContent>
+            <AsyncContent from={accounts}>
+              {(all) => <AccountListPanel accounts={all} loaded={accounts} />}
+            </AsyncContent>
           )}
           <ApiTokenPanel />
         </div>

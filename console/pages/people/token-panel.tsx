@@ -4,12 +4,12 @@ import { Panel, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { createdApiTokenSchema, tokensSchema, type ApiToken } from '../../../contracts/api/tokens.ts';
+import { createdApiTokenSchema, apiTokensSchema, type ApiToken } from '../../../contracts/api/tokens.ts';
 import { API_TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
-import { formatLongDay, roundDuration } from '../../format/times.ts';
+import { formatLongDate, roundDuration } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { AsyncList } from '../../components/async-content.tsx';
@@ -24,7 +24,7 @@ const LIFETIMES_DAYS = [30, 90, 365];
 
 export function ApiTokenPanel() {
   const t = texts.value.people;
-  const tokens = useApi(tokensSchema, '/v1/tokens?limit=1000', REFRESH_INTERVAL_MS);
+  const tokens = useApi(apiTokensSchema, '/v1/tokens?limit=1000', REFRESH_INTERVAL_MS);
   const [isAdding, setAdding] = useState(false);
   const revoke = async ({ id, name }: ApiToken): Promise<void> => {
     tokens.mutate((data) => ({ ...data, items: data.items.filter((each) => each.id !== id) }));
@@ -84,7 +84,7 @@ function TokenRow({ token, revoke }: { readonly token: ApiToken; readonly revoke
         {t.people.scope[scope]}, {zones === null ? t.people.sameZonesAs(token.account) : formatZoneAccess(zones)}
       </td>
       <td class="until soft">
-        {expiresAt === null ? t.people.neverExpires : formatLongDay(Date.parse(expiresAt), userLocale.value)}
+        {expiresAt === null ? t.people.neverExpires : formatLongDate(Date.parse(expiresAt), userLocale.value)}
       </td>
       <td class="num">
         <span class={idleMs > IDLE_WARNING_MS ? 'flagged' : undefined}>

@@ -31,7 +31,7 @@ export function ReauthenticationField() {
 }
 
 /** Sends a change with the value of `ReauthenticationField`. */
-export async function changeCredential<Schema extends z.ZodType>(
+export async function callApiWithReauthentication<Schema extends z.ZodType>(
   schema: Schema,
   method: 'POST' | 'PUT' | 'DELETE',
   path: string,
@@ -50,6 +50,8 @@ export async function changeCredential<Schema extends z.ZodType>(
 }
 
 export async function savePassword(data: FormData): Promise<void> {
-  await changeCredential(z.unknown(), 'PUT', '/v1/me/password', data, { password: getFormText(data, 'password') });
+  await callApiWithReauthentication(z.unknown(), 'PUT', '/v1/me/password', data, {
+    password: getFormText(data, 'password'),
+  });
   showToast(texts.value.people.passwordSet);
 }

@@ -1,5 +1,5 @@
 import { currentUser, missingCredential, type MissingCredential } from '../../api/session.ts';
-import { startSession } from '../../app/start.ts';
+import { initSession } from '../../app/start.ts';
 import { PageLayout } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
@@ -13,7 +13,7 @@ export function CredentialSetupPage({ missing }: { readonly missing: MissingCred
   const isSetUp = isPassword ? currentUser.value?.has_password : currentUser.value?.has_second_factor;
   const proceed = (): void => {
     missingCredential.value = undefined;
-    void startSession();
+    void initSession();
   };
   return (
     <PageLayout class="people credential-setup" title={t.setupTitle}>

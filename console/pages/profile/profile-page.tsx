@@ -21,7 +21,7 @@ import { getFormText } from '../../format/form-data.ts';
 import { roundDuration } from '../../format/times.ts';
 import { texts } from '../../i18n/texts.ts';
 import { describeSsoError } from '../sign-in/auth-errors.ts';
-import { changeCredential, ReauthenticationField } from './credential-fields.tsx';
+import { callApiWithReauthentication, ReauthenticationField } from './credential-fields.tsx';
 import { PasswordPanel } from './password-panel.tsx';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
 import '../people/people.css';
@@ -34,8 +34,8 @@ function SsoPanel({ provider, isLinked }: { readonly provider: string; readonly 
   const action = isLinked ? t.unlink(provider) : t.link(provider);
   const rejection = describeSsoError();
   const run = async (data: FormData): Promise<void> => {
-    if (isLinked) await changeCredential(z.unknown(), 'DELETE', PATH, data);
-    else location.assign((await changeCredential(ssoRedirectSchema, 'POST', PATH, data)).url);
+    if (isLinked) await callApiWithReauthentication(z.unknown(), 'DELETE', PATH, data);
+    else location.assign((await callApiWithReauthentication(ssoRedirectSchema, 'POST', PATH, data)).url);
   };
   return (
     <Panel id="sso" title={t.sso}>
@@ -142,7 +142,7 @@ export function ProfilePage() {
 }
 
 async function saveEmail(email: string | null, data = new FormData()): Promise<void> {
-  const saved = await changeCredential(changedEmailSchema, 'PUT', '/v1/me/email', data, { email });
+  const saved = await callApiWithReauthentication(changedEmailSchema, 'PUT', '/v1/me/email', data, { email });
   if (saved.confirmation_sent) showToast(texts.value.profile.confirmationSent);
 }
 

@@ -5,7 +5,7 @@ import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { selectPlacesToMention } from '../../../core/places/choose-places.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { intensityInArea } from '../../../core/seismology/shaking.ts';
+import { maxIntensityInArea } from '../../../core/seismology/shaking.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { toShakingEvidence } from '../../components/earthquake.ts';
 
@@ -31,7 +31,7 @@ const IN_TOWN_KM = 6;
  * Resolves a selection to a named area; undefined if there are no towns.
  * @param nameOf names a point by its distance from the nearest town
  */
-export function resolveArea(
+export function toSubscriptionArea(
   { townId, spot, radiusKm }: AreaSelection,
   towns: readonly Place[],
   nameOf: (km: number, town: string) => string,
@@ -50,7 +50,10 @@ export function resolveArea(
 }
 
 /** The alert's warned places, preceded by the resident's own place even if that is not warned. */
-export function withSubscriberPlace(alert: PublicAlert, own: SubscriptionArea | undefined): readonly WarnedPlace[] {
+export function warnedPlacesForSubscriber(
+  alert: PublicAlert,
+  own: SubscriptionArea | undefined,
+): readonly WarnedPlace[] {
   const places = alert.places ?? [];
   if (own === undefined) return places;
   const place = { id: own.townId ?? 'own', name: own.name, position: own.position };
@@ -64,7 +67,7 @@ export function withSubscriberPlace(alert: PublicAlert, own: SubscriptionArea | 
  * Counts the alerts that warned any part of the area or, given a minimum intensity, expected it at the centre. False
  * alarms and alerts without a shaking estimate are excluded.
  */
-export function countWarnings(
+export function countAlertsForArea(
   alerts: readonly PublicAlert[],
   { position, radiusKm }: SubscriptionArea,
   minIntensity?: number,
@@ -73,7 +76,8 @@ export function countWarnings(
   const awayM = (centre: Position): number => Math.max(0, distanceM(centre, position) - radiusM);
   return alerts.filter(
     ({ state, shaking }) =>
-      state !== 'cancelled' && intensityInArea(shaking?.warned ?? [], awayM) >= (minIntensity ?? MIN_WARNING_INTENSITY),
+      state !== 'cancelled' &&
+      maxIntensityInArea(shaking?.warned ?? [], awayM) >= (minIntensity ?? MIN_WARNING_INTENSITY),
   ).length;
 }
 

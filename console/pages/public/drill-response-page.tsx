@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { z } from 'zod';
-import { answeredDrillSchema } from '../../../contracts/api/drills.ts';
+import { acknowledgedDrillSchema } from '../../../contracts/api/drills.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { currentUrl } from '../../app/router.ts';
@@ -16,14 +16,16 @@ import './link-page.css';
 export function DrillResponsePage() {
   const t = texts.value;
   const receipt = currentUrl.value.hash.slice('#got='.length);
-  const [answer, setAnswer] = useState<z.output<typeof answeredDrillSchema>>();
+  const [answer, setAnswer] = useState<z.output<typeof acknowledgedDrillSchema>>();
   const [failure, setFailure] = useState<string>();
   useEffect(() => {
     document.title = t.drillResponse.title;
   }, [t]);
   const respond = async (): Promise<void> => {
     try {
-      setAnswer((await request(answeredDrillSchema, '/v1/drills/answers', { method: 'POST', body: { receipt } })).data);
+      setAnswer(
+        (await request(acknowledgedDrillSchema, '/v1/drills/answers', { method: 'POST', body: { receipt } })).data,
+      );
     } catch (error) {
       const status = error instanceof ApiError ? error.status : undefined;
       setFailure(

@@ -23,11 +23,11 @@ import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import { formatPublicAlertTitle } from './alert-title.ts';
-import { resolveArea, type SubscriptionArea, type AreaSelection, withSubscriberPlace } from './area.ts';
-import { findCancellation } from './public-status.ts';
+import { toSubscriptionArea, type SubscriptionArea, type AreaSelection, warnedPlacesForSubscriber } from './area.ts';
+import { findRecentAlertCancellation } from './public-status.ts';
 import { PublicStatusLine } from './status-line.tsx';
 import { SubscribeForm } from './subscribe-form.tsx';
-import { usePublicPage } from './use-public-page.ts';
+import { usePublicStatus } from './use-public-page.ts';
 import './public.css';
 
 const MAX_PLACES = 6;
@@ -46,7 +46,7 @@ function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
   const localeSettings = userLocale.value;
   const beganMs = Date.parse(leading.began_at);
   const summarise = (alert: PublicAlert): string =>
-    summariseEarthquake(alert, now.value, t, localeSettings.locale, own && withSubscriberPlace(alert, own)[0]);
+    summariseEarthquake(alert, now.value, t, localeSettings.locale, own && warnedPlacesForSubscriber(alert, own)[0]);
   return (
     <>
       <div class={`band band-${leading.severity.toLowerCase()}`}>
@@ -64,7 +64,7 @@ function ActiveEarthquakes({ leading, others, own }: EarthquakesProps) {
           </p>
         )}
         <p class="advice">{t.publicPage.safetyAdvice}</p>
-        <WarnedPlaces alert={leading} places={withSubscriberPlace(leading, own).slice(0, MAX_PLACES)} />
+        <WarnedPlaces alert={leading} places={warnedPlacesForSubscriber(leading, own).slice(0, MAX_PLACES)} />
         {others.length > 0 && <h2>{t.earthquake.alsoActive}</h2>}
         {others.slice(0, MAX_OTHERS).map((alert) => (
           <p key={alert.id}>
@@ -83,9 +83,9 @@ const EMBED = `<iframe src="${location.origin}/embed" width="320" height="40" ti
 /** The public page for residents: current earthquakes, safety advice, subscription form and history. */
 export function PublicPage() {
   const t = texts.value;
-  const { page, status } = usePublicPage();
+  const { page, status } = usePublicStatus();
   const { network, earthquake: current } = status;
-  const cancelled = findCancellation(page?.alerts ?? [], now.value);
+  const cancelled = findRecentAlertCancellation(page?.alerts ?? [], now.value);
   const title =
     current === undefined
       ? t.publicPage[cancelled === undefined ? network : 'cancelled']
@@ -101,7 +101,7 @@ export function PublicPage() {
   }[network];
   const places = page?.places ?? [];
   const [choice, choose] = useState<AreaSelection>({ radiusKm: 100 });
-  const area = resolveArea(choice, places, t.publicPage.distanceFrom);
+  const area = toSubscriptionArea(choice, places, t.publicPage.distanceFrom);
   const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
   const others = page?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
   return (

@@ -1,5 +1,5 @@
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
-import { compareByImportance } from '../../components/earthquake.ts';
+import { compareAlertsByPriority } from '../../components/earthquake.ts';
 
 /** Older data is treated as unavailable: a request is hanging, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;
@@ -22,14 +22,14 @@ export function derivePublicStatus(
   ageMs: number,
   hasFailed: boolean,
 ): PublicStatus {
-  const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(compareByImportance)[0];
+  const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(compareAlertsByPriority)[0];
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
   return { network: page.stations_online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };
 }
 
 /** The alert that ended last, if it was cancelled recently and none is active. */
-export function findCancellation(
+export function findRecentAlertCancellation(
   alerts: readonly PublicAlert[],
   nowMs: number,
 ): { readonly atMs: number; readonly reason: string | null } | undefined {

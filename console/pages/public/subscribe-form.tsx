@@ -7,7 +7,7 @@ import { describeError } from '../../app/toast.tsx';
 import { Form, Field, TextField, SelectField } from '../../components/form.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 import { language, userLocale, texts } from '../../i18n/texts.ts';
-import { countWarnings, sortPlacesForMenu, type SubscriptionArea, type AreaSelection } from './area.ts';
+import { countAlertsForArea, sortPlacesForMenu, type SubscriptionArea, type AreaSelection } from './area.ts';
 
 const RADII_KM = [30, 60, 100, 200] as const;
 
@@ -70,7 +70,7 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
         <button class="btn main">{t.subscribe}</button>
       </div>
       <small role="status">
-        {message ?? `${t.pastWarnings(countWarnings(alerts, area, minIntensity))} ${t.subscribeHint}`}
+        {message ?? `${t.pastWarnings(countAlertsForArea(alerts, area, minIntensity))} ${t.subscribeHint}`}
       </small>
     </Form>
   );

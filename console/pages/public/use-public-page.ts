@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { publicPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
+import { publicStatusPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
 import { request } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -9,10 +9,10 @@ const POLL_MS = 2000;
 
 async function load(signal: AbortSignal): Promise<{ readonly page: PublicStatusPage; readonly requestedAtMs: number }> {
   const requestedAtMs = serverNowMs();
-  return { page: (await request(publicPageSchema, '/v1/public', { signal })).data, requestedAtMs };
+  return { page: (await request(publicStatusPageSchema, '/v1/public', { signal })).data, requestedAtMs };
 }
 
-export function usePublicPage(): { readonly page: PublicStatusPage | undefined; readonly status: PublicStatus } {
+export function usePublicStatus(): { readonly page: PublicStatusPage | undefined; readonly status: PublicStatus } {
   const [openedAtMs] = useState(serverNowMs);
   const { data, error } = useResource('public', load, POLL_MS);
   const { page, requestedAtMs = openedAtMs } = data.value ?? {};

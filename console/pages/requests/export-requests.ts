@@ -1,6 +1,6 @@
 import { fetchApiText, withQuery } from '../../api/api.ts';
 import { downloadFile } from '../../components/files.ts';
 
-export async function exportRequests(query: Readonly<Record<string, string | undefined>>): Promise<void> {
+export async function downloadRequestLogCsv(query: Readonly<Record<string, string | undefined>>): Promise<void> {
   downloadFile('requests.csv', 'text/csv', await fetchApiText(withQuery('/v1/requests/export', query)));
 }

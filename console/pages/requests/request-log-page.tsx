@@ -1,7 +1,7 @@
 import { loggedRequestsSchema, type LoggedRequest } from '../../../contracts/api/security.ts';
 import { withQuery } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
-import { currentUrl, setQuery } from '../../app/router.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { DateTime } from '../../components/badges.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
@@ -10,7 +10,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { LoadFailure } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatCountry } from '../security/describe-anomaly.ts';
-import { exportRequests } from './export-requests.ts';
+import { downloadRequestLogCsv } from './export-requests.ts';
 import './requests.css';
 
 const PAGE_SIZE = 100;
@@ -36,7 +36,7 @@ export function RequestLogPage() {
         <>
           <span class="soft">{t.requestsHint}</span>
           <div class="end">
-            <button class="btn" onClick={() => void exportRequests(choice).catch(showErrorToast)}>
+            <button class="btn" onClick={() => void downloadRequestLogCsv(choice).catch(showErrorToast)}>
               {t.export}
             </button>
           </div>
@@ -51,14 +51,14 @@ export function RequestLogPage() {
             aria-label={t.filters[name]}
             placeholder={t.filters[name]}
             defaultValue={query.get(name) ?? ''}
-            onChange={(event) => setQuery({ [name]: event.currentTarget.value.trim(), after: undefined })}
+            onChange={(event) => updateQueryParams({ [name]: event.currentTarget.value.trim(), after: undefined })}
           />
         ))}
         <SegmentedControl
           label={t.refused}
           value={only}
           choices={ONLY.map((value) => ({ value, text: t.outcomeFilter[value] }))}
-          onChange={(value) => setQuery({ only: value === 'all' ? undefined : value, after: undefined })}
+          onChange={(value) => updateQueryParams({ only: value === 'all' ? undefined : value, after: undefined })}
         />
       </div>
       <section class="panel" aria-label={t.requests}>
@@ -77,7 +77,7 @@ export function RequestLogPage() {
         )}
       </section>
       {typeof found?.next === 'string' && (
-        <button class="btn" onClick={() => setQuery({ after: found.next ?? undefined })}>
+        <button class="btn" onClick={() => updateQueryParams({ after: found.next ?? undefined })}>
           {t.older}
         </button>
       )}

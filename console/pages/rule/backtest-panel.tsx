@@ -6,7 +6,7 @@ import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { getField, withField, type RuleDraft } from './definition.ts';
+import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
 import type { BacktestState } from './use-backtest.ts';
 
@@ -72,7 +72,7 @@ function limitOf(
   stored: RuleDraft,
   change: BacktestPanelProps['change'],
 ): DraggableThreshold | undefined {
-  const [value, activeValue, unit] = [getField(definition, 'limit'), getField(stored, 'limit'), definition['unit']];
+  const [value, activeValue, unit] = [getAtPath(definition, 'limit'), getAtPath(stored, 'limit'), definition['unit']];
   const kind = String(definition['kind']);
   if (!WITH_LIMIT.has(kind) || typeof value !== 'number') return undefined;
   return {
@@ -80,7 +80,7 @@ function limitOf(
     // Other rule kinds compare a derived value, whose unit differs from that of the readings.
     unit: kind === 'threshold' && typeof unit === 'string' ? unit : null,
     activeValue: typeof activeValue === 'number' ? activeValue : undefined,
-    set: (limit) => change(withClear(withField(definition, 'limit', limit), limit)),
+    set: (limit) => change(withClear(withValueAtPath(definition, 'limit', limit), limit)),
   };
 }
 
@@ -88,7 +88,7 @@ function limitOf(
 function withClear(definition: RuleDraft, limit: number): RuleDraft {
   const clear = definition['clear_limit'];
   const isBeyond = typeof clear === 'number' && (definition['when'] === 'below' ? clear < limit : clear > limit);
-  return isBeyond ? withField(definition, 'clear_limit', limit) : definition;
+  return isBeyond ? withValueAtPath(definition, 'clear_limit', limit) : definition;
 }
 
 function BacktestSummary({ result }: { readonly result: BacktestResult }) {

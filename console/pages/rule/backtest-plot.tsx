@@ -1,7 +1,7 @@
 import type { BacktestResult } from '../../../contracts/api/jobs.ts';
-import { formatQuantity, formatAmplitude } from '../../format/measures.ts';
-import { formatTimeOfDay, formatDay } from '../../format/times.ts';
-import { Plot } from '../../components/plot.tsx';
+import { formatQuantity, formatRoundedNumber } from '../../format/measures.ts';
+import { formatTimeOfDay, formatShortDate } from '../../format/times.ts';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { createThresholdScale, type ThresholdScale } from './threshold-scale.ts';
 
@@ -39,10 +39,10 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
   const base = TOP + values;
   const height = base + 2 * LANE + 30;
   const formatTime = (ms: number): string =>
-    toMs - fromMs > TWO_DAYS_MS ? formatDay(ms, localeSettings) : formatTimeOfDay(ms, localeSettings, 'minute');
+    toMs - fromMs > TWO_DAYS_MS ? formatShortDate(ms, localeSettings) : formatTimeOfDay(ms, localeSettings, 'minute');
   const activeAlerts = [...result.told.filter(({ told_in_force: known }) => known), ...result.no_longer_told];
   return (
-    <Plot label={t.plotLabel(result.count, result.count_in_force)} height={height} role="group">
+    <ResponsiveSvg label={t.plotLabel(result.count, result.count_in_force)} height={height} role="group">
       {(width) => {
         const left = width < NARROW ? 44 : LEFT;
         const x = (ms: number): number => left + ((ms - fromMs) / (toMs - fromMs)) * (width - left - RIGHT);
@@ -96,7 +96,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
                   <g key={tick}>
                     <path class="grid" d={`M${left} ${scale.yOf(tick)}H${width - RIGHT}`} />
                     <text x={left - 8} y={scale.yOf(tick) + 4} text-anchor="end">
-                      {formatAmplitude(tick, localeSettings.locale)}
+                      {formatRoundedNumber(tick, localeSettings.locale)}
                     </text>
                   </g>
                 ))}
@@ -109,7 +109,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
           </>
         );
       }}
-    </Plot>
+    </ResponsiveSvg>
   );
 }
 

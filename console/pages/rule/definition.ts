@@ -4,7 +4,7 @@ export type RuleDraft = Readonly<Record<string, unknown>>;
 /** A slash-separated path into a rule definition, such as `levels/0/limit`. */
 export type FieldPath = string;
 
-export function getField(definition: unknown, path: FieldPath): unknown {
+export function getAtPath(definition: unknown, path: FieldPath): unknown {
   return path.split('/').reduce<unknown>((value, name) => {
     return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
   }, definition);
@@ -14,10 +14,10 @@ export function getField(definition: unknown, path: FieldPath): unknown {
  * Returns a copy of the definition with one field set.
  * @param value undefined removes the field
  */
-export function withField(definition: RuleDraft, path: FieldPath, value: unknown): RuleDraft {
+export function withValueAtPath(definition: RuleDraft, path: FieldPath, value: unknown): RuleDraft {
   const [name = '', ...rest] = path.split('/');
   const inner = definition[name];
-  const next = rest.length === 0 ? value : withField(isRecord(inner) ? inner : {}, rest.join('/'), value);
+  const next = rest.length === 0 ? value : withValueAtPath(isRecord(inner) ? inner : {}, rest.join('/'), value);
   const { [name]: _before, ...others } = definition;
   // Preserve the key order, so that the JSON editor's text does not jump.
   if (next !== undefined && name in definition) return { ...definition, [name]: next };
@@ -42,8 +42,8 @@ export function diffFields(before: RuleDraft, after: RuleDraft, prefix = ''): re
 }
 
 /** Three-way merge: applies the user's edits on top of a version that another user has saved. */
-export function mergeChanges(base: RuleDraft, mine: RuleDraft, theirs: RuleDraft): RuleDraft {
-  return diffFields(base, mine).reduce((merged, { path, after }) => withField(merged, path, after), theirs);
+export function mergeRuleDrafts(base: RuleDraft, mine: RuleDraft, theirs: RuleDraft): RuleDraft {
+  return diffFields(base, mine).reduce((merged, { path, after }) => withValueAtPath(merged, path, after), theirs);
 }
 
 export const isJsonEqual = (a: unknown, b: unknown): boolean => JSON.stringify(sorted(a)) === JSON.stringify(sorted(b));

@@ -1,8 +1,8 @@
 import type { Texts } from '../../i18n/texts.ts';
-import { withField, type RuleDraft, type FieldPath } from './definition.ts';
+import { withValueAtPath, type RuleDraft, type FieldPath } from './definition.ts';
 
 /** Describes one field of the rule form. Other rule settings are editable only as JSON. */
-export interface RuleField {
+export interface RuleFormField {
   readonly path: FieldPath;
   readonly label: keyof Texts['rule']['fields'];
   /** `words` is a space-separated list. */
@@ -12,21 +12,21 @@ export interface RuleField {
   readonly isHalf?: boolean;
 }
 
-const METRICS: RuleField = { path: 'scope/metrics', label: 'metrics', input: 'words' };
-const SCOPE: readonly RuleField[] = [
+const METRICS: RuleFormField = { path: 'scope/metrics', label: 'metrics', input: 'words' };
+const SCOPE: readonly RuleFormField[] = [
   { path: 'scope/zones', label: 'zones', input: 'words' },
   { path: 'scope/devices', label: 'devices', input: 'words' },
   { path: 'scope/tags', label: 'tags', input: 'words' },
 ];
-const LIMITS: readonly RuleField[] = [
+const LIMITS: readonly RuleFormField[] = [
   { path: 'when', label: 'when', input: 'choice', choices: ['above', 'below', 'beyond'], isHalf: true },
   { path: 'limit', label: 'limit', input: 'number', after: 'unit', isHalf: true },
   { path: 'clear_limit', label: 'clearLimit', input: 'number', after: 'unit', isHalf: true },
   { path: 'duration_s', label: 'duration', input: 'number', after: 's', isHalf: true },
 ];
-const UNIT: RuleField = { path: 'unit', label: 'unit', input: 'text' };
+const UNIT: RuleFormField = { path: 'unit', label: 'unit', input: 'text' };
 
-export const RULE_FIELDS_BY_KIND: Readonly<Record<string, readonly RuleField[]>> = {
+export const RULE_FIELDS_BY_KIND: Readonly<Record<string, readonly RuleFormField[]>> = {
   threshold: [METRICS, ...LIMITS, UNIT],
   rate: [METRICS, { path: 'over_s', label: 'over', input: 'number', after: 's' }, ...LIMITS, UNIT],
   deviation: [
@@ -56,10 +56,10 @@ export const RULE_FIELDS_BY_KIND: Readonly<Record<string, readonly RuleField[]>>
 };
 
 /** The fields that select a rule's devices. A quorum has none: it uses the devices of its trigger rules. */
-export const scopeFieldsOf = (kind: string): readonly RuleField[] => (kind === 'quorum' ? [] : SCOPE);
+export const scopeFieldsOf = (kind: string): readonly RuleFormField[] => (kind === 'quorum' ? [] : SCOPE);
 
 /** Parses a field's input text; undefined if it is empty. */
-export function parseFieldText({ input }: RuleField, text: string): unknown {
+export function parseFieldText({ input }: RuleFormField, text: string): unknown {
   const typed = text.trim();
   if (input === 'words') {
     const words = typed.split(/[\s,;]+/).filter((word) => word !== '');
@@ -90,7 +90,7 @@ function intensityLevelsOf({ intensity_levels: levels }: RuleDraft): readonly In
     : [];
 }
 
-export function intensityLevelOf(draft: RuleDraft, severity: string): unknown {
+export function intensityThresholdOf(draft: RuleDraft, severity: string): unknown {
   return intensityLevelsOf(draft).find((level) => level.severity === severity)?.intensity;
 }
 
@@ -98,7 +98,7 @@ export function intensityLevelOf(draft: RuleDraft, severity: string): unknown {
  * Sets a severity's intensity level. Empty text removes the level, and removing the last one removes the field, because
  * an empty list is invalid.
  */
-export function withIntensityLevel(draft: RuleDraft, severity: string, text: string): RuleDraft {
+export function withIntensityThreshold(draft: RuleDraft, severity: string, text: string): RuleDraft {
   const intensity = parseFieldText({ path: '', label: 'limit', input: 'number' }, text);
   const levels = intensityLevelsOf(draft);
   const all = levels.some((level) => level.severity === severity) ? levels : [...levels, { severity }];
@@ -106,5 +106,5 @@ export function withIntensityLevel(draft: RuleDraft, severity: string, text: str
     if (level.severity !== severity) return [level];
     return intensity === undefined ? [] : [{ severity, intensity }];
   });
-  return withField(draft, 'intensity_levels', next.length === 0 ? undefined : next);
+  return withValueAtPath(draft, 'intensity_levels', next.length === 0 ? undefined : next);
 }

@@ -1,11 +1,11 @@
 import { isJsonEqual } from './definition.ts';
-import { parseFieldText, formatFieldText, type RuleField } from './fields.ts';
+import { parseFieldText, formatFieldText, type RuleFormField } from './fields.ts';
 
 interface Props {
   /** Accessible name, for an input without a surrounding `<label>`. */
   readonly label?: string;
   readonly value: unknown;
-  readonly field: RuleField;
+  readonly field: RuleFormField;
   readonly isInvalid: boolean;
   readonly set: (text: string) => void;
 }

@@ -5,31 +5,31 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { unitSymbol } from '../../format/measures.ts';
 import { capitalise } from '../../live/health.ts';
 import { texts } from '../../i18n/texts.ts';
-import { isJsonEqual, getField, withField, type RuleDraft } from './definition.ts';
+import { isJsonEqual, getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import {
   RULE_FIELDS_BY_KIND,
   parseFieldText,
   scopeFieldsOf,
   formatFieldText,
-  type RuleField,
-  intensityLevelOf,
-  withIntensityLevel,
+  type RuleFormField,
+  intensityThresholdOf,
+  withIntensityThreshold,
 } from './fields.ts';
 import { RuleFieldInput } from './rule-field-input.tsx';
 
 interface EarthquakeFieldsProps {
   readonly draft: RuleDraft;
   readonly errorAt: (path: string) => string | undefined;
-  readonly row: (field: RuleField) => preact.JSX.Element;
+  readonly row: (field: RuleFormField) => preact.JSX.Element;
   readonly change: (draft: RuleDraft) => void;
 }
 
-const INTENSITY: RuleField = { path: 'strong_motion/intensity', label: 'strongMotionIntensity', input: 'number' };
+const INTENSITY: RuleFormField = { path: 'strong_motion/intensity', label: 'strongMotionIntensity', input: 'number' };
 const SEVERITIES: readonly Severity[] = severitySchema.options.filter((each) => each !== 'Unknown').toReversed();
 
 function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFieldsProps) {
   const t = texts.value.rule;
-  const hasStrongMotion = getField(draft, 'strong_motion') !== undefined;
+  const hasStrongMotion = getAtPath(draft, 'strong_motion') !== undefined;
   const error = errorAt('intensity_levels');
   return (
     <>
@@ -37,13 +37,15 @@ function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFieldsProps
         class="option"
         label={t.adaptive}
         checked={draft['adaptive'] === true}
-        onToggle={(isChecked) => change(withField(draft, 'adaptive', isChecked || undefined))}
+        onToggle={(isChecked) => change(withValueAtPath(draft, 'adaptive', isChecked || undefined))}
       />
       <Checkbox
         class="option"
         label={t.strongMotion}
         checked={hasStrongMotion}
-        onToggle={(isChecked) => change(withField(draft, 'strong_motion', isChecked ? { intensity: 3 } : undefined))}
+        onToggle={(isChecked) =>
+          change(withValueAtPath(draft, 'strong_motion', isChecked ? { intensity: 3 } : undefined))
+        }
       />
       {hasStrongMotion && row(INTENSITY)}
       <div class="field">
@@ -54,10 +56,10 @@ function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFieldsProps
               <SeverityBadge severity={severity} />
               <RuleFieldInput
                 label={t.fromIntensity(texts.value.severity[severity])}
-                value={intensityLevelOf(draft, severity)}
+                value={intensityThresholdOf(draft, severity)}
                 field={INTENSITY}
                 isInvalid={false}
-                set={(text) => change(withIntensityLevel(draft, severity, text))}
+                set={(text) => change(withIntensityThreshold(draft, severity, text))}
               />
             </li>
           ))}
@@ -103,12 +105,12 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
     // The message appears under its field, so the JSON name and a numeric value are redundant.
     return detail?.replace(/^\S+ is -?[\d.]+: (.*)/s, (_, advice: string) => capitalise(advice));
   };
-  const row = (field: RuleField) => (
+  const row = (field: RuleFormField) => (
     <LabelledField
       key={field.path}
       field={field}
       draft={draft}
-      isChanged={!isJsonEqual(getField(draft, field.path), getField(stored, field.path))}
+      isChanged={!isJsonEqual(getAtPath(draft, field.path), getAtPath(stored, field.path))}
       error={errorAt(field.path)}
       change={change}
     />
@@ -136,7 +138,7 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
             label={t.alertMode}
             value={status}
             choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
-            onChange={(value) => change(withField(draft, 'status', value))}
+            onChange={(value) => change(withValueAtPath(draft, 'status', value))}
           />
         </div>
       </div>
@@ -145,7 +147,7 @@ export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
 }
 
 interface LabelledFieldProps {
-  readonly field: RuleField;
+  readonly field: RuleFormField;
   readonly draft: RuleDraft;
   readonly isChanged: boolean;
   readonly error: string | undefined;
@@ -155,13 +157,13 @@ interface LabelledFieldProps {
 function LabelledField({ field, draft, isChanged, error, change }: LabelledFieldProps) {
   const t = texts.value.rule;
   const { path, label, input, after, choices, isHalf = false } = field;
-  const value = getField(draft, path);
+  const value = getAtPath(draft, path);
   const sign = after === 'unit' ? unitSymbol(formatFieldText(draft['unit']) || null) : after;
   const className = `field${isHalf ? ' half' : ''}${isChanged ? ' changed' : ''}`;
   const set = (text: string): void => {
     const typed = parseFieldText(field, text);
     // Ignore input that parses to the same value, so that partial text such as "0." is not overwritten.
-    if (!isJsonEqual(typed, value)) change(withField(draft, path, typed));
+    if (!isJsonEqual(typed, value)) change(withValueAtPath(draft, path, typed));
   };
   return (
     <label class={className}>
@@ -200,7 +202,7 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
     const known = levels.find((level) => level.severity === severity);
     const clear = known?.clear_limit ?? draft['clear_limit'];
     const next = limit === undefined ? others : [...others, { severity, limit, clear_limit: clear }];
-    change(withField(draft, 'levels', next));
+    change(withValueAtPath(draft, 'levels', next));
   };
   return (
     <div class="field">
@@ -208,7 +210,7 @@ function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) 
         label={t.severity}
         value={own}
         options={severitySchema.options.map((severity) => [severity, texts.value.severity[severity]])}
-        onValueChange={(value) => change(withField(draft, 'severity', value))}
+        onValueChange={(value) => change(withValueAtPath(draft, 'severity', value))}
       />
       {worse.length > 0 && (
         <ul class="levels">

@@ -5,7 +5,7 @@ import { ApiError } from '../../api/api-error.ts';
 import type { ApiResponse } from '../../api/request.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { diffFields, mergeChanges, type RuleDraft, type FieldDifference } from './definition.ts';
+import { diffFields, mergeRuleDrafts, type RuleDraft, type FieldDifference } from './definition.ts';
 
 export type RuleResponse = ApiResponse<RuleResource>;
 
@@ -47,7 +47,7 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
         { ...theirs.data.definition, enabled: theirs.data.enabled },
       ),
     });
-    setDefinition(mergeChanges(before, definition, theirs.data.definition));
+    setDefinition(mergeRuleDrafts(before, definition, theirs.data.definition));
     setCurrent(theirs);
   };
 

@@ -16,7 +16,7 @@ import { AsyncList, AsyncContent } from '../../components/async-content.tsx';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
-import { formatDay } from '../../format/times.ts';
+import { formatShortDate } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { withUniqueRuleIds } from './unique-ids.ts';
 import './rules.css';
@@ -146,7 +146,9 @@ function RuleTable({ rules }: { readonly rules: readonly RuleResource[] }) {
                 <span class="quiet">{t.disabled}</span>
               )}
             </td>
-            <td class="soft">{t.versionOf(version, formatDay(Date.parse(changedAt), userLocale.value, now.value))}</td>
+            <td class="soft">
+              {t.versionOf(version, formatShortDate(Date.parse(changedAt), userLocale.value, now.value))}
+            </td>
           </tr>
         ))}
       </Table>

@@ -31,7 +31,7 @@ function AnomalyRow({ anomaly }: { readonly anomaly: SecurityAnomaly }) {
     <ListRow icon={icon} title={title} description={means}>
       <DateTime at={anomaly.at} />
       {signOut !== undefined && (
-        <button class="link act" onClick={() => void signOutEverywhere(signOut)}>
+        <button class="link act" onClick={() => void revokeAccountSessions(signOut)}>
           {t.security.signOut(signOut)}
         </button>
       )}
@@ -44,7 +44,7 @@ function AnomalyRow({ anomaly }: { readonly anomaly: SecurityAnomaly }) {
   );
 }
 
-export async function signOutEverywhere(handle: string): Promise<void> {
+export async function revokeAccountSessions(handle: string): Promise<void> {
   try {
     const path = `/v1/accounts/${encodeURIComponent(handle)}/sessions`;
     const { ended } = await callApi(revokedSessionsSchema, path, { method: 'DELETE' });

@@ -71,7 +71,7 @@ const PAGES: Readonly<Record<string, ((id: string) => string) | undefined>> = {
   route: () => '/settings/channels',
 };
 
-export function auditSubjectPath(subject: string): string | undefined {
+export function auditSubjectHref(subject: string): string | undefined {
   const [kind = '', id = ''] = subject.split(/:(.*)/s);
   return PAGES[kind]?.(encodeURIComponent(id));
 }

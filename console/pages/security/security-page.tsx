@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { auditSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
+import { auditPageSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
 import {
   securitySummarySchema,
   type SecurityAnomaly,
@@ -21,12 +21,12 @@ import { getFormText } from '../../format/form-data.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { texts, type Texts, userLocale } from '../../i18n/texts.ts';
-import { exportRequests } from '../requests/export-requests.ts';
+import { downloadRequestLogCsv } from '../requests/export-requests.ts';
 import { ChangedFields } from './changed-fields.tsx';
 import { AnomaliesPanel } from './anomalies-panel.tsx';
 import {
   isConfigurationChange,
-  auditSubjectPath,
+  auditSubjectHref,
   formatAuditAction,
   formatAuditSubject,
   listAuditChanges,
@@ -41,7 +41,7 @@ const MAX_FIELDS = 4;
 function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }) {
   const t = texts.value.security;
   const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
-  const entries = useApi(auditSchema, path).data.value;
+  const entries = useApi(auditPageSchema, path).data.value;
   return (
     <Panel id="changes" title={t.changes} aside={<a href="/security/audit">{t.allChanges}</a>}>
       <ol>
@@ -60,7 +60,7 @@ function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }
 function Change({ entry }: { readonly entry: AuditEntry }) {
   const t = texts.value.security;
   const { at, actor, action, subject } = entry;
-  const page = auditSubjectPath(subject);
+  const page = auditSubjectHref(subject);
   return (
     <li class="change">
       <DateTime at={at} />
@@ -135,7 +135,7 @@ export function SecurityPage() {
           <button class="btn" onClick={() => setBlocking(true)}>
             {t.block}
           </button>{' '}
-          <button class="btn" onClick={() => void exportRequests({}).catch(showErrorToast)}>
+          <button class="btn" onClick={() => void downloadRequestLogCsv({}).catch(showErrorToast)}>
             {t.export}
           </button>
         </div>

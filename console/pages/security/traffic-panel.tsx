@@ -5,7 +5,7 @@ import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
-import { Plot } from '../../components/plot.tsx';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime, formatTimeOfDay } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
@@ -30,7 +30,7 @@ function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
   const fullScale = Math.max(10, usual, Math.min(Math.max(0, ...hours.map(({ refused }) => refused)), usual * 2));
   const height = (count: number): number => (Math.min(count, fullScale) / fullScale) * (BASE - TOP);
   return (
-    <Plot label={t.hoursLabel} height={HEIGHT}>
+    <ResponsiveSvg label={t.hoursLabel} height={HEIGHT}>
       {(width) => {
         const x = (index: number): number => (index / hours.length) * width;
         const named = hours
@@ -85,7 +85,7 @@ function HourlyRequestsPlot({ hours }: Pick<SecuritySummary, 'hours'>) {
           </>
         );
       }}
-    </Plot>
+    </ResponsiveSvg>
   );
 }
 

@@ -1,11 +1,11 @@
-import { openSessionsSchema } from '../../../contracts/api/security.ts';
+import { activeSessionsSchema } from '../../../contracts/api/security.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { LoadFailure } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { signOutEverywhere } from '../security/anomalies-panel.tsx';
+import { revokeAccountSessions } from '../security/anomalies-panel.tsx';
 import { formatCountry } from '../security/describe-anomaly.ts';
 
 const REFRESH_INTERVAL_MS = 15_000;
@@ -13,7 +13,7 @@ const REFRESH_INTERVAL_MS = 15_000;
 export function SessionsPage() {
   const t = texts.value.security;
   const localeSettings = userLocale.value;
-  const loaded = useApi(openSessionsSchema, '/v1/security/sessions', REFRESH_INTERVAL_MS);
+  const loaded = useApi(activeSessionsSchema, '/v1/security/sessions', REFRESH_INTERVAL_MS);
   const found = loaded.data.value?.items;
   return (
     <PageLayout title={t.sessions}>
@@ -34,7 +34,7 @@ export function SessionsPage() {
                 <td>{formatDateTime(Date.parse(createdAt), localeSettings, now.value)}</td>
                 <td>{formatDateTime(Date.parse(usedAt), localeSettings, now.value)}</td>
                 <td class="num">
-                  <button class="btn" onClick={() => void signOutEverywhere(handle).then(loaded.reload)}>
+                  <button class="btn" onClick={() => void revokeAccountSessions(handle).then(loaded.reload)}>
                     {t.signOutEverywhere}
                   </button>
                 </td>

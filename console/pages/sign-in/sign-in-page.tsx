@@ -5,7 +5,7 @@ import { request } from '../../api/request.ts';
 import { currentUser, signIn } from '../../api/session.ts';
 import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
 import { saveAcknowledgeLink, isAcknowledgeLink } from '../../app/acknowledge-link.ts';
-import { hasEmailCode } from '../../app/confirm-email.ts';
+import { hasEmailConfirmationCode } from '../../app/confirm-email.ts';
 import { Logo } from '../../app/logo.tsx';
 import { twoFactorChallenge, invitationCode, startupSignInFailure } from '../../app/start.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -141,7 +141,7 @@ function PasswordForm() {
       messages={{ unauthorized: t.wrongCredentials }}
       problem={problem}
     >
-      {hasEmailCode() && <p>{t.reasonConfirmEmail}</p>}
+      {hasEmailConfirmationCode() && <p>{t.reasonConfirmEmail}</p>}
       <TextField label={t.login} name="email" autocomplete="username" autocapitalize="none" required />
       <TextField label={t.password} name="password" type="password" autocomplete="current-password" required />
     </AuthForm>

@@ -3,7 +3,7 @@ import { severitySchema } from '../../../core/alerts/alert.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { currentUrl, setQuery } from '../../app/router.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { PageLayout, Panel, Table } from '../../components/layout.tsx';
@@ -11,7 +11,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { formatCsv } from '../../format/csv.ts';
 import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
-import { formatLongDay, formatDateTime, roundDuration, roundDurationUp } from '../../format/times.ts';
+import { formatLongDate, formatDateTime, roundDuration, roundDurationUp } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { StatisticsTimeline } from './statistics-timeline.tsx';
 import './statistics.css';
@@ -110,7 +110,7 @@ export function StatisticsPage() {
             label={t.timeRange}
             value={length}
             choices={TIME_RANGES.map((value) => ({ value, text: t.timeRanges[value] }))}
-            onChange={(value: TimeRange) => setQuery({ length: value })}
+            onChange={(value: TimeRange) => updateQueryParams({ length: value })}
           />
           <button
             class="btn"
@@ -174,7 +174,7 @@ function rangeOf({ from, to, step }: StatisticsResponse, t: Texts): string {
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
   const localeSettings = userLocale.value;
   return step === 'day'
-    ? t.statistics.range(formatLongDay(fromMs, localeSettings), formatLongDay(toMs, localeSettings))
+    ? t.statistics.range(formatLongDate(fromMs, localeSettings), formatLongDate(toMs, localeSettings))
     : t.statistics.range(formatDateTime(fromMs, localeSettings, toMs), formatDateTime(toMs, localeSettings, fromMs));
 }
 

@@ -2,8 +2,8 @@ import type { ComponentChildren } from 'preact';
 import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { formatTimeOfDay, formatDay } from '../../format/times.ts';
-import { Plot } from '../../components/plot.tsx';
+import { formatTimeOfDay, formatShortDate } from '../../format/times.ts';
+import { ResponsiveSvg } from '../../components/plot.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { SeverityIconStack } from './severity-icon-stack.tsx';
 
@@ -38,7 +38,7 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
   const lanes = lanesOf(statistics, texts.value, localeSettings.locale);
   const bottom = TOP + lanes.length * LANE;
   return (
-    <Plot label={texts.value.statistics.lanesLabel} height={bottom + 24}>
+    <ResponsiveSvg label={texts.value.statistics.lanesLabel} height={bottom + 24}>
       {(width) => {
         const isSmall = width < NARROW;
         const left = isSmall ? 0 : 148;
@@ -53,7 +53,9 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
                   <g key={ms}>
                     <path class="grid" d={`M${x(index)} ${TOP}V${bottom + 2}`} />
                     <text x={x(index)} y={bottom + 20} text-anchor={index === 0 && isSmall ? 'start' : 'middle'}>
-                      {step === 'day' ? formatDay(ms, localeSettings) : formatTimeOfDay(ms, localeSettings, 'minute')}
+                      {step === 'day'
+                        ? formatShortDate(ms, localeSettings)
+                        : formatTimeOfDay(ms, localeSettings, 'minute')}
                     </text>
                   </g>
                 ),
@@ -82,7 +84,7 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
           </>
         );
       }}
-    </Plot>
+    </ResponsiveSvg>
   );
 }
 

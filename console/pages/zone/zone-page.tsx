@@ -17,7 +17,7 @@ import { LoadingPage } from '../../components/async-content.tsx';
 import { Form, Field, TextField } from '../../components/form.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { AreaLayer } from '../../map/area-layer.ts';
+import { PolygonLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
@@ -79,7 +79,7 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
   const before = useMemo(() => cornersOf(current?.data), [current]);
   const [name, setName] = useState(current?.data.name ?? '');
   const [corners, setCorners] = useState<readonly Vertex[]>(before ?? []);
-  const layer = useRef<AreaLayer | undefined>(undefined);
+  const layer = useRef<PolygonLayer | undefined>(undefined);
   const latest = useRef(corners);
   latest.current = corners;
   useDocumentTitle(current?.data.name ?? t.draw);
@@ -90,7 +90,7 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
   const view = useMemo(() => boundingBox(pointsOf(current?.data, devices)), []);
   const scene = useMemo((): MapScene => sceneOf(devices), [devices]);
   const start = (map: MapLibre): void => {
-    layer.current = new AreaLayer(map, { outlined: true });
+    layer.current = new PolygonLayer(map, { outlined: true });
     layer.current.show(featuresOf(area));
     map.on('click', ({ lngLat }) => setCorners([...latest.current, [lngLat.lng, lngLat.lat]]));
   };

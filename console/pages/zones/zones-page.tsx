@@ -6,7 +6,7 @@ import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { FileButton } from '../../components/file-button.tsx';
-import { readBase64 } from '../../components/files.ts';
+import { readFileAsBase64 } from '../../components/files.ts';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -19,7 +19,7 @@ export function ZonesPage() {
   const [notes, setNotes] = useState<readonly string[]>([]);
   const mayChange = currentUser.value?.role === 'admin';
   const load = async (file: File): Promise<void> => {
-    const body = { name: file.name, content: await readBase64(file) };
+    const body = { name: file.name, content: await readFileAsBase64(file) };
     try {
       const { imported, changes } = await callApi(importedZonesSchema, '/v1/zones/imports', { method: 'POST', body });
       setNotes(changes);

@@ -8,7 +8,7 @@ import {
 } from './fields.ts';
 
 export const WEBHOOK_PRESETS = ['standard', 'home-assistant', 'ntfy', 'slack', 'discord', 'teams', 'apprise'] as const;
-export type Preset = (typeof WEBHOOK_PRESETS)[number];
+export type WebhookPresetName = (typeof WEBHOOK_PRESETS)[number];
 
 /** Signed as in Standard Webhooks 1.0. The preset selects the body. */
 export const webhookChannelSchema = z.strictObject({

@@ -16,10 +16,10 @@ import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { alertNotFound, type StoredAlert } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
 
 export interface CapAlertTransition extends CapTransition {
@@ -120,17 +120,17 @@ interface StoredTransition {
 /** A CAP message references its predecessors: the first one and at most this many recent ones. */
 const MAX_REFERENCES = 20;
 
-export async function loadAlertCap(
+export async function loadAlertCapXml(
   stores: Stores,
   actor: Actor,
   id: string,
   sender: CapSender,
 ): Promise<Outcome<string>> {
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return alertNotFound(id);
-  if (alert.past === true) return rejectWith('not-found', `${id} is a past alert, which has no CAP message`);
+  if (alert.past === true) return errorOutcome('not-found', `${id} is a past alert, which has no CAP message`);
   const transitions = await loadTransitions(database, alert);
   const last = transitions.at(-1);
   if (last === undefined) return alertNotFound(id);

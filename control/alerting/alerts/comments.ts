@@ -7,8 +7,8 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { findStoredAlert, authorNameOf, unixMsSql, alertNotFound } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
-import { toTimestamp, optionalTokenName } from './wire.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
+import { toIsoTimestamp, optionalTokenName } from './wire.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
 interface StoredComment extends Omit<AlertComment, 'at'> {
@@ -35,7 +35,7 @@ export async function addComment(
   alertId: string,
   { text }: z.output<typeof addCommentSchema>,
 ): Promise<Outcome<AlertComment>> {
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   if ((await findStoredAlert(database, actor, alertId)) === undefined) return alertNotFound(alertId);
   return await changeWithAudit(database, actor, 'operator', async (client) => {
@@ -57,6 +57,6 @@ const describe = ({ id, by, token, text, at_ms: atMs }: StoredComment): AlertCom
   id,
   by,
   ...optionalTokenName(token),
-  at: toTimestamp(atMs),
+  at: toIsoTimestamp(atMs),
   text,
 });

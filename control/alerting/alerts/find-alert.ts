@@ -2,32 +2,32 @@ import type { Pool } from 'pg';
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
-import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
+import { restrictEvidenceToZones } from '../../../core/alerts/warned-area.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { loadComments } from './comments.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
-import { toAlertResponse } from './to-alert-response.ts';
+import { toApiAlert } from './to-alert-response.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
-import { toTimestamp, optionalTokenName } from './wire.ts';
-import { loadOfflineStationDelay, loadStationEvidence } from './station-evidence.ts';
+import { toIsoTimestamp, optionalTokenName } from './wire.ts';
+import { loadDelayFromOfflineStations, loadStationEvidence } from './station-evidence.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
 export async function findAlert(stores: Stores, actor: Actor, id: string): Promise<Outcome<AlertDetails>> {
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return alertNotFound(id);
   const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
   if (alert.is_outside === true) {
     return successResult({
-      ...toAlertResponse(alert, new Map(), await listNamedPlaces(database, actor)),
+      ...toApiAlert(alert, new Map(), await listNamedPlaces(database, actor)),
       transitions: transitions.flatMap(describePublicTransition),
       ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
     });
@@ -35,11 +35,11 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
   return successResult({
-    ...toAlertResponse(alert, visible, await listNamedPlaces(database, actor)),
+    ...toApiAlert(alert, visible, await listNamedPlaces(database, actor)),
     transitions: transitions.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),
-    delay: await loadOfflineStationDelay(database, actor, alert),
+    delay: await loadDelayFromOfflineStations(database, actor, alert),
     ...((await spansOtherZones(database, actor, alert)) && { spans_other_zones: true as const }),
   });
 }
@@ -72,8 +72,8 @@ function describeTransition(stored: StoredTransition, visible: VisibleDevices): 
   const { version, kind, severity, note, acknowledges, actor, evidence, at_ms: atMs, decided_ms: decidedMs } = stored;
   return {
     ...{ version, kind, severity, note, acknowledges },
-    at: toTimestamp(atMs),
-    decided_at: toTimestamp(decidedMs),
+    at: toIsoTimestamp(atMs),
+    decided_at: toIsoTimestamp(decidedMs),
     actor: actor.startsWith('operator:')
       ? { kind: 'operator', handle: actor.slice('operator:'.length), ...optionalTokenName(stored.token) }
       : { kind: 'detection' },
@@ -82,7 +82,7 @@ function describeTransition(stored: StoredTransition, visible: VisibleDevices): 
 }
 
 function limitTransition(stored: StoredTransition, { zones }: Actor): StoredTransition {
-  return zones === null ? stored : { ...stored, evidence: limitWarnedZones(stored.evidence, zones) };
+  return zones === null ? stored : { ...stored, evidence: restrictEvidenceToZones(stored.evidence, zones) };
 }
 
 /** The public view omits acknowledgements and anonymises cancellations. */

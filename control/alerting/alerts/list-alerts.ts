@@ -6,21 +6,21 @@ import { successResult } from '../../../core/result.ts';
 import { createZonedCalendar } from '../../../core/time/zoned-calendar.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
-import { type Outcome, rejectField } from '../../outcome.ts';
+import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { findTitlePlace } from '../places/alert-places.ts';
+import { findPlaceForAlertTitle } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
-import { toAlertResponses } from './to-alert-response.ts';
+import { toApiAlerts } from './to-alert-response.ts';
 import {
-  SELECT_ALERT,
+  SELECT_ALERT_SQL,
   type StoredAlert,
   IS_ACKNOWLEDGED_SQL,
   alertVisibleSql,
   alertInZoneSql,
 } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
-import { redactOutsideAlert, WARNS_FROM_OUTSIDE_SQL } from './warned-alert.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
+import { redactOutsideAlert, OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from './warned-alert.ts';
 
 /** Filters of an alert search; omitted fields match everything. */
 type AlertSearchFilter = Omit<z.output<typeof alertsQuerySchema>, 'limit' | 'after'>;
@@ -36,7 +36,7 @@ const INVOLVES_DEVICE = `a.id IN (
  * device, which could reveal hidden data.
  */
 const MATCHES_FIELDS = `(${alertVisibleSql('$1')}
-    OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${WARNS_FROM_OUTSIDE_SQL}))
+    OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL}))
   AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
   AND ($4::text[] IS NULL OR a.status = ANY($4)) AND ($5::text[] IS NULL OR a.severity = ANY($5))
   AND ($6::text IS NULL OR ${alertInZoneSql('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
@@ -74,7 +74,7 @@ async function alertFilterParams(
   );
   const named = await listNamedPlaces(database, { zones });
   const near = rows.filter((position) =>
-    [findNearestTown(position), findTitlePlace(position, named)].some((place) =>
+    [findNearestTown(position), findPlaceForAlertTitle(position, named)].some((place) =>
       fold(place?.name ?? '').includes(fold(text)),
     ),
   );
@@ -95,10 +95,10 @@ export async function listAlerts(
 ): Promise<Outcome<{ items: Alert[]; next: string | null }>> {
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const { rows } = await database.query<StoredAlert>(
-    `${SELECT_ALERT}
+    `${SELECT_ALERT_SQL}
      WHERE ${ALERT_FILTER_SQL}
        AND ($14::bigint IS NULL OR (a.raised_at, a.id) < (timestamptz 'epoch' + $14 * interval '1 microsecond', $15::uuid))
      ORDER BY a.raised_at DESC, a.id DESC LIMIT $16`,
@@ -108,7 +108,7 @@ export async function listAlerts(
     map: redactOutsideAlert,
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
-  return successResult({ items: [...(await toAlertResponses(database, actor, page.items))], next: page.next });
+  return successResult({ items: [...(await toApiAlerts(database, actor, page.items))], next: page.next });
 }
 
 /** Enough for a chart of more than a year. */
@@ -126,9 +126,9 @@ export async function countAlertsByDay(
   { time_zone: timeZone, ...filter }: AlertSearchFilter & { readonly time_zone: string },
 ): Promise<Outcome<DailyAlertCounts>> {
   if (createZonedCalendar(timeZone) === undefined) {
-    return rejectField('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
+    return fieldErrorOutcome('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
   }
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const { rows } = await database.query<DayRow>(
     `SELECT day, jsonb_object_agg(severity, alerts) AS alerts

@@ -4,11 +4,11 @@ import type { AlertNote } from '../../../contracts/operations/alerts.ts';
 import { successResult } from '../../../core/result.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { checkRole, type Actor } from '../../actor.ts';
-import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
+import { errorOutcome, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { filterActiveRecords, loadAlertRecords } from './alert-records.ts';
 import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { coversZones } from '../../zone-scope.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
 
@@ -39,7 +39,7 @@ export async function acknowledgeAlert(
     return await applyOperatorAction(stores, actor, alertId, { kind: 'updated', note }, expectedVersion);
   const untilMs = Date.parse(until);
   if (untilMs <= Date.now()) {
-    return rejectField('until', 'is in the past: choose a later time');
+    return fieldErrorOutcome('until', 'is in the past: choose a later time');
   }
   return await applyOperatorAction(
     stores,
@@ -84,14 +84,14 @@ async function applyOperatorAction(
   if (!found.ok) return found;
   const [field, record] = found.value;
   if (action.kind === 'cancelled' && !(await mayCancel(stores, actor, record.transition))) {
-    return rejectWith(
+    return errorOutcome(
       'forbidden',
       'this alert also concerns other zones: only an operator who has all of them can cancel it',
     );
   }
   const { version } = record.transition;
   if (expectedVersion !== undefined && expectedVersion !== version) {
-    return rejectWith(
+    return errorOutcome(
       'version-mismatch',
       `${alertId} has changed: expected version ${expectedVersion}, found ${version}`,
     );
@@ -101,7 +101,7 @@ async function applyOperatorAction(
   if (action.until === 'released' && !hasAlertEnded(record)) {
     const { acknowledged_by: by } = record.transition;
     if (by === undefined) return successResult(record.transition);
-    if (by !== name) return rejectWith('forbidden', `${by} has acknowledged it, not ${name}`);
+    if (by !== name) return errorOutcome('forbidden', `${by} has acknowledged it, not ${name}`);
   }
   const asked = { via, from, role };
   const transition = await new AlertLog(stores.redis).appendByOperator({ ...action, field, alertId, name, asked });
@@ -116,7 +116,7 @@ async function mayCancel({ database }: AlertStores, actor: Actor, transition: Tr
   return alert !== undefined && !(await spansOtherZones(database, actor, alert));
 }
 
-const alertAlreadyEnded = (alertId: string) => rejectWith('alert-over', `${alertId} has already ended`);
+const alertAlreadyEnded = (alertId: string) => errorOutcome('alert-over', `${alertId} has already ended`);
 
 async function findRecord(
   { redis, database }: AlertStores,
@@ -124,7 +124,7 @@ async function findRecord(
   alertId: string,
 ): Promise<Outcome<readonly [field: string, record: LatestAlertRecord]>> {
   if (database !== undefined) {
-    await waitForStoredAlerts({ redis, database });
+    await waitUntilAlertsPersisted({ redis, database });
     const alert = await findStoredAlert(database, actor, alertId);
     if (alert === undefined) return alertNotFound(alertId);
     if (alert.state !== 'active') return alertAlreadyEnded(alertId);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import { toTimestamp, toPoint } from './wire.ts';
+import { toIsoTimestamp, toPoint } from './wire.ts';
 
 const quorumSchema = z.looseObject({
   within_m: z.number(),
@@ -13,7 +13,7 @@ const quorumSchema = z.looseObject({
  * @param isVisible whether the caller may see a device. `took_s` reveals a station's distance from the epicentre, so it
  * is rounded to whole seconds unless all triggered stations are visible.
  */
-export function describeQuorum(
+export function toApiQuorumSummary(
   rule: unknown,
   evidence: Evidence,
   isVisible: (device: string) => boolean,
@@ -33,12 +33,12 @@ export function describeQuorum(
   };
 }
 
-export function describeWave(rule: unknown, { origin }: Evidence): Alert['wave'] {
+export function toApiSeismicWave(rule: unknown, { origin }: Evidence): Alert['wave'] {
   const wave = quorumSchema.safeParse(rule).data?.wave;
   if (wave === undefined || origin === undefined) return null;
   return {
     origin: toPoint(origin),
-    at: toTimestamp(origin.time_us / 1000),
+    at: toIsoTimestamp(origin.time_us / 1000),
     depth_m: origin.depth_m,
     error_m: origin.error_m,
     fast_m_s: wave.fast_m_s,

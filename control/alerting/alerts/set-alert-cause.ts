@@ -4,7 +4,7 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 
 /**
  * Records an alert's cause, even after the alert has ended.
@@ -16,7 +16,7 @@ export async function setAlertCause(
   alertId: string,
   cause: string | null,
 ): Promise<Outcome<undefined>> {
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   if ((await findStoredAlert(database, actor, alertId)) === undefined) return alertNotFound(alertId);
   return await changeWithAudit(database, actor, 'operator', async (client) => {

@@ -6,8 +6,8 @@ import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { loadVisibleDevices } from './visible-devices.ts';
 import { findStoredAlert, alertNotFound, type StoredAlert } from './stored-alert.ts';
-import { waitForStoredAlerts } from './wait-for-stored-alerts.ts';
-import { toTimestamp, toPoint } from './wire.ts';
+import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
+import { toIsoTimestamp, toPoint } from './wire.ts';
 
 interface StationRow {
   readonly device: string;
@@ -61,7 +61,7 @@ export async function loadStationEvidence(
           ? null
           : {
               order: voted.index + 1,
-              at: toTimestamp(voted.vote.time_us / 1000),
+              at: toIsoTimestamp(voted.vote.time_us / 1000),
               peak: voted.vote.value,
               unit: unit ?? device?.units[voted.vote.metric] ?? null,
             },
@@ -82,7 +82,7 @@ function redact({ vote, no_vote: noVote }: StationEvidence, alert: StoredAlert):
     name: null,
     position: null,
     distance_m: null,
-    vote: vote && { order: vote.order, at: toTimestamp(alert.began_ms), peak: 0, unit: null },
+    vote: vote && { order: vote.order, at: toIsoTimestamp(alert.began_ms), peak: 0, unit: null },
     no_vote: noVote && { reason: noVote.reason, since: null, behind_ms: null },
   };
 }
@@ -97,7 +97,7 @@ function byVoteThenReason(a: StationEvidence, b: StationEvidence): number {
  * Returns the delay caused by offline stations. Null unless the actor can see those and all triggered stations, whose
  * trigger times it reveals.
  */
-export async function loadOfflineStationDelay(
+export async function loadDelayFromOfflineStations(
   database: Pool,
   actor: Actor,
   { delay, evidence }: StoredAlert,
@@ -111,7 +111,7 @@ export async function loadOfflineStationDelay(
 }
 
 export async function loadWaveforms(stores: Stores, actor: Actor, id: string): Promise<Outcome<Waveforms>> {
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const alert = await findStoredAlert(database, actor, id);
   if (alert === undefined) return alertNotFound(id);

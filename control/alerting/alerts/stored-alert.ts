@@ -3,7 +3,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { rejectWith, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type OperationError } from '../../outcome.ts';
 import { ALERT_RULE_SQL } from '../rules/rule-extensions.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
@@ -79,7 +79,7 @@ const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
 const ENDED_AT = `CASE WHEN a.ended_at IS NOT NULL AND coalesce(a.rule_kind, r.kind) = 'quorum' THEN a.updated_at ELSE a.ended_at END`;
 
 /** Selects `StoredAlert` rows. $1 is the actor's zones; other zones are omitted. */
-export const SELECT_ALERT = `
+export const SELECT_ALERT_SQL = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject, a.past,
     coalesce(a.rule_kind, r.kind, 'unknown') AS rule_kind, ${ALERT_RULE_SQL} AS rule,
     ${coordinate('ST_Y')} AS lat, ${coordinate('ST_X')} AS lon, ${IS_COARSE} AS is_coarse,
@@ -117,12 +117,15 @@ export async function findStoredAlert(
   isVisible = alertVisibleSql('$1'),
 ): Promise<StoredAlert | undefined> {
   if (!UUID.test(id)) return undefined;
-  const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT} WHERE a.id = $2 AND ${isVisible}`, [zones, id]);
+  const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT_SQL} WHERE a.id = $2 AND ${isVisible}`, [
+    zones,
+    id,
+  ]);
   return rows[0];
 }
 
 export const alertNotFound = (id: string): { readonly ok: false; readonly error: OperationError } =>
-  rejectWith('not-found', `no alert has the id ${id}`);
+  errorOutcome('not-found', `no alert has the id ${id}`);
 
 /** The actor's name as stored on alerts and comments: a username, or `token:<id>`. */
 export const authorNameOf = ({ name }: Pick<Actor, 'name'>): string => name.replace(/^operator:/, '');

@@ -2,15 +2,15 @@ import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { Actor } from '../../actor.ts';
-import { describeNearbyPlace, describeShaking } from '../places/alert-places.ts';
+import { toApiNearbyPlace, toApiShaking } from '../places/alert-places.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
-import { describeQuorum, describeWave } from './quorum-summary.ts';
+import { toApiQuorumSummary, toApiSeismicWave } from './quorum-summary.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import type { StoredAlert } from './stored-alert.ts';
-import { timestampOrNull, toTimestamp, toPoint, optionalTokenName } from './wire.ts';
+import { toIsoTimestampOrNull, toIsoTimestamp, toPoint, optionalTokenName } from './wire.ts';
 
 /** Converts stored alerts to their API form, omitting devices that are hidden from the actor. */
-export async function toAlertResponses(
+export async function toApiAlerts(
   database: Pool,
   actor: Actor,
   alerts: readonly StoredAlert[],
@@ -20,15 +20,15 @@ export async function toAlertResponses(
   const named = alerts.some(({ evidence }) => evidence.shaking ?? evidence.origin)
     ? await listNamedPlaces(database, actor)
     : [];
-  return alerts.map((alert) => toAlertResponse(alert, visible, named));
+  return alerts.map((alert) => toApiAlert(alert, visible, named));
 }
 
 /** @param named the named places that the reader may see */
-export function toAlertResponse(stored: StoredAlert, visible: VisibleDevices, named: readonly Place[]): Alert {
+export function toApiAlert(stored: StoredAlert, visible: VisibleDevices, named: readonly Place[]): Alert {
   const { id, version, state, severity, status, headline, subject, evidence, zones, lat, lon } = stored;
   const { acknowledged_by: by, acknowledged_ms: acknowledgedMs, cause, cause_by: causeBy } = stored;
   const device = stored.rule_kind === 'quorum' ? undefined : visible.get(subject);
-  const wave = describeWave(stored.rule, evidence);
+  const wave = toApiSeismicWave(stored.rule, evidence);
   // The stored position is the first estimate; prefer the latest one.
   const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
   const peak = stored.peak_evidence && findStrongest(stored.peak_evidence, visible);
@@ -37,21 +37,20 @@ export function toAlertResponse(stored: StoredAlert, visible: VisibleDevices, na
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },
     position,
-    near:
-      position && describeNearbyPlace(evidence, { lat: position.coordinates[1], lon: position.coordinates[0] }, named),
+    near: position && toApiNearbyPlace(evidence, { lat: position.coordinates[1], lon: position.coordinates[0] }, named),
     zones: [...zones],
-    began_at: toTimestamp(stored.began_ms),
-    raised_at: toTimestamp(stored.raised_ms),
-    updated_at: toTimestamp(stored.updated_ms),
-    ended_at: timestampOrNull(stored.ended_ms),
+    began_at: toIsoTimestamp(stored.began_ms),
+    raised_at: toIsoTimestamp(stored.raised_ms),
+    updated_at: toIsoTimestamp(stored.updated_ms),
+    ended_at: toIsoTimestampOrNull(stored.ended_ms),
     acknowledged:
       by === null
         ? null
         : {
             by,
             ...optionalTokenName(stored.acknowledged_token),
-            at: toTimestamp(acknowledgedMs ?? stored.updated_ms),
-            until: timestampOrNull(stored.until_ms),
+            at: toIsoTimestamp(acknowledgedMs ?? stored.updated_ms),
+            until: toIsoTimestampOrNull(stored.until_ms),
           },
     cause:
       cause === null
@@ -60,15 +59,15 @@ export function toAlertResponse(stored: StoredAlert, visible: VisibleDevices, na
             text: cause,
             by: causeBy ?? '',
             ...optionalTokenName(stored.cause_token),
-            at: toTimestamp(stored.cause_ms ?? 0),
+            at: toIsoTimestamp(stored.cause_ms ?? 0),
           },
-    agreement: describeQuorum(stored.rule, evidence, (voter) => visible.has(voter)),
+    agreement: toApiQuorumSummary(stored.rule, evidence, (voter) => visible.has(voter)),
     strongest: findStrongest(evidence, visible),
     ...(peak && { peak: { value: peak.value, unit: peak.unit } }),
     wave,
     ...(stored.past === true && { past: true as const }),
     ...(stored.is_outside === true && { warned_only: true as const }),
-    ...describeShaking(evidence, named),
+    ...toApiShaking(evidence, named),
   };
 }
 

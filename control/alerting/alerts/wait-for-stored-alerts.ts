@@ -11,7 +11,7 @@ const POLL_INTERVAL_MS = 20;
  * Waits briefly until PostgreSQL has the latest published transition, so that a client can read an alert that it was
  * just notified of. On timeout the caller proceeds with what is stored.
  */
-export async function waitForStoredAlerts({ database, redis }: Stores): Promise<void> {
+export async function waitUntilAlertsPersisted({ database, redis }: Stores): Promise<void> {
   const [newest] = await redis.xrevrange(redisKeys.alerts, '+', '-', 'COUNT', 1);
   const cursor = newest?.[0];
   if (cursor === undefined || Date.now() - Number.parseInt(cursor, 10) > RECENT_MS) return;

@@ -5,7 +5,7 @@ import type { Actor } from '../../actor.ts';
 import { findStoredAlert, alertVisibleSql, type StoredAlert } from './stored-alert.ts';
 
 /** SQL condition: the alert `a` is outside the actor's zones (`$1`) but warns one of them. */
-export const WARNS_FROM_OUTSIDE_SQL = `(a.rule_kind = 'quorum' AND NOT ${alertVisibleSql('$1')} AND EXISTS (
+export const OUTSIDE_ALERT_AFFECTS_ZONES_SQL = `(a.rule_kind = 'quorum' AND NOT ${alertVisibleSql('$1')} AND EXISTS (
   SELECT FROM jsonb_array_elements((
     SELECT t.evidence->'shaking'->'warned_zones' FROM alert_transitions t
     WHERE t.alert_id = a.id AND t.evidence->'shaking'->'warned_zones' IS NOT NULL ORDER BY t.version DESC LIMIT 1)) warned
@@ -13,7 +13,12 @@ export const WARNS_FROM_OUTSIDE_SQL = `(a.rule_kind = 'quorum' AND NOT ${alertVi
 
 /** Finds an alert in the actor's zones, or else the public view of an earthquake that warns those zones. */
 export async function findReadableAlert(database: Pool, actor: Actor, id: string): Promise<StoredAlert | undefined> {
-  const alert = await findStoredAlert(database, actor, id, `(${alertVisibleSql('$1')} OR ${WARNS_FROM_OUTSIDE_SQL})`);
+  const alert = await findStoredAlert(
+    database,
+    actor,
+    id,
+    `(${alertVisibleSql('$1')} OR ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL})`,
+  );
   return alert && redactOutsideAlert(alert);
 }
 

@@ -5,7 +5,7 @@ import type { Position } from '../../../core/geo/position.ts';
 
 export const toPoint = ({ lat, lon }: Position): GeoJsonPoint => ({ type: 'Point', coordinates: [lon, lat] });
 
-export const toTimestamp = (ms: number): string => new Date(ms).toISOString();
-export const timestampOrNull = (ms: number | null): string | null => (ms === null ? null : toTimestamp(ms));
+export const toIsoTimestamp = (ms: number): string => new Date(ms).toISOString();
+export const toIsoTimestampOrNull = (ms: number | null): string | null => (ms === null ? null : toIsoTimestamp(ms));
 
 export const optionalTokenName = (name: string | null | undefined) => (name ? { token_name: name } : {});

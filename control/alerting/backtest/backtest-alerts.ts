@@ -11,7 +11,7 @@ type MutableAlert = { -readonly [Name in keyof BacktestAlert]: BacktestAlert[Nam
  * Folds transitions into one summary per alert, sorted by start time.
  * @param rules ids of the rules whose alerts are included
  */
-export function summariseAlerts(
+export function toBacktestAlerts(
   transitions: readonly BacktestTransition[],
   rules: ReadonlySet<string>,
 ): readonly Omit<BacktestAlert, 'told_in_force'>[] {

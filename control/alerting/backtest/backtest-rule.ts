@@ -1,6 +1,6 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
 import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
-import { isInScope } from '../../../core/detection/engine/rule-index.ts';
+import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
@@ -9,18 +9,18 @@ import type { Outcome } from '../../outcome.ts';
 import { loadActiveRules } from '../rules/active-rules.ts';
 import { findVisibleRule } from '../rules/visible-rules.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadAlertCauses } from './load-alert-causes.ts';
-import { loadPeaks } from './load-peaks.ts';
+import { createAlertCauseAnnotator } from './load-alert-causes.ts';
+import { loadPeakReadings } from './load-peaks.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
 import {
-  historyFilterOf,
+  historyFilterForRules,
   streamStoredPacks,
   loadBacktestFleet,
   type ReadingHistoryFilter,
 } from './stream-stored-packs.ts';
 import { streamStoredPacksThrottled } from './stream-stored-packs-throttled.ts';
 import { RuleDryRunner } from './dry-run-rules.ts';
-import { summariseAlerts, markMatchingAlerts } from './backtest-alerts.ts';
+import { toBacktestAlerts, markMatchingAlerts } from './backtest-alerts.ts';
 
 export interface BacktestRequest {
   readonly rule: Rule;
@@ -55,7 +55,7 @@ export async function backtestRule(
     ({ rules }) => new RuleDryRunner({ rules, devices, areas }),
   );
 
-  const interest = historyFilterOf([...changed.rules, ...(before?.rules ?? [])]);
+  const interest = historyFilterForRules([...changed.rules, ...(before?.rules ?? [])]);
   const watched = devicesOf(changed.rules, devices);
   const toUs = Date.now() * 1000;
   const requestedFromUs = toUs - PERIODS_S[period] * 1e6;
@@ -69,12 +69,12 @@ export async function backtestRule(
   if (readings === undefined) return undefined;
 
   const [alerts = [], activeAlerts = []] = runs.map(({ transitions }, index) =>
-    summariseAlerts(transitions, (index === 0 ? changed : (before ?? changed)).alertingRuleIds),
+    toBacktestAlerts(transitions, (index === 0 ? changed : (before ?? changed)).alertingRuleIds),
   );
   const told = markMatchingAlerts(alerts, activeAlerts);
   const dropped = markMatchingAlerts(activeAlerts, alerts).filter((alert) => !alert.told_in_force);
   const alertingRuleIds = new Set([...changed.alertingRuleIds, ...(before?.alertingRuleIds ?? [])]);
-  const explain = await runThrottled(pace, async () => loadAlertCauses(stores, actor, alertingRuleIds, span));
+  const explain = await runThrottled(pace, async () => createAlertCauseAnnotator(stores, actor, alertingRuleIds, span));
   return successResult({
     kind: 'rule-backtest',
     from: isoTime(fromUs),
@@ -89,7 +89,7 @@ export async function backtestRule(
     no_longer_told: newestOf(dropped).map(explain),
     peaks: DERIVED_VALUE_KINDS.has(rule.kind)
       ? derivedPeaksOf(rule, [...told, ...dropped])
-      : await loadPeaks(stores, rule, { devices: watched, ...span }, pace),
+      : await loadPeakReadings(stores, rule, { devices: watched, ...span }, pace),
   });
 }
 
@@ -132,7 +132,9 @@ function withRelatedRules(rule: Rule, all: readonly Rule[]): RuleSet {
 
 function devicesOf(rules: readonly Rule[], devices: readonly ReplayDevice[]): readonly string[] {
   const ofDevices = rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum');
-  return devices.filter((device) => ofDevices.some((rule) => isInScope(rule, device))).map(({ device }) => device);
+  return devices
+    .filter((device) => ofDevices.some((rule) => isDeviceInRuleScope(rule, device)))
+    .map(({ device }) => device);
 }
 
 interface BudgetQuery {

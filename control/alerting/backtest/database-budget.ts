@@ -12,7 +12,7 @@ export interface DatabaseBudget {
 export const POSTGRES_SERVER_BUDGET: DatabaseBudget = { isShared: false, maxReadings: 100_000_000 };
 
 /** Budget on the embedded database, which has a single session and cannot cancel a statement. */
-export const EMBEDDED_BUDGET: DatabaseBudget = { isShared: true, maxReadings: 4_000_000 };
+export const EMBEDDED_DATABASE_BUDGET: DatabaseBudget = { isShared: true, maxReadings: 4_000_000 };
 
 const MIN_PAUSE_MS = 5;
 

@@ -20,7 +20,7 @@ export interface BacktestTransition {
 }
 
 /** Converts a transition for output. Returns undefined for trigger rules, which raise no alerts themselves. */
-export function describeTransition(
+export function toBacktestTransition(
   { nowUs, rule, ...rest }: ReplayTransition,
   devices: ReadonlyMap<string, ReplayDevice>,
 ): BacktestTransition | undefined {

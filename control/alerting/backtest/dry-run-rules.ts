@@ -5,7 +5,7 @@ import {
 } from '../../../core/detection/engine/detection-replay.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
-import { describeTransition, type BacktestTransition } from './describe-transition.ts';
+import { toBacktestTransition, type BacktestTransition } from './describe-transition.ts';
 
 /** The input of a rule dry run. */
 export interface RuleDryRunInput {
@@ -76,12 +76,12 @@ export class RuleDryRunner {
 
   #collect(found: ReturnType<DetectionReplay['receive']>, nowUs: number): void {
     for (const each of found) {
-      const described = describeTransition(each, this.#devices);
+      const described = toBacktestTransition(each, this.#devices);
       if (described !== undefined) this.transitions.push(described);
     }
     for (const { rule, device, raised, cleared } of this.#run.takePastAlerts()) {
       for (const transition of [raised, cleared]) {
-        const described = describeTransition({ of: 'device', nowUs, rule, device, transition }, this.#devices);
+        const described = toBacktestTransition({ of: 'device', nowUs, rule, device, transition }, this.#devices);
         if (described !== undefined) this.transitions.push({ ...described, past: true });
       }
     }

@@ -1,5 +1,5 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { ruleReadingsOf } from '../../../contracts/redis/pack-readings.ts';
+import { toNumericReadings } from '../../../contracts/redis/pack-readings.ts';
 import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import {
   DELAYED_ENVELOPE_THRESHOLD_US,
@@ -19,7 +19,7 @@ export interface HistoricalReading {
 }
 
 /** Reads one window of several series, unsorted. */
-export async function readHistoryRows(
+export async function loadHistoricalReadings(
   database: Queryable,
   series: readonly NamedSeries[],
   filter: SeriesFilter,
@@ -29,7 +29,7 @@ export async function readHistoryRows(
 }
 
 /** Rebuilds the original packs, in arrival order, by grouping rows with the same device and arrival time. */
-export function* groupRowsIntoPacks(rows: readonly HistoricalReading[]): Generator<ReplayPack> {
+export function* groupReadingsIntoPacks(rows: readonly HistoricalReading[]): Generator<ReplayPack> {
   let pack: HistoricalReading[] = [];
   for (const row of [...rows].sort((a, b) => compareArrival(a, b) || compareInPack(a, b))) {
     const [first] = pack;
@@ -66,7 +66,7 @@ function packOf(
     time_us: rows.map(({ reading }) => reading.timeUs),
     value: rows.map(({ reading: { value } }) => (typeof value === 'string' ? null : value)),
   };
-  const readings = ruleReadingsOf(columns);
+  const readings = toNumericReadings(columns);
   return { device, arrivedUs: receivedUs, createdUs: createdUsOf(rows, receivedUs), readings };
 }
 

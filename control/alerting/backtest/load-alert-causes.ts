@@ -17,7 +17,7 @@ const MATCH_TOLERANCE_MS = 60_000;
  * Loads the causes that operators recorded for past alerts of these rules. Returns a function that adds the matching
  * cause to a backtest alert.
  */
-export async function loadAlertCauses(
+export async function createAlertCauseAnnotator(
   { database }: DatabaseStore,
   { zones }: Actor,
   rules: ReadonlySet<string>,

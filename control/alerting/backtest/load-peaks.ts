@@ -26,7 +26,7 @@ const MAX_MINUTE_ROLLUP_SPAN_S = 2 * 86_400;
  * Returns the most extreme value across the devices for each time step, to help choose a threshold. Empty unless the
  * rule is a threshold rule.
  */
-export async function loadPeaks(
+export async function loadPeakReadings(
   { database }: DatabaseStore,
   rule: Rule,
   { devices, fromUs, toUs }: Span & { readonly devices: readonly string[] },

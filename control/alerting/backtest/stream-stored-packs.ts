@@ -8,7 +8,7 @@ import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
-import { groupRowsIntoPacks, readHistoryRows } from './history-packs.ts';
+import { groupReadingsIntoPacks, loadHistoricalReadings } from './history-packs.ts';
 
 /** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
 const MANY_ROWS = 50_000;
@@ -17,7 +17,7 @@ const FIRST_WINDOW_US = 60_000_000;
 const MAX_WINDOW_US = 3_600_000_000;
 const MIN_WINDOW_US = 1_000_000;
 /** How far in the future a reading's timestamp may be and still be accepted. */
-export const MAX_FUTURE_US = 600_000_000;
+export const MAX_FUTURE_SKEW_US = 600_000_000;
 /** Caps how far back readings are loaded for absence rules. */
 const MAX_ABSENCE_LOOKBACK_S = 86_400;
 
@@ -70,7 +70,7 @@ export interface ReadingHistoryFilter {
   readonly oldestS: number;
 }
 
-export function historyFilterOf(rules: readonly Rule[]): ReadingHistoryFilter {
+export function historyFilterForRules(rules: readonly Rule[]): ReadingHistoryFilter {
   const metrics = rules.flatMap((rule) => ('scope' in rule && 'metrics' in rule.scope ? rule.scope.metrics : []));
   const ages = rules.map((rule) => {
     if (rule.kind === 'absence') return Math.min(rule.absent_s, MAX_ABSENCE_LOOKBACK_S);
@@ -118,13 +118,13 @@ export async function* streamStoredPacks(
   let atUs = fromUs;
   while (atUs < toUs) {
     const endUs = Math.min(toUs, atUs + widthUs);
-    const rows = await readHistoryRows(stores.database, series, {
+    const rows = await loadHistoricalReadings(stores.database, series, {
       fromUs: atUs - oldestUs,
-      toUs: endUs + MAX_FUTURE_US,
+      toUs: endUs + MAX_FUTURE_SKEW_US,
       arrival: { fromUs: atUs, toUs: endUs },
       excludeLate: oldestS === 0,
     });
-    yield* groupRowsIntoPacks(rows);
+    yield* groupReadingsIntoPacks(rows);
     if (rows.length > MANY_ROWS) widthUs = Math.max(MIN_WINDOW_US, Math.round(widthUs / 2));
     else if (rows.length < FEW_ROWS) widthUs = Math.min(maxWidthUs, widthUs * 2);
     atUs = endUs;

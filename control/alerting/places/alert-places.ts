@@ -3,7 +3,7 @@ import { MAX_WARNED_PLACES, toWarnedPlace } from '../../../contracts/api/warned-
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import {
   selectPlacesToMention,
-  earthquakeNamingPosition,
+  earthquakeTitleAnchor,
   type PlaceWithShaking,
 } from '../../../core/places/choose-places.ts';
 import type { Place } from '../../../core/places/place.ts';
@@ -21,7 +21,7 @@ export function findWarnedPlaces(
   limit: number,
 ): readonly PlaceWithShaking[] {
   const { shaking } = evidence;
-  const centre = shaking && earthquakeNamingPosition(shaking);
+  const centre = shaking && earthquakeTitleAnchor(shaking);
   if (shaking === undefined) return [];
   if (centre === undefined) return selectPlacesToMention(evidence, { ...places, towns: [] }, limit);
   const reachM = shaking.warned.map(
@@ -33,7 +33,7 @@ export function findWarnedPlaces(
 }
 
 /** The `shaking` and `places` of an alert in the API; neither without an estimate of shaking. */
-export function describeShaking(evidence: ShakingEvidence, named: readonly Place[]): Pick<Alert, 'shaking' | 'places'> {
+export function toApiShaking(evidence: ShakingEvidence, named: readonly Place[]): Pick<Alert, 'shaking' | 'places'> {
   if (evidence.shaking === undefined) return {};
   const { warned_zones: _otherZones, ...shaking } = evidence.shaking;
   return { shaking, places: findWarnedPlaces(evidence, { named }, MAX_WARNED_PLACES).map(toWarnedPlace) };
@@ -43,17 +43,20 @@ export function describeShaking(evidence: ShakingEvidence, named: readonly Place
  * The place in an alert's title, and its distance from the alert's current position. An earthquake keeps its place while
  * the epicentre is revised.
  */
-export function describeNearbyPlace(
+export function toApiNearbyPlace(
   { origin, shaking }: ShakingEvidence,
   position: Position,
   named: readonly Place[],
 ): Alert['near'] {
   const isLocatedEvent = origin !== undefined || shaking !== undefined;
-  const place = findTitlePlace((shaking && earthquakeNamingPosition(shaking)) ?? position, isLocatedEvent ? named : []);
+  const place = findPlaceForAlertTitle(
+    (shaking && earthquakeTitleAnchor(shaking)) ?? position,
+    isLocatedEvent ? named : [],
+  );
   return place === undefined ? null : { name: place.name, distance_m: Math.round(distanceM(position, place.position)) };
 }
 
-export function findTitlePlace(position: Position, named: readonly Place[]): Place | undefined {
+export function findPlaceForAlertTitle(position: Position, named: readonly Place[]): Place | undefined {
   const awayM = (place: Place): number => distanceM(position, place.position);
   const town = findNearestTown(position);
   const [nearest] = named.toSorted((a, b) => awayM(a) - awayM(b));

@@ -1,14 +1,14 @@
 import type { PoolClient } from 'pg';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { MAX_NAMED_PLACES, type PlaceInput } from '../../../contracts/operations/places.ts';
-import { makeZoneId } from '../../../core/geo/zone-name.ts';
+import { slugifyZoneId } from '../../../core/geo/zone-name.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
 import { successResult, failureResult } from '../../../core/result.ts';
-import { checkGlobalAccess, type Actor } from '../../actor.ts';
+import { checkAllZonesAccess, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { toApiPlace, listNamedPlaces, placeNotFound } from './list-places.ts';
 
@@ -23,7 +23,7 @@ export async function addPlace(
   return await changePlaces(stores, actor, async (client, places, version) => {
     if (places.some(({ name }) => isSameName(name, input.name))) return nameTaken(input.name);
     if (places.length >= MAX_NAMED_PLACES) {
-      return rejectWith('too-many-places', `there are already ${MAX_NAMED_PLACES} named places: delete one first`);
+      return errorOutcome('too-many-places', `there are already ${MAX_NAMED_PLACES} named places: delete one first`);
     }
     const id = freeId(input.name, places);
     await client.query(
@@ -86,7 +86,7 @@ async function changePlaces(
     version: string,
   ) => Promise<Outcome<AuditedChange<Place>>>,
 ): Promise<Outcome<RegistryWriteResult<Place>>> {
-  const forbidden = checkGlobalAccess(actor);
+  const forbidden = checkAllZonesAccess(actor);
   if (forbidden !== undefined) return failureResult(forbidden);
   return await changeRegistry(
     stores,
@@ -97,7 +97,7 @@ async function changePlaces(
 }
 
 function freeId(name: string, places: readonly NamedPlace[]): string {
-  const slug = (makeZoneId(name) ?? 'place').slice(0, MAX_SLUG_LENGTH);
+  const slug = (slugifyZoneId(name) ?? 'place').slice(0, MAX_SLUG_LENGTH);
   const taken = new Set(places.map(({ id }) => id));
   let id = slug;
   for (let suffix = 2; taken.has(id); suffix += 1) id = `${slug}-${suffix}`;
@@ -107,4 +107,4 @@ function freeId(name: string, places: readonly NamedPlace[]): string {
 const toInput = ({ name, position: { lat, lon } }: NamedPlace): PlaceInput => ({ name, lat, lon });
 const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
 const nameTaken = (name: string) =>
-  rejectWith('place-exists', `a place named ${name} already exists: choose another name, or change that place`);
+  errorOutcome('place-exists', `a place named ${name} already exists: choose another name, or change that place`);

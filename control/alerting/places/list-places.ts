@@ -3,17 +3,17 @@ import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { visiblePlaces, type NamedPlace } from '../../../core/places/place.ts';
+import { filterPlacesByZones, type NamedPlace } from '../../../core/places/place.ts';
 import { successResult } from '../../../core/result.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor, type PageQuery } from '../../cursor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { toPoint } from '../alerts/wire.ts';
 import { findTownsAround, type Town } from './gazetteer.ts';
 
-export const SELECT_NAMED_PLACES = `
+export const SELECT_NAMED_PLACES_SQL = `
   SELECT p.id, p.name, p.rank, json_build_object('lat', ST_Y(p.position::geometry), 'lon', ST_X(p.position::geometry)) AS position,
     ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, p.position::geometry) ORDER BY z.id) AS zones
   FROM places p ORDER BY p.rank`;
@@ -23,10 +23,10 @@ export async function listNamedPlaces(
   database: Pick<Pool, 'query'>,
   { zones }: Pick<Actor, 'zones'>,
 ): Promise<readonly NamedPlace[]> {
-  return visiblePlaces((await database.query<NamedPlace>(SELECT_NAMED_PLACES)).rows, zones);
+  return filterPlacesByZones((await database.query<NamedPlace>(SELECT_NAMED_PLACES_SQL)).rows, zones);
 }
 
-export const placeNotFound = (id: string) => rejectWith('not-found', `no named place has the id ${id}`);
+export const placeNotFound = (id: string) => errorOutcome('not-found', `no named place has the id ${id}`);
 
 export function toApiPlace({ id, name, position }: Omit<NamedPlace, 'zones'>): Place {
   return { id, name, position: toPoint(position), named: true };

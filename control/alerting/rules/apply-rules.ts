@@ -4,11 +4,11 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
-import { writeRules, type ExpectedRuleVersions } from './write-rules.ts';
+import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
 
 export interface AppliedRules {
   readonly applied: readonly string[];
@@ -32,7 +32,7 @@ export async function applyRules(
   const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {
-    return rejectWith(
+    return errorOutcome(
       'schema-invalid',
       misfits.map(({ pointer, detail }) => `${pointer.slice(1)}: ${detail}`).join('; '),
       misfits,
@@ -47,7 +47,7 @@ export async function applyRules(
       const error = await checkRuleScope(client, actor, rule);
       if (error !== undefined) return { ok: false, error };
     }
-    const audit = await writeRules(client, actor, rules, version, expectedVersions);
+    const audit = await insertRuleVersions(client, actor, rules, version, expectedVersions);
     return audit.ok
       ? successResult({ result: { applied: rules.map(({ id }) => id), warnings }, audit: audit.value })
       : audit;

@@ -1,10 +1,10 @@
 import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { rejectWith, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type OperationError } from '../../outcome.ts';
 import { ruleOutsideZonesError } from './stored-rule.ts';
 
-export const DEVICES_POINTER = '/scope/devices';
+export const SCOPE_DEVICES_JSON_POINTER = '/scope/devices';
 
 /**
  * Rejects a scope that names anything hidden from a zone-limited actor: such a rule could match nothing and be hidden
@@ -25,5 +25,6 @@ export async function checkRuleScope(
   );
   if (rows.length === 0) return undefined;
   const detail = `no such device in your zones: ${rows.map(({ id }) => id).join(', ')}`;
-  return rejectWith('schema-invalid', `rule ${rule.id}: ${detail}`, [{ pointer: DEVICES_POINTER, detail }]).error;
+  return errorOutcome('schema-invalid', `rule ${rule.id}: ${detail}`, [{ pointer: SCOPE_DEVICES_JSON_POINTER, detail }])
+    .error;
 }

@@ -8,7 +8,7 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
 import type { Stores } from '../../stores.ts';
-import { findRuleForUpdate } from './stored-rule.ts';
+import { findEditableRule } from './stored-rule.ts';
 import { setRuleEnabled } from './save-rule.ts';
 import { ruleAuditSubject } from './write-rules.ts';
 
@@ -42,7 +42,7 @@ export async function deleteRule(
   if (!disabled.ok) return disabled;
   await cancelActiveAlerts(stores.redis, id, disabled.value.registryVersion);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client) => {
-    const rule = await findRuleForUpdate(client, actor, id);
+    const rule = await findEditableRule(client, actor, id);
     if (!rule.ok) return rule;
     await client.query('DELETE FROM rules WHERE id = $1', [id]);
     const { version, definition } = rule.value;

@@ -2,15 +2,15 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { triggerCompatibilityErrors } from '../../../core/detection/rules/earthquake-fields.ts';
 import {
   checkRuleAgainstRegistry,
-  type RegistryNames,
+  type KnownRuleReferences,
   type RuleErrorsAndWarnings,
 } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
-import { readKnownNames, readMetricsInScope } from './rule-references.ts';
-import { readTriggerSources } from './trigger-sources.ts';
+import { loadRegistryNames, readMetricsInScope } from './rule-references.ts';
+import { loadQuorumTriggerRules } from './trigger-sources.ts';
 
 /** Checks each rule's references against the registry. The given rules may refer to each other. */
 export async function lintRules(
@@ -18,7 +18,7 @@ export async function lintRules(
   { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
   actorZones: ZoneScope,
 ): Promise<ReadonlyMap<string, RuleErrorsAndWarnings>> {
-  const known = await readKnownNames(database, actorZones);
+  const known = await loadRegistryNames(database, actorZones);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
   const found = new Map<string, RuleErrorsAndWarnings>();
@@ -30,14 +30,14 @@ export async function lintRules(
     );
     const triggerErrors =
       rule.kind === 'quorum'
-        ? triggerCompatibilityErrors(rule, await readTriggerSources(database, rule, rules, actorZones))
+        ? triggerCompatibilityErrors(rule, await loadQuorumTriggerRules(database, rule, rules, actorZones))
         : [];
     found.set(rule.id, { errors: [...misfits, ...triggerErrors], warnings: doubts });
   }
   return found;
 }
 
-async function readSentUnits(redis: Redis | undefined): Promise<RegistryNames['sentUnits']> {
+async function readSentUnits(redis: Redis | undefined): Promise<KnownRuleReferences['sentUnits']> {
   const units = new Map<string, string[]>();
   for (const field of redis === undefined ? [] : await redis.hkeys(redisKeys.sentUnits)) {
     const [metric = '', unit = ''] = field.split('|');

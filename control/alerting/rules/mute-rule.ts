@@ -6,10 +6,10 @@ import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { findRuleForUpdate } from './stored-rule.ts';
-import { writeRules } from './write-rules.ts';
+import { findEditableRule } from './stored-rule.ts';
+import { insertRuleVersions } from './write-rules.ts';
 
 export interface MutedRule {
   readonly rule: string;
@@ -63,16 +63,16 @@ async function changeMutes(
   ) => Promise<{ readonly mutes: readonly MuteWindow[]; readonly result: MutedRule }>,
 ): Promise<Outcome<RegistryWriteResult<MutedRule>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const rule = await findRuleForUpdate(client, actor, id);
+    const rule = await findEditableRule(client, actor, id);
     if (!rule.ok) return rule;
     const { definition, version, enabled } = rule.value;
     const before = z.array(muteWindowSchema).safeParse(definition['mutes'] ?? []).data ?? [];
     const { mutes, result } = await change(client, before);
     const changed = ruleSchema.safeParse({ ...definition, version, enabled, mutes });
     if (!changed.success) {
-      return rejectWith('schema-invalid', `the rule ${id} would become invalid: ${z.prettifyError(changed.error)}`);
+      return errorOutcome('schema-invalid', `the rule ${id} would become invalid: ${z.prettifyError(changed.error)}`);
     }
-    const audit = await writeRules(client, actor, [changed.data], registryVersion);
+    const audit = await insertRuleVersions(client, actor, [changed.data], registryVersion);
     return audit.ok ? successResult({ result, audit: audit.value }) : audit;
   });
 }

@@ -3,7 +3,7 @@ import { explainRuleIssue } from '../../../core/detection/rules/explain-rule-iss
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
-import { rejectWith, type Outcome, type FieldError } from '../../outcome.ts';
+import { errorOutcome, type Outcome, type FieldError } from '../../outcome.ts';
 
 /** One item of the output of `listRules`. */
 const listedSchema = z.looseObject({ definition: z.looseObject({}), enabled: z.boolean().optional() });
@@ -34,7 +34,7 @@ export function parseRules(input: unknown): Outcome<readonly Rule[]> {
 /**
  * Like `parseRules`, but also rejects impossible names and misleading time zones. Use for rules that will be applied.
  */
-export function parseNewRules(input: unknown): Outcome<readonly Rule[]> {
+export function parseRulesStrict(input: unknown): Outcome<readonly Rule[]> {
   const rules = parseRules(input);
   if (!rules.ok) return rules;
   const errors = rules.value.flatMap(formatRuleErrors);
@@ -47,7 +47,7 @@ export function formatRuleErrors(rule: Rule): readonly string[] {
 
 function rejectRules(problems: readonly string[]): Outcome<never> {
   const errors = problems.map((detail) => ({ pointer: '', detail }));
-  return rejectWith('schema-invalid', problems.join('; '), errors);
+  return errorOutcome('schema-invalid', problems.join('; '), errors);
 }
 
 function definitionOf(input: unknown): unknown {
@@ -77,7 +77,7 @@ export function parseRuleInput(input: Readonly<Record<string, unknown>>, at = ''
         detail: explainRuleIssue(issue, given),
       }));
   if (parsed.success && errors.length === 0) return successResult(parsed.data);
-  return rejectWith('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
+  return errorOutcome('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 
 /** Converts a field path such as `mutes[0].devices` to a JSON pointer. */

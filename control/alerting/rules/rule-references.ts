@@ -1,12 +1,15 @@
 import type { Pool } from 'pg';
-import type { RegistryNames, MetricInScope } from '../../../core/detection/rules/rule-warnings.ts';
+import type { KnownRuleReferences, MetricInScope } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { ruleVisibleSql } from './stored-rule.ts';
 
 /** Loads the devices, zones, tags, metrics and rules that a rule can refer to within the actor's zones. */
-export async function readKnownNames(database: Pool, actorZones: ZoneScope): Promise<Omit<RegistryNames, 'sentUnits'>> {
+export async function loadRegistryNames(
+  database: Pool,
+  actorZones: ZoneScope,
+): Promise<Omit<KnownRuleReferences, 'sentUnits'>> {
   const { rows } = await database.query<{ what: string; name: string; emits: boolean }>(
     `WITH seen AS (SELECT id, tags FROM devices d WHERE ${deviceVisibleSql('$1')})
      SELECT 'device' AS what, id AS name, false AS emits FROM seen

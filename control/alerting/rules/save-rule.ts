@@ -9,9 +9,9 @@ import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { applyRules } from './apply-rules.ts';
-import { checkRuleScope, DEVICES_POINTER } from './check-scope.ts';
+import { checkRuleScope, SCOPE_DEVICES_JSON_POINTER } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
-import { findRuleForUpdate } from './stored-rule.ts';
+import { findEditableRule } from './stored-rule.ts';
 import { ruleAuditEvent } from './write-rules.ts';
 
 type RuleStores = DatabaseStore & { readonly redis: Redis };
@@ -35,7 +35,7 @@ export async function saveRule(
   if (applied.ok) return successResult(applied.value.result.warnings.map(({ warning }) => warning));
   const { errors, ...rejection } = applied.error;
   const located = errors?.map((error) =>
-    error.pointer === DEVICES_POINTER ? error : toFieldError(rule, error.detail),
+    error.pointer === SCOPE_DEVICES_JSON_POINTER ? error : toFieldError(rule, error.detail),
   );
   return { ok: false, error: located === undefined ? rejection : { ...rejection, errors: located } };
 }
@@ -77,7 +77,7 @@ export async function setRuleEnabled(
   { enabled, expectedVersion }: RuleEnabledChange,
 ): Promise<Outcome<RegistryWriteResult<object>>> {
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const rule = await findRuleForUpdate(client, actor, id, expectedVersion);
+    const rule = await findEditableRule(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
     if (rule.value.enabled === enabled) return successResult({ result: {}, audit: [] });
     const next = { ...rule.value, version: rule.value.version + 1, enabled };

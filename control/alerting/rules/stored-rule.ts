@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import { successResult } from '../../../core/result.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
@@ -32,7 +32,7 @@ export function ruleVisibleSql(parameter: string, rule = 'r'): string {
  * Loads a rule that the actor may change.
  * @param expectedVersion undefined skips the version check
  */
-export async function findRuleForUpdate(
+export async function findEditableRule(
   client: PoolClient,
   actor: Actor,
   id: string,
@@ -44,7 +44,7 @@ export async function findRuleForUpdate(
     [id, actor.zones],
   );
   const [rule] = rows;
-  if (rule === undefined) return rejectWith('not-found', `no rule has the id ${id}`);
+  if (rule === undefined) return errorOutcome('not-found', `no rule has the id ${id}`);
   const error =
     checkRuleVersion(id, rule.version, expectedVersion) ??
     (await checkRuleWithinZones(client, actor, id, rule.definition));
@@ -57,9 +57,10 @@ export function checkRuleVersion(
   expectedVersion: number | undefined,
 ): OperationError | undefined {
   if (expectedVersion === undefined || expectedVersion === version) return undefined;
-  if (expectedVersion === 0) return rejectWith('rule-exists', `the rule ${id} already exists: choose another id`).error;
+  if (expectedVersion === 0)
+    return errorOutcome('rule-exists', `the rule ${id} already exists: choose another id`).error;
   const detail = `the rule ${id} was changed by someone else: expected version ${expectedVersion}, found ${version}`;
-  return rejectWith('version-mismatch', detail).error;
+  return errorOutcome('version-mismatch', detail).error;
 }
 
 /** SQL condition: the rule `r` watches only the actor's zones, or only devices in them. @param zones parameter, such as `$1` */
@@ -89,5 +90,5 @@ export function ruleOutsideZonesError({ id, kind }: { readonly id: string; reado
     kind === 'quorum'
       ? `quorum rules need access to all zones: ask a global admin to create or change the rule ${id}`
       : `the rule ${id} is not limited to your zones: its scope must name only your zones, or devices in them`;
-  return rejectWith('forbidden', detail).error;
+  return errorOutcome('forbidden', detail).error;
 }

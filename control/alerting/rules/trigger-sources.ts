@@ -11,7 +11,7 @@ import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
  *
  * @param given rules that are applied together with the quorum; they replace stored ones
  */
-export async function readTriggerSources(
+export async function loadQuorumTriggerRules(
   database: Pool,
   { triggers }: QuorumRule,
   given: readonly Rule[],

@@ -4,7 +4,7 @@ import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 import { ruleWithinZonesSql, ruleVisibleSql, type RuleDefinition } from './stored-rule.ts';
@@ -75,7 +75,7 @@ export async function findVisibleRule(
     id,
   ]);
   const [rule] = rows;
-  return rule === undefined ? rejectWith('not-found', `there is no rule ${id}`) : successResult(toResource(rule));
+  return rule === undefined ? errorOutcome('not-found', `there is no rule ${id}`) : successResult(toResource(rule));
 }
 
 /** Lists one page of a rule's versions, newest first. */
@@ -92,7 +92,7 @@ export async function listRuleVersions(
      ORDER BY version DESC LIMIT $4`,
     [actor.zones, id, cursor.value?.[0] ?? null, limit + 1],
   );
-  if (rows.length === 0 && after === undefined) return rejectWith('not-found', `there is no rule ${id}`);
+  if (rows.length === 0 && after === undefined) return errorOutcome('not-found', `there is no rule ${id}`);
   return successResult(pageOfRows(rows, limit, { map: toResource, sortKey: ({ version }) => [version] }));
 }
 

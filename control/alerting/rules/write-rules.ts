@@ -19,7 +19,7 @@ interface WrittenRule {
 }
 
 /** Inserts each rule as its next version, unless it equals the latest one. */
-export async function writeRules(
+export async function insertRuleVersions(
   client: PoolClient,
   actor: Actor,
   rules: readonly Rule[],

@@ -1,7 +1,7 @@
 import { setImmediate as letOthers } from 'node:timers/promises';
 import { TIMELY_DETECTION_S, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
-import { CoverageMap, type CoverageCell } from '../../../core/detection/quorum/coverage-map.ts';
+import { CoverageMap, type CoverageGridCell } from '../../../core/detection/quorum/coverage-map.ts';
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
@@ -18,7 +18,7 @@ import { loadCoverageStations, type CoverageStation } from './load-stations.ts';
 interface CellGrid {
   /** Cell width and height in degrees. */
   readonly size: readonly [number, number];
-  readonly cells: readonly CoverageCell[];
+  readonly cells: readonly CoverageGridCell[];
   readonly inZones?: true;
 }
 
@@ -103,7 +103,7 @@ function gridAroundStations(stations: readonly Position[], withinM: number): Cel
 function divide({ west, south, east, north }: Extent & { readonly west: number }, across = GRID_COLUMNS): CellGrid {
   const step = Math.max(east - west, north - south, 0.01) / across;
   const [columns, rows] = [Math.ceil((east - west) / step) || 1, Math.ceil((north - south) / step) || 1];
-  const cells = Array.from({ length: columns * rows }, (_, index): CoverageCell => {
+  const cells = Array.from({ length: columns * rows }, (_, index): CoverageGridCell => {
     const lon = west + ((index % columns) + 0.5) * step;
     const lat = south + (Math.floor(index / columns) + 0.5) * step;
     return { position: { lat, lon }, km2: (step * KM_PER_DEGREE) ** 2 * Math.cos(lat * RADIANS) };
@@ -237,7 +237,7 @@ async function findRepairs(map: CoverageMap, voters: readonly CoverageStation[])
 
 async function suggestDeviceLocation(
   map: CoverageMap,
-  cells: readonly CoverageCell[],
+  cells: readonly CoverageGridCell[],
   rule: QuorumRule,
 ): Promise<CoverageReport['new_device']> {
   let best: CoverageReport['new_device'] = null;

@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { MAX_ACTIVE_KEYS } from '../../../core/identity/key-validity.ts';
-import { rejectWith, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type OperationError } from '../../outcome.ts';
 
 /** SQL equivalent of the check in core/identity/key-validity.ts: a key is still valid at exactly `not_after`. */
 const IS_NOT_EXPIRED = `(revoked_at IS NULL OR revoked_at > now()) AND (not_after IS NULL OR not_after >= now())`;
@@ -13,5 +13,5 @@ export async function checkActiveKeyLimit(client: PoolClient, device: string): P
   const active = rowCount ?? 0;
   if (active <= MAX_ACTIVE_KEYS) return undefined;
   const detail = `${device} would have ${active} active keys, but the maximum is ${MAX_ACTIVE_KEYS}: revoke one first`;
-  return rejectWith('too-many-keys', detail).error;
+  return errorOutcome('too-many-keys', detail).error;
 }

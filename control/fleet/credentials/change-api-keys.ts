@@ -5,7 +5,7 @@ import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { generateApiKey, writeApiKeys } from './write-api-keys.ts';
 
@@ -59,7 +59,7 @@ export async function revokeApiKey(
       [id, actor.zones, version],
     );
     const [key] = rows;
-    if (key === undefined) return rejectWith('not-found', `there is no API key with the id ${id}`);
+    if (key === undefined) return errorOutcome('not-found', `there is no API key with the id ${id}`);
     const subject = deviceAuditSubject(key.device);
     const event = { action: 'api-key.revoke', subject, before: { id }, after: null } as const;
     return successResult({ result: { api_key_id: id, device: key.device }, audit: key.was_revoked ? [] : [event] });

@@ -8,10 +8,15 @@ import type { AuditedChange } from '../../change-with-audit.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkActiveKeyLimit } from './active-keys.ts';
-import { parseKeyText, type DeviceKeyRegistration, findKeyStatuses, insertKeys } from './write-keys.ts';
+import {
+  parsePublicKeyText,
+  type DeviceKeyRegistration,
+  findKeyRegistrationStatuses,
+  insertDeviceKeys,
+} from './write-keys.ts';
 
 export interface DeviceKeyRef {
   readonly device: string;
@@ -25,7 +30,7 @@ export async function addKey(
   device: string,
   { key_id: keyId, public_key: publicKey }: NewDeviceKey,
 ): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
-  const key = parseKeyText(device, keyId, publicKey);
+  const key = parsePublicKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) =>
     writeKey(client, actor, device, key.value, version, 'key.add'),
@@ -39,7 +44,7 @@ export async function rotateKey(
   device: string,
   { key_id: keyId, public_key: publicKey, overlap_s: overlapS }: KeyRotation,
 ): Promise<Outcome<RegistryWriteResult<DeviceKeyRef>>> {
-  const key = parseKeyText(device, keyId, publicKey);
+  const key = parsePublicKeyText(device, keyId, publicKey);
   if (!key.ok) return key;
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     await client.query(
@@ -67,7 +72,7 @@ export async function revokeKey(
       [device, keyId],
     );
     const [key] = rows;
-    if (key === undefined) return rejectWith('not-found', `${device} has no key ${keyId}`);
+    if (key === undefined) return errorOutcome('not-found', `${device} has no key ${keyId}`);
     await touchDevices(client, [device], version);
     const event = {
       action: 'key.revoke',
@@ -91,12 +96,12 @@ async function writeKey(
   const known = await findDeviceAndCheckVersion(client, actor, device);
   if (!known.ok) return known;
   if (known.value.is_retired) return rejectRetiredDevice(device);
-  const [status] = await findKeyStatuses(client, [{ device, key }]);
+  const [status] = await findKeyRegistrationStatuses(client, [{ device, key }]);
   if (status !== 'new') {
     const detail = `${device}/${key.id} already exists, or the same key is registered under another name`;
-    return rejectWith('key-exists', `${detail}: use another key id or key`);
+    return errorOutcome('key-exists', `${detail}: use another key id or key`);
   }
-  await insertKeys(client, [{ device, key }]);
+  await insertDeviceKeys(client, [{ device, key }]);
   const tooMany = await checkActiveKeyLimit(client, device);
   if (tooMany !== undefined) return { ok: false, error: tooMany };
   await touchDevices(client, [device], registryVersion);

@@ -2,11 +2,11 @@ import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import { type ApiKeyRegistration, writeApiKeys } from './write-api-keys.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
-import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import {
   type DeviceKeyRegistration,
-  findKeyStatuses,
-  insertKeys,
+  findKeyRegistrationStatuses,
+  insertDeviceKeys,
   type KeyWithDevice,
   type KeyRegistrationStatus,
 } from './write-keys.ts';
@@ -18,23 +18,23 @@ interface DeviceWithKeys {
 }
 
 /** Inserts the keys that are not registered yet and returns the audit events. */
-export async function registerKeys(
+export async function registerDeviceKeys(
   client: PoolClient,
   devices: readonly DeviceWithKeys[],
   registryVersion: string,
 ): Promise<Outcome<readonly AuditEvent[]>> {
   const keys = devices.flatMap((device) => device.keys.map((key): KeyWithDevice => ({ device: device.id, key })));
-  const statuses = await findKeyStatuses(client, keys);
+  const statuses = await findKeyRegistrationStatuses(client, keys);
   const refusal = keys.map((key, index) => checkKeyConflict(key, statuses[index])).find(Boolean);
   if (refusal !== undefined) return { ok: false, error: refusal };
   const added = keys.filter((_, index) => statuses[index] === 'new');
-  await insertKeys(client, added);
+  await insertDeviceKeys(client, added);
   const apiKeys = await writeApiKeys(
     client,
     devices.flatMap((device) => device.apiKeys.map((apiKey) => ({ device: device.id, apiKey }))),
     registryVersion,
   );
-  if ('taken' in apiKeys) return rejectWith('key-exists', `the API key ${apiKeys.taken} already exists`);
+  if ('taken' in apiKeys) return errorOutcome('key-exists', `the API key ${apiKeys.taken} already exists`);
   return successResult([
     ...added.map(({ device, key }): AuditEvent => {
       const after = { key: key.id, thumbprint: key.thumbprint };
@@ -52,8 +52,8 @@ function checkKeyConflict(
 ): OperationError | undefined {
   const name = `${device}/${key.id}`;
   if (status === 'name-taken') {
-    return rejectWith('key-exists', `the key ${name} already exists; choose another key id`).error;
+    return errorOutcome('key-exists', `the key ${name} already exists; choose another key id`).error;
   }
   if (status !== 'elsewhere') return undefined;
-  return rejectWith('key-exists', `the key ${name} is registered for another device or under another key id`).error;
+  return errorOutcome('key-exists', `the key ${name} is registered for another device or under another key id`).error;
 }

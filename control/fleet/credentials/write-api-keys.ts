@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import { createApiKey, parseApiKey } from '../../../core/identity/api-key.ts';
 import { successResult } from '../../../core/result.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 
 export interface ApiKeyRegistration {
   readonly id: string;
@@ -17,7 +17,7 @@ export interface ApiKeyRegistration {
 export function parseApiKeyText(text: string): Outcome<ApiKeyRegistration> {
   const apiKey = parseApiKey(text);
   if (apiKey === undefined) {
-    return rejectWith('key-invalid', 'an API key has the form tt_<id>_<secret> with its checksum');
+    return errorOutcome('key-invalid', 'an API key has the form tt_<id>_<secret> with its checksum');
   }
   return successResult(registrationOf(apiKey));
 }

@@ -3,7 +3,7 @@ import { parseDeviceKeyId } from '../../../core/identity/ids.ts';
 import { successResult } from '../../../core/result.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
 import { parsePublicKeyFile } from '../../../platform/crypto/parse-key-file.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 
 export interface DeviceKeyRegistration {
   readonly id: string;
@@ -16,22 +16,26 @@ export interface DeviceKeyRegistration {
 const KEY_FILE = /-----BEGIN |^ecdsa-|^ssh-|^\s*\{/;
 
 /** @param text the point or SubjectPublicKeyInfo (DER) in base64url, or the content of a key file */
-export function parseKeyText(deviceId: string, keyId: string, text: string): Outcome<DeviceKeyRegistration> {
-  if (!KEY_FILE.test(text)) return parseKeyBytes(deviceId, keyId, Buffer.from(text, 'base64url'));
+export function parsePublicKeyText(deviceId: string, keyId: string, text: string): Outcome<DeviceKeyRegistration> {
+  if (!KEY_FILE.test(text)) return parsePublicKeyBytes(deviceId, keyId, Buffer.from(text, 'base64url'));
   const key = parsePublicKeyFile(Buffer.from(text), 'key.pem');
   return key.ok
-    ? parseKeyBytes(deviceId, keyId, key.value)
-    : rejectWith('key-invalid', `the public key of ${deviceId}/${keyId} ${key.error}`);
+    ? parsePublicKeyBytes(deviceId, keyId, key.value)
+    : errorOutcome('key-invalid', `the public key of ${deviceId}/${keyId} ${key.error}`);
 }
 
 /** @param bytes SEC 1 point or SubjectPublicKeyInfo, DER */
-export function parseKeyBytes(deviceId: string, keyId: string, bytes: Uint8Array): Outcome<DeviceKeyRegistration> {
+export function parsePublicKeyBytes(
+  deviceId: string,
+  keyId: string,
+  bytes: Uint8Array,
+): Outcome<DeviceKeyRegistration> {
   const id = parseDeviceKeyId(keyId);
   if (id === undefined) {
-    return rejectWith('key-invalid', `${keyId} is not a key id: letters, digits and _ -, at most 32`);
+    return errorOutcome('key-invalid', `${keyId} is not a key id: letters, digits and _ -, at most 32`);
   }
   const key = parsePublicKey(bytes);
-  if (!key.ok) return rejectWith('key-invalid', `${deviceId}/${keyId}: ${key.error}`);
+  if (!key.ok) return errorOutcome('key-invalid', `${deviceId}/${keyId}: ${key.error}`);
   return successResult({ id, publicKey: key.value.bytes, thumbprint: key.value.thumbprint });
 }
 
@@ -56,7 +60,7 @@ interface KeyRow {
 }
 
 /** Returns the registration status of each key, in input order. A repeated key counts as registered the second time. */
-export async function findKeyStatuses(
+export async function findKeyRegistrationStatuses(
   client: PoolClient,
   keys: readonly KeyWithDevice[],
 ): Promise<readonly KeyRegistrationStatus[]> {
@@ -79,7 +83,7 @@ export async function findKeyStatuses(
 }
 
 /** The only code that inserts device keys. The caller has checked that all of them are new. */
-export async function insertKeys(client: PoolClient, keys: readonly KeyWithDevice[]): Promise<void> {
+export async function insertDeviceKeys(client: PoolClient, keys: readonly KeyWithDevice[]): Promise<void> {
   if (keys.length === 0) return;
   await client.query(
     `INSERT INTO device_keys (device_id, key_id, public_key, thumbprint, not_before, not_after)

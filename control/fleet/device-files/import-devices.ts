@@ -5,7 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { checkRole, type Actor, deviceVisibleSql } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import { parseDeviceCsv, type DeviceImportRow } from './device-table.ts';
@@ -66,7 +66,7 @@ function explain(row: CheckedRow, actor: string): string | undefined {
 }
 
 /** Saved after validation succeeds, so that an import resumed after a crash issues the same tokens. */
-export interface DeviceImportPlan {
+export interface DeviceImportCheckpoint {
   /** Plaintext enrolment tokens by device id. This is their only copy until the import finishes. */
   readonly tokens: Readonly<Record<string, string>>;
   readonly expires_at: string;
@@ -74,9 +74,9 @@ export interface DeviceImportPlan {
 
 export interface ImportJobContext extends JobRunContext {
   /** Saves the plan. After this call the import can no longer be cancelled. */
-  readonly savePlan: (plan: DeviceImportPlan) => Promise<void>;
+  readonly savePlan: (plan: DeviceImportCheckpoint) => Promise<void>;
   /** The saved plan when resuming; undefined on the first attempt. */
-  readonly savedPlan: DeviceImportPlan | undefined;
+  readonly savedPlan: DeviceImportCheckpoint | undefined;
 }
 
 const TOKEN_TTL_MS = 30 * 86_400_000;
@@ -101,10 +101,10 @@ export async function importDevices(
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const text = decodeText(content);
-  if (!text.ok) return rejectWith('schema-invalid', `the file is ${text.error}`);
+  if (!text.ok) return errorOutcome('schema-invalid', `the file is ${text.error}`);
   const { rows, mistakes: parseErrors, ignored } = parseDeviceCsv(text.value);
   if (rows.length > MAX_DEVICES) {
-    return rejectWith('schema-invalid', `the file has ${rows.length} devices, more than ${MAX_DEVICES}: split it`);
+    return errorOutcome('schema-invalid', `the file has ${rows.length} devices, more than ${MAX_DEVICES}: split it`);
   }
   let plan = savedPlan;
   if (plan === undefined) {
@@ -139,7 +139,7 @@ export async function importDevices(
   });
 }
 
-function planOf(unknown: ReadonlySet<string>): DeviceImportPlan {
+function planOf(unknown: ReadonlySet<string>): DeviceImportCheckpoint {
   const tokens = Object.fromEntries([...unknown].map((device) => [device, createEnrolmentToken(randomBytes)]));
   return { tokens, expires_at: new Date(Date.now() + TOKEN_TTL_MS).toISOString() };
 }

@@ -8,7 +8,7 @@ import type { Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { generateApiKey } from '../credentials/write-api-keys.ts';
-import { parseKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
+import { parsePublicKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
 import { writeDeviceRegistrations, type DeviceRegistration, type ExpectedExistence } from './register-devices.ts';
 
 interface AddedDevice {
@@ -58,7 +58,7 @@ async function register(
 function parseKeys({ device, keys }: NewDevice): Outcome<readonly DeviceKeyRegistration[]> {
   const parsed: DeviceKeyRegistration[] = [];
   for (const { key_id, public_key } of keys) {
-    const key = parseKeyText(device, key_id, public_key);
+    const key = parsePublicKeyText(device, key_id, public_key);
     if (!key.ok) return key;
     parsed.push(key.value);
   }

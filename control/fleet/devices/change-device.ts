@@ -3,7 +3,7 @@ import type { DeviceUpdate } from '../../../contracts/operations/device.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, deviceAuditSubject, type AuditAction } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
@@ -40,7 +40,7 @@ export async function updateDevice(
     const { reports_position: reports, class: kind } = before.value;
     if (change.lat !== undefined && reports && (change.class ?? kind) === 'mobile') {
       const detail = `${id} reports its own position`;
-      return rejectWith('schema-invalid', detail, [{ pointer: '/lat', detail: `cannot be given: ${detail}` }]);
+      return errorOutcome('schema-invalid', detail, [{ pointer: '/lat', detail: `cannot be given: ${detail}` }]);
     }
     const known = { ...pickDeviceAttributes(before.value), report_interval_s: before.value.report_interval_s };
     const after = { ...known, ...withoutUndefined(change) };
@@ -67,7 +67,7 @@ export async function findDeviceAndCheckVersion(
   const device = (await loadStoredDevices(client, actor, [id])).get(id);
   if (device?.is_seen !== true) return deviceNotFound(id);
   if (expectedVersion === undefined || expectedVersion === device.version) return successResult(device);
-  return rejectWith(
+  return errorOutcome(
     'version-mismatch',
     `${id} was changed by someone else: expected version ${expectedVersion}, found ${device.version}`,
   );

@@ -7,7 +7,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from './change-device.ts';
 import { touchDevices } from './write-devices.ts';
@@ -44,14 +44,14 @@ export async function correctMetricUnit(
       [device],
     );
     const current = rows.find(({ name }) => name === metric);
-    if (current === undefined) return rejectWith('metric-unknown', `${device} has no metric ${metric}`);
-    if (current.unit === unit) return rejectWith('unit-unchanged', `${metric} of ${device} already has this unit`);
+    if (current === undefined) return errorOutcome('metric-unknown', `${device} has no metric ${metric}`);
+    if (current.unit === unit) return errorOutcome('unit-unchanged', `${metric} of ${device} already has this unit`);
     const names = new Set(rows.map(({ name }) => name));
     const earlier = rows.find((row) => row.unit === unit && archivedMetricName.originalOf(row.name) === metric);
     const lastId = rows.at(-1)?.metric_id ?? 0;
     if (earlier === undefined && lastId >= MAX_METRICS_PER_DEVICE) {
       const detail = `${device} has reached its metric limit, and its earlier readings need a separate metric name`;
-      return rejectWith('too-many-metrics', detail);
+      return errorOutcome('too-many-metrics', detail);
     }
     const archiveName = archivedMetricName.next(metric, names);
     const rename = 'UPDATE metrics SET name = $3 WHERE device_id = $1 AND metric_id = $2';

@@ -18,7 +18,7 @@ interface ClockRow {
 }
 
 /** Returns a device's clock offset and the tightest tolerance of the rules that apply to it. */
-export async function describeDeviceClock(
+export async function loadDeviceClockStatus(
   { database, rules }: DeviceDetailStores,
   actor: Actor,
   id: string,

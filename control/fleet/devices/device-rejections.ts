@@ -36,7 +36,7 @@ export async function listDeviceRejections(
   );
 }
 
-export async function countDeviceRejections(
+export async function loadDeviceRejectionStats(
   stores: DeviceStores,
   actor: Actor,
   id: string,

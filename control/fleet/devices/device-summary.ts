@@ -5,7 +5,7 @@ import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { FleetPresence } from './presence.ts';
-import { describeSensorProblems, readSensorProblemsOf } from './sensor-health.ts';
+import { toApiSensorProblems, readSensorProblemsForDevices } from './sensor-health.ts';
 
 export interface DeviceSummaryRow {
   readonly id: string;
@@ -63,7 +63,7 @@ export async function toDeviceListItems(
   rows: readonly DeviceListRow[],
 ): Promise<readonly DeviceListItem[]> {
   const rejections = rows.length === 0 ? [] : await redis.hmget(redisKeys.rejections, ...rows.map(({ id }) => id));
-  const problems = await readSensorProblemsOf(
+  const problems = await readSensorProblemsForDevices(
     redis,
     rows.flatMap(({ id, disabled }) => (disabled ? [] : [id])),
   );
@@ -82,7 +82,7 @@ export async function toDeviceListItems(
       behind_ms: row.offset_ms,
       refused: isRejected ? newest.code : null,
       late_by_s: isLate ? (contact.atUs - contact.newestUs) / 1e6 : null,
-      ...(problems.has(row.id) && { problems: describeSensorProblems(problems.get(row.id) ?? []) }),
+      ...(problems.has(row.id) && { problems: toApiSensorProblems(problems.get(row.id) ?? []) }),
     };
   });
 }

@@ -3,9 +3,9 @@ import { deviceNameSchema, tagSchema } from '../../../contracts/operations/field
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { successResult } from '../../../core/result.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { parseApiKeyText } from '../credentials/write-api-keys.ts';
-import { parseKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
+import { parsePublicKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
 import type { DeviceRegistration } from './register-devices.ts';
 
 const EXPECTED = new Map([
@@ -78,7 +78,7 @@ export type ManifestDevice = z.infer<typeof manifestSchema>['devices'][number];
 export function parseManifestDevices(input: unknown): Outcome<readonly ManifestDevice[]> {
   const parsed = manifestSchema.safeParse(input);
   if (!parsed.success) {
-    return rejectWith(
+    return errorOutcome(
       'schema-invalid',
       `this is not a valid manifest:\n${formatManifestErrors(parsed.error.issues, input).join('\n')}`,
     );
@@ -86,18 +86,18 @@ export function parseManifestDevices(input: unknown): Outcome<readonly ManifestD
   const { devices } = parsed.data;
   const seen = new Set<string>();
   for (const { id } of devices) {
-    if (seen.has(id)) return rejectWith('schema-invalid', `the manifest has the device "${id}" twice: keep one`);
+    if (seen.has(id)) return errorOutcome('schema-invalid', `the manifest has the device "${id}" twice: keep one`);
     seen.add(id);
   }
   return successResult(devices);
 }
 
-export function createRegistration(device: ManifestDevice): Outcome<DeviceRegistration> {
+export function toDeviceRegistration(device: ManifestDevice): Outcome<DeviceRegistration> {
   const id = parseDeviceId(device.id);
-  if (id === undefined) return rejectWith('schema-invalid', `${device.id} is not a device id`);
+  if (id === undefined) return errorOutcome('schema-invalid', `${device.id} is not a device id`);
   const keys: DeviceKeyRegistration[] = [];
   for (const { id: keyId, public_key: publicKey } of device.keys) {
-    const key = parseKeyText(id, keyId, publicKey);
+    const key = parsePublicKeyText(id, keyId, publicKey);
     if (!key.ok) return key;
     keys.push(key.value);
   }

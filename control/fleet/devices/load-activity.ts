@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { DeviceActivity } from '../../../contracts/api/devices.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { DeviceStores } from './presence.ts';
 
@@ -46,7 +46,7 @@ const BY_MINUTES = `
  * Returns the recent peak values of each device. Omits devices that are hidden from the actor or have no numeric
  * metric.
  */
-export async function loadDeviceActivity(
+export async function loadRecentDevicePeaks(
   { database, contacts }: DeviceStores,
   actor: Actor,
   devices: readonly string[],
@@ -97,7 +97,7 @@ async function loadSeconds(
   const steps = series.map((): Step[] => []);
   const edgeUs = (query: number): number => (fromS + Math.round((query * STEPS) / queries)) * 1e6;
   for (let query = 0; query < queries; query += 1) {
-    const parts = await readBuckets(database, series, {
+    const parts = await readSeriesBuckets(database, series, {
       ...{ fromUs: edgeUs(query), toUs: edgeUs(query + 1), originUs: fromS * 1e6, widthUs: 1e6 },
       ...{ limit: MAX_SCANNED_READINGS, newest: true },
     });

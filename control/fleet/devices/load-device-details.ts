@@ -5,7 +5,7 @@ import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
 import type { DeviceStores } from './presence.ts';
-import { describeSensorHealth, readSensorState } from './sensor-health.ts';
+import { toApiSensorHealth, readSensorState } from './sensor-health.ts';
 import { findDeviceRecord } from './device-directory.ts';
 import { toDeviceListItems, DEVICE_LIST_COLUMNS, type DeviceListRow } from './device-summary.ts';
 
@@ -89,7 +89,7 @@ export async function loadDeviceDetails(
       availability: details.availability,
       report_interval_s: known.value.report_interval_s,
       learned_interval_s: learnedUs === undefined ? null : learnedUs / 1e6,
-      ...(sensor && { health: describeSensorHealth(sensor) }),
+      ...(sensor && { health: toApiSensorHealth(sensor) }),
     },
   });
 }

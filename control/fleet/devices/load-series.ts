@@ -2,11 +2,11 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { successResult } from '../../../core/result.ts';
-import { readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
-import { type Outcome, rejectField } from '../../outcome.ts';
+import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { deviceNotFound } from './stored-device.ts';
 
@@ -91,8 +91,8 @@ export async function loadSeries(
   { from, to, metric: names, after }: SeriesQuery,
 ): Promise<Outcome<ReadingsResponse>> {
   const span = { device, fromMs: Date.parse(from), toMs: Date.parse(to) };
-  if (!(span.fromMs < span.toMs)) return rejectField('to', 'must be later than from');
-  if (span.toMs - span.fromMs > MAX_RANGE_MS) return rejectField('from', 'is more than ten years before to');
+  if (!(span.fromMs < span.toMs)) return fieldErrorOutcome('to', 'must be later than from');
+  if (span.toMs - span.fromMs > MAX_RANGE_MS) return fieldErrorOutcome('from', 'is more than ten years before to');
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const metrics = await findMetrics(database, actor, device, names);
@@ -187,7 +187,7 @@ async function loadPoints(
     });
   }
   const query = { originUs: 0, widthUs: stepMs * 1000, limit: MAX_SCANNED_READINGS };
-  const [buckets = []] = await readBuckets(database, series, query);
+  const [buckets = []] = await readSeriesBuckets(database, series, query);
   return buckets
     .slice(0, limit)
     .map(({ index, min, max, sum, count }) => ({ at_ms: index * stepMs, min, max, mean: sum / count }));

@@ -3,7 +3,7 @@ import { parseLastSeenByDevice } from '../../../contracts/redis/ingest-counts.ts
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { connectionStatusOf, type LastSeen, type ExpectedReporting } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readExpectedReporting } from '../../../platform/redis/read-expected-reporting.ts';
+import { loadExpectedReportingLookup } from '../../../platform/redis/read-expected-reporting.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { Stores } from '../../stores.ts';
 
@@ -28,7 +28,7 @@ export class PresenceReader {
       const hashes = await Promise.all(
         Array.from({ length: shards }, (_, shard) => this.#redis.hgetall(redisKeys.contacts(shard))),
       );
-      const expected = await readExpectedReporting(this.#redis);
+      const expected = await loadExpectedReportingLookup(this.#redis);
       return new FleetPresence(
         new Map(hashes.flatMap((hash) => [...parseLastSeenByDevice(hash)])),
         Date.now(),
@@ -78,7 +78,7 @@ export class FleetPresence {
  * SQL expression for a device's sort rank, which is also its index in `DEVICE_STATES_BY_RANK`: offline, late, online, disabled.
  * @param online placeholder of the array of online device ids, such as `$2`
  */
-export function stateRankSql(online: string, late: string): string {
+export function deviceStateRankSql(online: string, late: string): string {
   return `CASE WHEN d.disabled THEN 3 WHEN d.id = ANY(${online}::text[]) THEN 2 WHEN d.id = ANY(${late}::text[]) THEN 1 ELSE 0 END`;
 }
 export const DEVICE_STATES_BY_RANK = ['silent', 'late', 'online', 'disabled'] as const satisfies readonly DeviceState[];

@@ -8,8 +8,8 @@ import { diffFields, deviceAuditSubject, type AuditEvent } from '../../security/
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import type { DeviceKeyRegistration } from '../credentials/write-keys.ts';
-import { registerKeys } from '../credentials/register-keys.ts';
-import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
+import { registerDeviceKeys } from '../credentials/register-keys.ts';
+import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   pickDeviceAttributes,
@@ -44,7 +44,7 @@ export interface DeviceRegistration {
   readonly apiKeys: readonly ApiKeyRegistration[];
 }
 
-export interface RegisteredDevices {
+export interface DeviceRegistrationResult {
   readonly added: number;
   readonly changed: readonly ChangedDevice[];
   /** Mobile devices that keep their self-reported position instead of the given one. */
@@ -65,7 +65,7 @@ export async function registerDevices(
   stores: DatabaseStore,
   actor: Actor,
   devices: readonly DeviceRegistration[],
-): Promise<Outcome<RegistryWriteResult<RegisteredDevices>>> {
+): Promise<Outcome<RegistryWriteResult<DeviceRegistrationResult>>> {
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, (client, version) =>
     writeDeviceRegistrations(client, actor, devices, version),
   );
@@ -78,9 +78,9 @@ export async function writeDeviceRegistrations(
   devices: readonly DeviceRegistration[],
   registryVersion: string,
   expected?: ExpectedExistence,
-): Promise<Outcome<AuditedChange<RegisteredDevices>>> {
+): Promise<Outcome<AuditedChange<DeviceRegistrationResult>>> {
   const ids = devices.map(({ id }) => id);
-  if (new Set(ids).size < ids.length) return rejectWith('schema-invalid', 'a device appears twice: keep one');
+  if (new Set(ids).size < ids.length) return errorOutcome('schema-invalid', 'a device appears twice: keep one');
   const known = await loadStoredDevices(client, actor, ids);
   const refusal = devices.map((device) => checkRegistration(device, known.get(device.id), expected)).find(Boolean);
   if (refusal !== undefined) return { ok: false, error: refusal };
@@ -102,7 +102,7 @@ export async function writeDeviceRegistrations(
   const outside = await checkDevicesInZones(client, actor, ids);
   if (outside !== undefined) return { ok: false, error: outside };
 
-  const keys = await registerKeys(client, devices, registryVersion);
+  const keys = await registerDeviceKeys(client, devices, registryVersion);
   if (!keys.ok) return keys;
   const changed = changes.map(({ after, compared }) => ({
     device: after.device,
@@ -134,11 +134,11 @@ function checkRegistration(
 ): OperationError | undefined {
   // PostGIS would wrap out-of-range coordinates and silently put the device somewhere else.
   if (position !== null && !(Math.abs(position.lat) <= 90 && Math.abs(position.lon) <= 180)) {
-    return rejectWith('schema-invalid', `${id} cannot be located at lat ${position.lat}, lon ${position.lon}`).error;
+    return errorOutcome('schema-invalid', `${id} cannot be located at lat ${position.lat}, lon ${position.lon}`).error;
   }
   if (expected === 'known' && known?.is_seen !== true) return deviceNotFound(id).error;
   if (known !== undefined && (expected === 'new' || !known.is_seen)) {
-    return rejectWith('device-exists', `the device ${id} already exists`).error;
+    return errorOutcome('device-exists', `the device ${id} already exists`).error;
   }
   // Reject the id of a retired device, so that a new device does not inherit its history by accident.
   return known?.is_retired === true ? rejectRetiredDevice(id).error : undefined;

@@ -23,7 +23,7 @@ import {
   type DeviceListRow,
   type DeviceSummaryRow,
 } from './device-summary.ts';
-import { DEVICE_STATES_BY_RANK, stateRankSql, type DeviceStores } from './presence.ts';
+import { DEVICE_STATES_BY_RANK, deviceStateRankSql, type DeviceStores } from './presence.ts';
 
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
 
@@ -93,7 +93,7 @@ export async function searchDevices(
   const [rank, sorted, id] = cursor.value ?? [null, null, null];
   const { rows } = await database.query<CountedRow>(
     `WITH chosen AS MATERIALIZED (
-       SELECT d.id, ${stateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
+       SELECT d.id, ${deviceStateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
        FROM devices d
        WHERE ${deviceVisibleSql('$1')} AND (d.retired_at IS NOT NULL) = $4
          AND ($5::text IS NULL OR EXISTS (

@@ -20,7 +20,7 @@ export async function readSensorProblems(redis: Redis): Promise<ReadonlyMap<stri
   return new Map(hashes.flatMap((hash) => [...parseSensorProblems(hash)]));
 }
 
-export async function readSensorProblemsOf(
+export async function readSensorProblemsForDevices(
   redis: Redis,
   devices: readonly string[],
 ): Promise<ReadonlyMap<string, readonly SensorProblem[]>> {
@@ -28,7 +28,7 @@ export async function readSensorProblemsOf(
 }
 
 /** Returns the metrics whose last value was a boolean, by device id. Omits devices that have none. */
-export async function readBooleanMetrics(
+export async function readBooleanMetricNames(
   redis: Redis,
   devices: readonly string[],
 ): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -67,11 +67,11 @@ async function readShardCount(redis: Redis): Promise<number> {
 
 const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
 
-export function describeSensorProblems(problems: readonly SensorProblem[]): SensorProblemView[] {
+export function toApiSensorProblems(problems: readonly SensorProblem[]): SensorProblemView[] {
   return problems.map((problem) => ({ ...problem, ...explainSensorProblem(problem) }));
 }
 
-export function describeSensorHealth(state: SensorHealthState): SensorHealth {
+export function toApiSensorHealth(state: SensorHealthState): SensorHealth {
   const { atUs, motion, skipped } = state;
   return {
     measured_at: toIsoTime(atUs),

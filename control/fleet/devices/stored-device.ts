@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { failureResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { rejectWith, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type OperationError } from '../../outcome.ts';
 
 export interface DeviceAttributes {
   readonly class: 'fixed' | 'mobile';
@@ -49,7 +49,7 @@ export function pickDeviceAttributes(device: DeviceAttributes): DeviceAttributes
 }
 
 export const deviceNotFound = (id: string): { readonly ok: false; readonly error: OperationError } =>
-  rejectWith('not-found', `there is no device ${id}`);
+  errorOutcome('not-found', `there is no device ${id}`);
 
 export function rejectRetiredDevice(id: string): { readonly ok: false; readonly error: OperationError } {
   const detail = `${id} is retired: give the new device another id, or re-enable the retired one`;

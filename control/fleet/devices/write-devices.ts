@@ -1,6 +1,6 @@
 import type { PoolClient } from 'pg';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { rejectWith, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type OperationError } from '../../outcome.ts';
 import type { DeviceAttributes } from './stored-device.ts';
 
 export interface DeviceWithAttributes extends DeviceAttributes {
@@ -58,5 +58,5 @@ export async function checkDevicesInZones(
   );
   const [outside] = rows;
   if (outside === undefined) return undefined;
-  return rejectWith('forbidden', `${outside.id} would be outside the zones of ${actor.name}`).error;
+  return errorOutcome('forbidden', `${outside.id} would be outside the zones of ${actor.name}`).error;
 }

@@ -5,7 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 export interface IssuedEnrolmentToken {
@@ -25,7 +25,7 @@ export async function issueEnrolmentToken(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const known = await client.query('SELECT FROM devices WHERE id = $1', [device]);
     if (device !== null && known.rowCount !== 0) {
-      return rejectWith('device-exists', `the device ${device} already exists: a token cannot enrol it again`);
+      return errorOutcome('device-exists', `the device ${device} already exists: a token cannot enrol it again`);
     }
     const { class: deviceClass, site, owner } = described;
     const { rows } = await client.query<{ expires_at: Date; is_seen: boolean }>(
@@ -42,7 +42,7 @@ export async function issueEnrolmentToken(
     );
     const [inserted] = rows;
     if (inserted?.is_seen !== true) {
-      return rejectWith('forbidden', `the device would be outside the zones of ${actor.name}`);
+      return errorOutcome('forbidden', `the device would be outside the zones of ${actor.name}`);
     }
     const expiresAt = inserted.expires_at.toISOString();
     const after = { device, ...described, lat: lat ?? null, lon: lon ?? null, expires_at: expiresAt };

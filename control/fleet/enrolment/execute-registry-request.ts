@@ -15,7 +15,11 @@ import { appendAudit } from '../../security/audit/append-audit.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { insertDevices, touchDevices } from '../devices/write-devices.ts';
 import { checkActiveKeyLimit } from '../credentials/active-keys.ts';
-import { type DeviceKeyRegistration, findKeyStatuses, insertKeys } from '../credentials/write-keys.ts';
+import {
+  type DeviceKeyRegistration,
+  findKeyRegistrationStatuses,
+  insertDeviceKeys,
+} from '../credentials/write-keys.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 /** Audit identity of a device that ingest has authenticated. It acts only on itself. */
@@ -90,13 +94,13 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
   );
   if (known[0]?.is_awaited === false) return 'device-exists';
   const key = keyOf(request);
-  if ((await findKeyStatuses(client, [key]))[0] !== 'new') return 'key-exists';
+  if ((await findKeyRegistrationStatuses(client, [key]))[0] !== 'new') return 'key-exists';
 
   const version = await bumpRegistryVersion(client);
   const attributes = { ...described, name: null, status: 'Actual', tags: [], alt_m: null };
   if (known.length === 0) await insertDevices(client, [{ device: request.device, ...attributes }], version);
   else await touchDevices(client, [request.device], version);
-  await insertKeys(client, [key]);
+  await insertDeviceKeys(client, [key]);
   const { id, hash, broker_hash: brokerHash } = request.api_key;
   const apiKey = { id, hash: Buffer.from(hash, 'base64url'), brokerHash };
   const written = await writeApiKeys(client, [{ device: request.device, apiKey }], version);
@@ -128,10 +132,10 @@ async function addKey(client: PoolClient, request: QueuedKeyRotation): Promise<C
   if (rows[0]?.disabled !== false) return 'device-disabled';
   if (!rows[0].is_trusted) return 'key-revoked';
   const key = keyOf(request);
-  if ((await findKeyStatuses(client, [key]))[0] !== 'new') return 'key-exists';
+  if ((await findKeyRegistrationStatuses(client, [key]))[0] !== 'new') return 'key-exists';
 
   const version = await bumpRegistryVersion(client);
-  await insertKeys(client, [{ ...key, notBeforeMs: request.not_before_ms, notAfterMs: request.not_after_ms }]);
+  await insertDeviceKeys(client, [{ ...key, notBeforeMs: request.not_before_ms, notAfterMs: request.not_after_ms }]);
   if ((await checkActiveKeyLimit(client, device)) !== undefined) return 'too-many-keys';
   await touchDevices(client, [device], version);
   const after = { key: request.key.id, thumbprint: request.key.thumbprint, signed_by: signedBy };

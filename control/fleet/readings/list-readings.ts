@@ -1,7 +1,7 @@
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
@@ -46,7 +46,10 @@ export async function listReadings(
   const names = all.map(({ name }) => name);
   const unknown = metrics?.find((metric) => !names.includes(metric));
   if (unknown !== undefined) {
-    return rejectWith('metric-unknown', `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`);
+    return errorOutcome(
+      'metric-unknown',
+      `${device} has no metric ${unknown}: it has ${names.join(', ') || 'none yet'}`,
+    );
   }
   const series = all.filter(({ name }) => metrics?.includes(name) ?? true).reverse();
   const found = await readSeries(database, series, { fromUs, toUs, limit, newest: true });

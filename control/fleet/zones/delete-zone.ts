@@ -1,7 +1,7 @@
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { zoneNotFound } from './visible-zones.ts';
 
@@ -24,7 +24,7 @@ export async function deleteZone(
     if (zone === undefined) return zoneNotFound(id);
     if (expectedVersion !== undefined && expectedVersion !== zone.version) {
       const detail = `the zone ${id} was changed by someone else: expected version ${expectedVersion}, found ${zone.version}`;
-      return rejectWith('version-mismatch', detail);
+      return errorOutcome('version-mismatch', detail);
     }
     const { rows: rules } = await client.query<{ id: string }>(
       `SELECT id FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
@@ -32,7 +32,7 @@ export async function deleteZone(
       [id],
     );
     if (rules.length > 0) {
-      return rejectWith(
+      return errorOutcome(
         'zone-in-use',
         `rules use the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
       );

@@ -6,7 +6,7 @@ import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { rejectWith, type FieldError, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type FieldError, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -68,7 +68,7 @@ export async function importZones(
 ): Promise<Outcome<RegistryWriteResult<ImportedZones>>> {
   const foreign = actor.zones === null ? undefined : zones.find(({ id }) => actor.zones?.includes(id) !== true);
   if (foreign !== undefined)
-    return rejectWith('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
+    return errorOutcome('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
   const drawn = [
     zones.map(({ id }) => id),
     zones.map(({ name }) => name),
@@ -84,10 +84,10 @@ export async function importZones(
     );
     const crossed = rows.filter((row) => row.reason !== null && !isHarmless(row)).map(explain);
     if (crossed.length > 0)
-      return rejectWith('schema-invalid', crossed.map(({ detail }) => detail).join('; '), crossed);
+      return errorOutcome('schema-invalid', crossed.map(({ detail }) => detail).join('; '), crossed);
     const enlarged = await findEnlarged(client, actor, drawn);
     if (enlarged !== undefined) {
-      return rejectWith(
+      return errorOutcome(
         'forbidden',
         `the zone ${enlarged} would extend beyond the zones of ${actor.name}: ask a global admin`,
       );
@@ -103,7 +103,7 @@ export async function importZones(
       const [version, expected] = [before.get(id)?.version ?? 0, expectedVersions?.get(id)];
       if (expected === undefined || expected === version) continue;
       const detail = `the zone ${id} was changed by someone else: expected version ${expected}, found ${version}`;
-      return rejectWith('version-mismatch', detail);
+      return errorOutcome('version-mismatch', detail);
     }
     await client.query(
       `INSERT INTO zones (id, name, area, registry_version)
@@ -225,7 +225,7 @@ export async function importZoneFile(
 }
 
 const rejectFile = (problems: readonly string[]) =>
-  rejectWith(
+  errorOutcome(
     'schema-invalid',
     problems.join('; '),
     problems.map((detail) => ({ pointer: '/content', detail })),

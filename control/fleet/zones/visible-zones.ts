@@ -3,13 +3,13 @@ import type { Zone, ZoneWithArea } from '../../../contracts/api/zones-and-rules.
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 const ZONE = `z.id, z.name, (SELECT count(*)::int FROM devices d
   WHERE d.retired_at IS NULL AND ST_Covers(z.area, d.position::geometry)) AS devices`;
 
-export const zoneNotFound = (id: string): Outcome<never> => rejectWith('not-found', `there is no zone ${id}`);
+export const zoneNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no zone ${id}`);
 
 /** Lists one page of the zones visible to the actor, ordered by id. */
 export async function listVisibleZones(

@@ -3,13 +3,13 @@ import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import {
   findAccountBy,
   findAccountInScope,
   hashEmail,
   accountNotFound,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountStores,
 } from './stored-account.ts';
 import { IS_SHARED_EMAIL_CHANNEL_SQL } from '../../notifications/channels/channel-scope.ts';
@@ -36,11 +36,11 @@ export async function sendInvitationEmail(
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const account = await findAccountInScope(client, keyRing, actor, handle);
     if (account === undefined) return accountNotFound(handle);
-    if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
-    if (account.email === null) return rejectWith('no-mail', `${handle} has no email address`);
+    if (account.disabled) return errorOutcome('account-disabled', `${handle} is disabled: enable the account first`);
+    if (account.email === null) return errorOutcome('no-mail', `${handle} has no email address`);
     const delivery = await queueAccountEmail(client, account.id, { mail: 'invitation' });
     if (delivery === undefined)
-      return rejectWith(
+      return errorOutcome(
         'no-mail',
         'there is no shared email channel for sign-in links: a global admin has to add or confirm one',
       );
@@ -64,7 +64,7 @@ export async function sendPasswordResetEmail({ database, keyRing }: AccountStore
 }
 
 const auditEventOf = (handle: string, mail: AccountEmailKind) =>
-  ({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: { mail } }) as const;
+  ({ action: 'account.mail', subject: accountAuditSubject(handle), before: null, after: { mail } }) as const;
 
 /**
  * Queues an account email in the caller's transaction. Returns undefined if no channel can send it, or if it is a

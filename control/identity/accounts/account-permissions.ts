@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { rejectWith, type Outcome, type OperationError } from '../../outcome.ts';
+import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import type { AccountRecord } from './stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { coversZones } from '../../zone-scope.ts';
@@ -17,12 +17,12 @@ export const permissionsOf = ({ role, zones, disabled }: AccountRecord): Account
 });
 
 /** Prevents a lockout: at least one enabled global admin must remain. */
-export async function checkAdminRemains(client: PoolClient): Promise<Outcome<undefined>> {
+export async function checkGlobalAdminRemains(client: PoolClient): Promise<Outcome<undefined>> {
   const { rowCount } = await client.query(
     `SELECT FROM accounts WHERE role = 'admin' AND zones IS NULL AND NOT disabled LIMIT 1`,
   );
   if (rowCount !== 0) return { ok: true, value: undefined };
-  return rejectWith('last-admin', 'at least one admin has to remain: make another account an admin first');
+  return errorOutcome('last-admin', 'at least one admin has to remain: make another account an admin first');
 }
 
 export async function checkZonesExist(
@@ -35,7 +35,7 @@ export async function checkZonesExist(
   );
   if (rows.length === 0) return { ok: true, value: undefined };
   const detail = `there is no zone ${rows.map(({ id }) => id).join(', ')}`;
-  return rejectWith('schema-invalid', detail, [{ pointer: '/zones', detail }]);
+  return errorOutcome('schema-invalid', detail, [{ pointer: '/zones', detail }]);
 }
 
 /** A zone-limited actor may grant access only to a subset of their own zones. */
@@ -44,5 +44,5 @@ export function checkZonesGrantable(
   zones: readonly string[] | null,
 ): OperationError | undefined {
   if (coversZones(own, zones)) return undefined;
-  return rejectWith('forbidden', `this is outside the zones of ${name}`).error;
+  return errorOutcome('forbidden', `this is outside the zones of ${name}`).error;
 }

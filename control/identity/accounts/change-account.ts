@@ -3,20 +3,20 @@ import { successResult } from '../../../core/result.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { withdrawExcessInvitations } from '../invitations/invitations.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { revokeOverprivilegedInvitations } from '../invitations/invitations.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
-import { removeIdentities } from '../sso/stored-identity.ts';
-import { checkZonesExist, checkAdminRemains, permissionsOf, checkZonesGrantable } from './account-permissions.ts';
+import { unlinkSsoIdentities } from '../sso/stored-identity.ts';
+import { checkZonesExist, checkGlobalAdminRemains, permissionsOf, checkZonesGrantable } from './account-permissions.ts';
 import {
   findAccountBy,
   findAccountInScope,
   accountNotFound,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountStores,
   type AccountRecord,
 } from './stored-account.ts';
-import { writeEmail } from './write-email.ts';
+import { saveVerifiedEmailAddress } from './write-email.ts';
 
 /** Fields that users may change on their own account. All others require an admin. */
 const SELF_SERVICE_FIELDS: readonly string[] = ['name', 'language'] satisfies (keyof AccountUpdate)[];
@@ -43,7 +43,7 @@ export async function changeAccount(
     if (before === undefined) return accountNotFound(handle);
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
       const detail = `${handle} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
-      return rejectWith('version-mismatch', detail);
+      return errorOutcome('version-mismatch', detail);
     }
     const { zones: wanted = [] } = change;
     const outOfScope = checkZonesGrantable(actor, wanted);
@@ -68,16 +68,16 @@ export async function changeAccount(
     const compared = diffFields(current, after);
     if (compared === undefined) return successResult({ result: before, audit: [] });
     if (change.email !== undefined) {
-      const written = await writeEmail(client, keyRing, before, change.email);
+      const written = await saveVerifiedEmailAddress(client, keyRing, before, change.email);
       if (!written.ok) return written;
     }
     await client.query(
       'UPDATE accounts SET name = $2, role = $3, zones = $4, disabled = $5, language = $6, version = version + 1 WHERE id = $1',
       [before.id, after.name, after.role, after.zones, after.disabled, after.language],
     );
-    if (before.has_sso && !after.sso) await removeIdentities(client, before.id);
+    if (before.has_sso && !after.sso) await unlinkSsoIdentities(client, before.id);
     if (hasFactor && !after.second_factor) await removeSecondFactor(client, before.id);
-    const admin = hasRole(before, 'admin') ? await checkAdminRemains(client) : successResult(undefined);
+    const admin = hasRole(before, 'admin') ? await checkGlobalAdminRemains(client) : successResult(undefined);
     if (!admin.ok) return admin;
     if (after.disabled && !before.disabled) {
       await client.query(
@@ -89,10 +89,10 @@ export async function changeAccount(
     if (result === undefined) throw new Error('the updated account is missing');
     const areRightsChanged = diffFields(permissionsOf(before), permissionsOf(result)) !== undefined;
     const withdrawn =
-      areRightsChanged && hasRole(before, 'admin') ? await withdrawExcessInvitations(client, before.id) : [];
+      areRightsChanged && hasRole(before, 'admin') ? await revokeOverprivilegedInvitations(client, before.id) : [];
     return successResult({
       result,
-      audit: [{ action: 'account.change', subject: subjectOfAccount(handle), ...compared }, ...withdrawn],
+      audit: [{ action: 'account.change', subject: accountAuditSubject(handle), ...compared }, ...withdrawn],
     });
   });
 }

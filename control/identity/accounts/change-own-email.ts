@@ -3,7 +3,7 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { reauthenticate, type ReauthenticationInput } from '../sessions/reauthentication-input.ts';
 import { isValidEmailCode } from '../sessions/session-secrets.ts';
 import { queueAccountEmail } from './account-email.ts';
@@ -11,11 +11,11 @@ import type { PasswordStores } from './password-stores.ts';
 import {
   findOwnAccount,
   lockAccount,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountStores,
   type AccountRecord,
 } from './stored-account.ts';
-import { writeEmail, writePendingEmail } from './write-email.ts';
+import { saveVerifiedEmailAddress, savePendingEmailAddress } from './write-email.ts';
 
 /**
  * Requests a new email address; the current one stays active until the new one is confirmed.
@@ -36,18 +36,18 @@ export async function changeOwnEmail(
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const account = await lockAccount(client, keyRing, own.value.id);
     if (account.version !== own.value.version)
-      return rejectWith('version-mismatch', 'the account has just changed: try again');
+      return errorOutcome('version-mismatch', 'the account has just changed: try again');
     if (email === null || email === account.email) {
-      const written = await writeEmail(client, keyRing, account, email);
+      const written = await saveVerifiedEmailAddress(client, keyRing, account, email);
       if (!written.ok) return written;
       return successResult({
         result: { confirmation_sent: false },
         audit: await recordChange(client, account, 'email'),
       });
     }
-    const mail = await writePendingEmail(client, keyRing, account, email);
+    const mail = await savePendingEmailAddress(client, keyRing, account, email);
     if (mail === 'rate-limited') {
-      return rejectWith(
+      return errorOutcome(
         'quota-exceeded',
         'too many confirmation emails: try again in an hour, or ask an admin to set the address',
       );
@@ -78,9 +78,9 @@ export async function confirmOwnEmail(
     const email = account.pending_email;
     if (email === null || !isValidEmailCode(keyRing, account.id, email, code, nowMs)) {
       const detail = 'this link was used, has expired or is for another account: request a new one in your profile';
-      return rejectWith('schema-invalid', detail, [{ pointer: '/code', detail }]);
+      return errorOutcome('schema-invalid', detail, [{ pointer: '/code', detail }]);
     }
-    const written = await writeEmail(client, keyRing, account, email);
+    const written = await saveVerifiedEmailAddress(client, keyRing, account, email);
     return written.ok ? successResult({ result: null, audit: await recordChange(client, account, 'email') }) : written;
   });
 }
@@ -93,5 +93,5 @@ async function recordChange(
   await client.query('UPDATE accounts SET version = version + 1 WHERE id = $1', [id]);
   // The audit log holds only the names of contact fields.
   const fields = { [field]: null };
-  return [{ action: 'account.change', subject: subjectOfAccount(handle), before: fields, after: fields }];
+  return [{ action: 'account.change', subject: accountAuditSubject(handle), before: fields, after: fields }];
 }

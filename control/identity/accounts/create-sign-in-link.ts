@@ -3,9 +3,9 @@ import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from '../sessions/open-session.ts';
-import { findAccountInScope, accountNotFound, subjectOfAccount, type AccountStores } from './stored-account.ts';
+import { findAccountInScope, accountNotFound, accountAuditSubject, type AccountStores } from './stored-account.ts';
 
 const HOUR_S = 3600;
 
@@ -21,7 +21,7 @@ interface LinkOptions {
   readonly ttlS: number;
 }
 
-export const hashLinkCode = (code: string): Buffer => createHash('sha256').update(code).digest();
+export const hashOneTimeCode = (code: string): Buffer => createHash('sha256').update(code).digest();
 
 /** Creates a one-time sign-in code, valid for an hour by default, and revokes the account's earlier codes. */
 export async function createSignInLink(
@@ -33,12 +33,12 @@ export async function createSignInLink(
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const account = await findAccountInScope(client, keyRing, actor, handle);
     if (account === undefined) return accountNotFound(handle);
-    if (account.disabled) return rejectWith('account-disabled', `${handle} is disabled: enable the account first`);
+    if (account.disabled) return errorOutcome('account-disabled', `${handle} is disabled: enable the account first`);
     const { code, expiresAt } = await insertSignInLink(client, account.id, { method, ttlS });
     const after = { expires_at: expiresAt };
     return successResult({
       result: { code, handle, expires_at: expiresAt },
-      audit: [{ action: 'account.link', subject: subjectOfAccount(handle), before: null, after }],
+      audit: [{ action: 'account.link', subject: accountAuditSubject(handle), before: null, after }],
     });
   });
 }
@@ -54,7 +54,7 @@ export async function insertSignInLink(
   const { rows } = await client.query<{ expires_at: Date }>(
     `INSERT INTO sign_in_links (code_hash, account_id, expires_at, method) VALUES ($1, $2, now() + $3 * interval '1 second', $4)
      RETURNING expires_at`,
-    [hashLinkCode(code), account, ttlS, method],
+    [hashOneTimeCode(code), account, ttlS, method],
   );
   return { code, expiresAt: rows[0]?.expires_at.toISOString() ?? '' };
 }

@@ -1,11 +1,11 @@
 import { explainWeakPassword } from '../../../core/access/password-rules.ts';
 import { successResult } from '../../../core/result.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
-import { accountActor, openSession, type OpenedSession, type SignInSource } from '../sessions/open-session.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { accountActor, openSession, type OpenedSession, type SignInClientInfo } from '../sessions/open-session.ts';
 import { registerAccount } from './register-account.ts';
 import type { PasswordStores } from './password-stores.ts';
-import { writePendingEmail } from './write-email.ts';
+import { savePendingEmailAddress } from './write-email.ts';
 
 export interface SignUpInput {
   readonly handle: string;
@@ -23,17 +23,17 @@ export async function signUp(
   { database, keyRing, passwords }: PasswordStores,
   { handle, name = handle, email, password }: SignUpInput,
   code: string | undefined,
-  source: SignInSource,
+  source: SignInClientInfo,
 ): Promise<Outcome<OpenedSession>> {
   const weak = explainWeakPassword(password, [handle, name, email ?? '']);
-  if (weak !== undefined) return rejectWith('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
+  if (weak !== undefined) return errorOutcome('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
   const hash = await passwords.hash(password);
   const actor = accountActor({ handle, role: 'viewer', zones: [] }, source.address);
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const added = await registerAccount(client, keyRing, { handle, name, code }, hash);
     if (!added.ok) return added;
     const account = added.value.result;
-    if (email !== undefined) await writePendingEmail(client, keyRing, account, email);
+    if (email !== undefined) await savePendingEmailAddress(client, keyRing, account, email);
     const { result, audit } = await openSession(client, account, source, 'password');
     return successResult({ result, audit: [...added.value.audit, ...audit] });
   });

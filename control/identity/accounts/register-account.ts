@@ -6,13 +6,13 @@ import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { type AuditedChange, changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkZonesExist, checkZonesGrantable } from './account-permissions.ts';
-import { hashLinkCode } from './create-sign-in-link.ts';
+import { hashOneTimeCode } from './create-sign-in-link.ts';
 import {
   lockAccount,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountRecord,
   findAccountBy,
   sealEmail,
@@ -37,9 +37,9 @@ const SIGNED_UP: Grant = { role: 'viewer', zones: [], invitation: null };
 const VALID_INVITATION = 'FROM invitations WHERE code_hash = $1 AND expires_at > now()';
 
 const invalidInvitation = () =>
-  rejectWith('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
+  errorOutcome('unauthorized', 'this invitation was used or withdrawn, or has expired: ask for another one');
 const usernameTaken = (handle: string) =>
-  rejectWith('account-exists', `the username ${handle} is taken: choose another`);
+  errorOutcome('account-exists', `the username ${handle} is taken: choose another`);
 
 /** Returns the role and zones that an invitation grants, without redeeming it. */
 export async function previewInvitation(
@@ -51,7 +51,7 @@ export async function previewInvitation(
        SELECT coalesce(jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id), '[]')
        FROM unnest(invitations.zones) own (id) LEFT JOIN zones z ON z.id = own.id) END AS zones
      ${VALID_INVITATION}`,
-    [hashLinkCode(code)],
+    [hashOneTimeCode(code)],
   );
   return rows[0] === undefined ? invalidInvitation() : successResult(rows[0]);
 }
@@ -62,7 +62,7 @@ export async function checkRegistration(
   { handle, code }: AccountRegistration,
 ): Promise<Outcome<undefined>> {
   if (code !== undefined) {
-    const invitations = await database.query(`SELECT ${VALID_INVITATION}`, [hashLinkCode(code)]);
+    const invitations = await database.query(`SELECT ${VALID_INVITATION}`, [hashOneTimeCode(code)]);
     if (invitations.rowCount === 0) return invalidInvitation();
   }
   const { rowCount } = await database.query('SELECT FROM accounts WHERE handle = $1', [handle]);
@@ -86,13 +86,13 @@ export async function registerAccount(
   if (rowCount === 0) return usernameTaken(handle);
   return successResult({
     result: await lockAccount(client, keyRing, id),
-    audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after: { name, ...grant } }],
+    audit: [{ action: 'account.add', subject: accountAuditSubject(handle), before: null, after: { name, ...grant } }],
   });
 }
 
 async function redeemInvitation(client: PoolClient, code: string): Promise<Grant | undefined> {
   const { rows } = await client.query<Grant>(`DELETE ${VALID_INVITATION} RETURNING role, zones, id AS invitation`, [
-    hashLinkCode(code),
+    hashOneTimeCode(code),
   ]);
   return rows[0];
 }
@@ -116,7 +116,7 @@ export async function addAccount(
       [id, handle, name, sealed, hash, role, zones],
     );
     if (rowCount === 0)
-      return rejectWith(
+      return errorOutcome(
         'account-exists',
         `an account with the username ${handle} or this email address already exists`,
       );
@@ -125,7 +125,7 @@ export async function addAccount(
     const after = { name, email, role, zones };
     return successResult({
       result,
-      audit: [{ action: 'account.add', subject: subjectOfAccount(handle), before: null, after }],
+      audit: [{ action: 'account.add', subject: accountAuditSubject(handle), before: null, after }],
     });
   });
 }

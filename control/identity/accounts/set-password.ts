@@ -2,13 +2,13 @@ import { explainWeakPassword } from '../../../core/access/password-rules.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { reauthenticate } from '../sessions/reauthentication-input.ts';
 import { revokeSignInLinks } from './create-sign-in-link.ts';
 import type { PasswordStores } from './password-stores.ts';
-import { findOwnAccount, subjectOfAccount } from './stored-account.ts';
+import { findOwnAccount, accountAuditSubject } from './stored-account.ts';
 
-export interface NewPassword {
+export interface PasswordChangeInput {
   /** Not needed for a first password, or shortly after signing in by a link. */
   readonly current?: string | undefined;
   readonly password: string;
@@ -21,7 +21,7 @@ export interface NewPassword {
 export async function setOwnPassword(
   stores: PasswordStores,
   actor: Actor,
-  { current, password }: NewPassword,
+  { current, password }: PasswordChangeInput,
   session: string | undefined,
 ): Promise<Outcome<readonly string[]>> {
   const { database, passwords } = stores;
@@ -29,7 +29,7 @@ export async function setOwnPassword(
   if (!own.ok) return own;
   const account = own.value;
   const weak = explainWeakPassword(password, [account.handle, account.name, account.email ?? '']);
-  if (weak !== undefined) return rejectWith('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
+  if (weak !== undefined) return errorOutcome('schema-invalid', weak, [{ pointer: '/password', detail: weak }]);
   const before = await reauthenticate(stores, account, { session, current });
   if (!before.ok) return before;
   const hash = await passwords.hash(password);
@@ -40,7 +40,7 @@ export async function setOwnPassword(
        WHERE id = $1 AND password_hash IS NOT DISTINCT FROM $3`,
       [account.id, hash, before.value],
     );
-    if (rowCount === 0) return rejectWith('version-mismatch', 'the password was changed in the meantime');
+    if (rowCount === 0) return errorOutcome('version-mismatch', 'the password was changed in the meantime');
     await revokeSignInLinks(client, account.id);
     // A link sign-in may bypass the current password only once.
     await client.query(`UPDATE sessions SET method = 'password' WHERE id = $1 AND method IN ('link', 'reset')`, [
@@ -54,7 +54,9 @@ export async function setOwnPassword(
     const fields = { password: null };
     return successResult({
       result: ended.map(({ id }) => id),
-      audit: [{ action: 'account.password', subject: subjectOfAccount(account.handle), before: fields, after: fields }],
+      audit: [
+        { action: 'account.password', subject: accountAuditSubject(account.handle), before: fields, after: fields },
+      ],
     });
   });
 }

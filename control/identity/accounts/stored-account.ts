@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor, Role } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { coversZones, coversZonesSql, type ZoneScope } from '../../zone-scope.ts';
 
@@ -76,7 +76,7 @@ export async function findOwnAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
 ): Promise<Outcome<AccountRecord>> {
-  if (!actor.name.startsWith('operator:')) return rejectWith('forbidden', 'this needs an account, not an API token');
+  if (!actor.name.startsWith('operator:')) return errorOutcome('forbidden', 'this needs an account, not an API token');
   const handle = actor.name.slice('operator:'.length);
   const account = await findAccountBy(database, keyRing, 'handle', handle);
   return account === undefined ? accountNotFound(handle) : { ok: true, value: account };
@@ -145,7 +145,7 @@ export function sealEmail(
 
 export const hashEmail = (keyRing: KeyRing, email: string): Buffer => keyRing.hash('email', email);
 
-export const subjectOfAccount = (handle: string): string => `account:${handle}`;
+export const accountAuditSubject = (handle: string): string => `account:${handle}`;
 
 export const accountNotFound = (handle: string): Outcome<never> =>
-  rejectWith('not-found', `there is no account ${handle}`);
+  errorOutcome('not-found', `there is no account ${handle}`);

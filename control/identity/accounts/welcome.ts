@@ -8,7 +8,7 @@ import type { AccountStores } from './stored-account.ts';
 const FIRST_ADMIN = { handle: 'admin', name: 'Admin', email: null, role: 'admin', zones: null } as const;
 
 /** Creates a sign-in link for the oldest global admin, creating that account if there is none. */
-export async function createWelcomeLink(stores: AccountStores, actor: Actor): Promise<Outcome<SignInLink>> {
+export async function createFirstAdminSignInLink(stores: AccountStores, actor: Actor): Promise<Outcome<SignInLink>> {
   const { rows } = await stores.database.query<{ handle: string }>(
     `SELECT handle FROM accounts WHERE role = 'admin' AND zones IS NULL AND NOT disabled ORDER BY created_at, handle LIMIT 1`,
   );

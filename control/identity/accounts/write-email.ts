@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { revokeSignInLinks } from './create-sign-in-link.ts';
 import { queueAccountEmail } from './account-email.ts';
 import { pendingEmailSealContext, sealEmail, type AccountRecord } from './stored-account.ts';
@@ -12,7 +12,7 @@ const CONFIRMATIONS_PER_HOUR = 5;
 const UNAPPROVED_CONFIRMATIONS_PER_HOUR = 100;
 
 /** Stores a trusted address, and discards the pending one and any link sent to the previous one. */
-export async function writeEmail(
+export async function saveVerifiedEmailAddress(
   client: PoolClient,
   keyRing: KeyRing,
   account: AccountRecord,
@@ -23,7 +23,7 @@ export async function writeEmail(
     hash,
     account.id,
   ]);
-  if (rowCount !== 0) return rejectWith('account-exists', 'another account has this email address');
+  if (rowCount !== 0) return errorOutcome('account-exists', 'another account has this email address');
   await client.query(
     `UPDATE accounts SET email_sealed = $2, email_hash = $3, pending_email_sealed = NULL,
        email_changed_at = CASE WHEN email_hash IS DISTINCT FROM $3 THEN now() ELSE email_changed_at END WHERE id = $1`,
@@ -34,7 +34,7 @@ export async function writeEmail(
 }
 
 /** Stores an unverified address and queues its confirmation link. Whether the address is taken is not revealed. */
-export async function writePendingEmail(
+export async function savePendingEmailAddress(
   client: PoolClient,
   keyRing: KeyRing,
   { id, zones }: AccountRecord,

@@ -5,12 +5,12 @@ import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
-import { type Outcome, rejectWith } from '../../outcome.ts';
+import { type Outcome, errorOutcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
 import { checkZonesExist, checkZonesGrantable } from '../accounts/account-permissions.ts';
-import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
+import { hashOneTimeCode } from '../accounts/create-sign-in-link.ts';
 
 type InvitationRow = Omit<Invitation, 'created_at' | 'expires_at'> & {
   readonly created_at: Date;
@@ -78,7 +78,7 @@ export async function addInvitation(
     await client.query(
       `INSERT INTO invitations (id, code_hash, role, zones, created_by, expires_at)
        VALUES ($1, $2, $3, $4, $5, now() + $6 * interval '1 day')`,
-      [id, hashLinkCode(code), role, zones, actor.name.replace(/^operator:/, ''), TTL_DAYS],
+      [id, hashOneTimeCode(code), role, zones, actor.name.replace(/^operator:/, ''), TTL_DAYS],
     );
     const [invitation] = await selectInvitations(client, actor, { id, limit: 1 });
     if (invitation === undefined) throw new Error('the inserted invitation is missing');
@@ -100,7 +100,7 @@ export async function withdrawInvitation(
       [id, actor.zones],
     );
     const [before] = rows;
-    if (before === undefined) return rejectWith('not-found', `there is no invitation ${id}`);
+    if (before === undefined) return errorOutcome('not-found', `there is no invitation ${id}`);
     return successResult({
       result: undefined,
       audit: [{ action: 'invitation.withdraw', subject: subjectOf(id), before, after: null }],
@@ -109,7 +109,10 @@ export async function withdrawInvitation(
 }
 
 /** Withdraws the invitations that an account could no longer create: a demoted admin could use one to regain the lost rights. */
-export async function withdrawExcessInvitations(client: PoolClient, accountId: string): Promise<readonly AuditEvent[]> {
+export async function revokeOverprivilegedInvitations(
+  client: PoolClient,
+  accountId: string,
+): Promise<readonly AuditEvent[]> {
   const { rows } = await client.query<{ id: string; role: Role; zones: readonly string[] | null }>(
     `DELETE FROM invitations i USING accounts a
      WHERE a.id = $1 AND (a.disabled OR a.role <> 'admin' OR NOT ${coversZonesSql('a.zones', 'i.zones')})

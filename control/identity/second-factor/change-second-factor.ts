@@ -1,20 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import { findTotpStep, otpauthUri, toBase32 } from '../../../core/access/totp.ts';
+import { verifyTotpCode, otpauthUri, toBase32 } from '../../../core/access/totp.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import {
   findAccountBy,
   accountNotFound,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountStores,
   type AccountRecord,
 } from '../accounts/stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
-import { findRecentSignIn, rejectStaleSession } from '../sessions/reauthentication-input.ts';
-import { verifyTwoFactorCode, hashOfRecoveryCode, totpSealContext, rejectTwoFactorCode } from './check-code.ts';
+import { findRecentSignInMethod, rejectStaleSession } from '../sessions/reauthentication-input.ts';
+import { verifyTwoFactorCode, hashRecoveryCode, totpSealContext, rejectTwoFactorCode } from './check-code.ts';
 
 const SECRET_BYTES = 20;
 const RECOVERY_CODE_COUNT = 10;
@@ -35,7 +35,7 @@ export async function beginTwoFactorSetup(
   const secret = randomBytes(SECRET_BYTES);
   return await changeOwn(stores, actor, 'begin', async (client, { id, handle, has_second_factor: isReplacing }) => {
     // Replacing an authenticator requires a recent sign-in, which has verified the old one.
-    if (isReplacing && (await findRecentSignIn(client, session)) === undefined) return rejectStaleSession();
+    if (isReplacing && (await findRecentSignInMethod(client, session)) === undefined) return rejectStaleSession();
     const sealed = stores.keyRing.seal(secret.toString('base64url'), totpSealContext('totp_next_sealed', id));
     await client.query('UPDATE accounts SET totp_next_sealed = $2 WHERE id = $1', [id, sealed]);
     return successResult({ secret: toBase32(secret), uri: otpauthUri(secret, { issuer: ISSUER, account: handle }) });
@@ -61,7 +61,7 @@ export async function enableSecondFactor(
     const sealed = rows[0]?.sealed ?? null;
     if (sealed === null) return rejectTwoFactorCode(nowMs);
     const text = keyRing.open(sealed, totpSealContext('totp_next_sealed', id));
-    const step = findTotpStep(Buffer.from(text, 'base64url'), code.replaceAll(/\s/g, ''), { nowMs, usedStep: null });
+    const step = verifyTotpCode(Buffer.from(text, 'base64url'), code.replaceAll(/\s/g, ''), { nowMs, usedStep: null });
     if (step === undefined) return rejectTwoFactorCode(nowMs);
     await client.query(
       'UPDATE accounts SET totp_sealed = $2, totp_next_sealed = NULL, totp_step = $3, version = version + 1 WHERE id = $1',
@@ -120,7 +120,7 @@ async function changeOwn<T>(
     if (account === undefined) return accountNotFound(handle);
     const changed = await change(client, account);
     if (!changed.ok) return changed;
-    const subject = subjectOfAccount(handle);
+    const subject = accountAuditSubject(handle);
     const event = { action: 'account.second-factor', subject, before: null, after: { what } } as const;
     return successResult({ result: changed.value, audit: [event] });
   });
@@ -134,7 +134,7 @@ async function replaceRecoveryCodes(client: PoolClient, keyRing: KeyRing, accoun
   await client.query('DELETE FROM recovery_codes WHERE account_id = $1', [account]);
   await client.query('INSERT INTO recovery_codes (account_id, code_hash) SELECT $1, unnest($2::bytea[])', [
     account,
-    codes.map((code) => hashOfRecoveryCode(keyRing, account, code)),
+    codes.map((code) => hashRecoveryCode(keyRing, account, code)),
   ]);
   return codes;
 }

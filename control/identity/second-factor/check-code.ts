@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
-import { findTotpStep } from '../../../core/access/totp.ts';
+import { verifyTotpCode } from '../../../core/access/totp.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 
 const TOTP_CODE = /^\d{6}$/;
 
@@ -9,7 +9,7 @@ const TOTP_CODE = /^\d{6}$/;
 export const totpSealContext = (column: 'totp_sealed' | 'totp_next_sealed', account: string) =>
   ({ table: 'accounts', column, row: account }) as const;
 
-export const hashOfRecoveryCode = (keyRing: KeyRing, account: string, code: string): Buffer =>
+export const hashRecoveryCode = (keyRing: KeyRing, account: string, code: string): Buffer =>
   keyRing.hash('recovery-code', `${account} ${code.toLowerCase().replaceAll(/[^a-z0-9]/g, '')}`);
 
 /**
@@ -33,12 +33,12 @@ export async function verifyTwoFactorCode(
   if (!TOTP_CODE.test(typed)) {
     const { rowCount } = await client.query('DELETE FROM recovery_codes WHERE account_id = $1 AND code_hash = $2', [
       account,
-      hashOfRecoveryCode(keyRing, account, typed),
+      hashRecoveryCode(keyRing, account, typed),
     ]);
     return rowCount === 0 ? rejectTwoFactorCode(nowMs) : { ok: true, value: undefined };
   }
   const secret = Buffer.from(keyRing.open(factor.sealed, totpSealContext('totp_sealed', account)), 'base64url');
-  const step = findTotpStep(secret, typed, { nowMs, usedStep: factor.step === null ? null : Number(factor.step) });
+  const step = verifyTotpCode(secret, typed, { nowMs, usedStep: factor.step === null ? null : Number(factor.step) });
   if (step === undefined) return rejectTwoFactorCode(nowMs);
   await client.query('UPDATE accounts SET totp_step = $2 WHERE id = $1', [account, step]);
   return { ok: true, value: undefined };
@@ -46,7 +46,7 @@ export async function verifyTwoFactorCode(
 
 /** The message includes the server time, so that users can spot a wrong clock on their phone. */
 export const rejectTwoFactorCode = (nowMs: number): Outcome<never> =>
-  rejectWith(
+  errorOutcome(
     'code-wrong',
     `this code is wrong, or was used: wait for the next one. It is ${new Date(nowMs).toISOString()} here; is the clock of your phone right?`,
   );

@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { ROLES } from '../../../core/roles.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Actor, Role } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
 
@@ -22,7 +22,7 @@ interface SessionRow {
   readonly has_password: boolean;
 }
 
-const sessionEnded = () => rejectWith('unauthorized', 'this session has ended: sign in again');
+const sessionEnded = () => errorOutcome('unauthorized', 'this session has ended: sign in again');
 
 /** Loads the current permissions of a session's account. Fails if the session has ended or the account is disabled. */
 export async function findSessionPermissions(
@@ -57,7 +57,7 @@ export async function findPermissionsByActorName(
   );
   const [row] = rows;
   return row === undefined
-    ? rejectWith('unauthorized', `${name} no longer has access`)
+    ? errorOutcome('unauthorized', `${name} no longer has access`)
     : { ok: true, value: { name, ...effectivePermissions(row) } };
 }
 
@@ -83,7 +83,7 @@ export async function findTokenPermissions(
   );
   const [row] = rows;
   if (row === undefined || !timingSafeEqual(row.secret_hash, createHash('sha256').update(secret).digest())) {
-    return rejectWith('unauthorized', 'this token is unknown, has expired or was revoked');
+    return errorOutcome('unauthorized', 'this token is unknown, has expired or was revoked');
   }
   await recordTokenUse(database, id);
   return { ok: true, value: { name: `token:${id}`, ...effectivePermissions(row) } };
@@ -91,7 +91,7 @@ export async function findTokenPermissions(
 
 /** Limits a token's role and zones to those of its account. */
 function effectivePermissions({ scopes, zones, role, account_zones: accountZones }: Omit<TokenRow, 'secret_hash'>) {
-  return { role: lowerOf(role, roleOfScopes(scopes)), zones: intersectZones(zones, accountZones) };
+  return { role: lowerOf(role, highestRoleForScopes(scopes)), zones: intersectZones(zones, accountZones) };
 }
 
 /** Updates the token's last-used time, at most once a minute. */
@@ -108,6 +108,6 @@ const SCOPES: Readonly<Record<string, Role>> = { read: 'viewer', operate: 'opera
 
 const lowerOf = (a: Role, b: Role): Role => ROLES[Math.min(ROLES.indexOf(a), ROLES.indexOf(b))] ?? 'viewer';
 
-export function roleOfScopes(scopes: readonly string[]): Role {
+export function highestRoleForScopes(scopes: readonly string[]): Role {
   return ROLES[Math.max(0, ...scopes.map((scope) => ROLES.indexOf(SCOPES[scope] ?? 'viewer')))] ?? 'viewer';
 }

@@ -5,7 +5,7 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { subjectOfAccount } from '../accounts/stored-account.ts';
+import { accountAuditSubject } from '../accounts/stored-account.ts';
 
 type Sessions = z.output<typeof sessionListSchema>;
 
@@ -61,7 +61,7 @@ export async function endSessions(
       result: rows.length,
       audit: rows.map(({ id: session }) => ({
         action: 'session.end' as const,
-        subject: subjectOfAccount(handle),
+        subject: accountAuditSubject(handle),
         before: { session },
         after: null,
       })),

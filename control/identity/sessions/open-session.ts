@@ -3,12 +3,12 @@ import type { PoolClient } from 'pg';
 import type { Actor } from '../../actor.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { AccountRecord } from '../accounts/stored-account.ts';
-import { subjectOfAccount } from '../accounts/stored-account.ts';
+import { accountAuditSubject } from '../accounts/stored-account.ts';
 
 /** A session expires after this many days without a refresh. */
 export const SESSION_IDLE_DAYS = 30;
 
-export const DEFAULT_PROVIDER_SESSION_MAX_AGE_S = 12 * 3600;
+export const DEFAULT_SSO_SESSION_MAX_AGE_S = 12 * 3600;
 
 /** The first factor of a sign-in. `reset` is a link after which the console asks for a new password. */
 export const SIGN_IN_METHODS = ['password', 'link', 'reset', 'provider'] as const;
@@ -22,7 +22,7 @@ export const signInAuditFields = (method: SignInMethod) => ({
 
 export type ClientKind = 'browser' | 'script';
 
-export interface SignInSource {
+export interface SignInClientInfo {
   readonly client: ClientKind;
   readonly address: string | null;
   /** Maximum session age if the sign-in came through the identity provider. */
@@ -51,11 +51,11 @@ export const accountActor = (
 export async function openSession(
   client: PoolClient,
   account: AccountRecord,
-  source: SignInSource,
+  source: SignInClientInfo,
   method: SignInMethod,
 ): Promise<{ readonly result: OpenedSession; readonly audit: readonly AuditEvent[] }> {
   const session = randomUUID();
-  const maxAgeS = method === 'provider' ? (source.providerMaxAgeS ?? DEFAULT_PROVIDER_SESSION_MAX_AGE_S) : null;
+  const maxAgeS = method === 'provider' ? (source.providerMaxAgeS ?? DEFAULT_SSO_SESSION_MAX_AGE_S) : null;
   // Clean up long-expired sessions.
   await client.query(`DELETE FROM sessions WHERE expires_at < now() - interval '30 days'`);
   await client.query(
@@ -67,6 +67,6 @@ export async function openSession(
   const after = { session, client: source.client, ...signInAuditFields(method) };
   return {
     result: { session, generation: 0, client: source.client, account },
-    audit: [{ action: 'session.open', subject: subjectOfAccount(account.handle), before: null, after }],
+    audit: [{ action: 'session.open', subject: accountAuditSubject(account.handle), before: null, after }],
   };
 }

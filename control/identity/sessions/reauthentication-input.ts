@@ -3,7 +3,7 @@ import type { CurrentUser } from '../../../contracts/api/sessions.ts';
 import { successResult } from '../../../core/result.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import type { AccountRecord } from '../accounts/stored-account.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from './open-session.ts';
 
 const RECENT_MINUTES = 15;
@@ -14,7 +14,7 @@ export interface ReauthenticationInput {
 }
 
 /** Returns the session's sign-in method, or undefined if the sign-in was not recent. */
-export async function findRecentSignIn(
+export async function findRecentSignInMethod(
   database: Pick<PoolClient, 'query'>,
   session: string | undefined,
 ): Promise<SignInMethod | undefined> {
@@ -26,7 +26,7 @@ export async function findRecentSignIn(
 }
 
 /** What a session must present before it changes how the account signs in, so that stealing it is not enough. */
-export function decideReauthentication(
+export function requiredReauthentication(
   account: AccountRecord,
   recent: SignInMethod | undefined,
 ): CurrentUser['reauthentication'] {
@@ -38,7 +38,7 @@ export function decideReauthentication(
 }
 
 export const rejectStaleSession = (): Outcome<never> =>
-  rejectWith('reauthentication-needed', `sign in again, then repeat this change within ${RECENT_MINUTES} minutes`);
+  errorOutcome('reauthentication-needed', `sign in again, then repeat this change within ${RECENT_MINUTES} minutes`);
 
 /** Returns the current password hash, so that the caller can detect a concurrent change. */
 export async function reauthenticate(
@@ -51,9 +51,9 @@ export async function reauthenticate(
     [account.id],
   );
   const hash = rows[0]?.hash ?? null;
-  const needed = decideReauthentication(
+  const needed = requiredReauthentication(
     { ...account, has_password: hash !== null },
-    await findRecentSignIn(database, session),
+    await findRecentSignInMethod(database, session),
   );
   if (needed === 'sign-in') return rejectStaleSession();
   if (hash === null || (current === undefined ? needed === 'none' : await passwords.verify(hash, current)))
@@ -62,5 +62,5 @@ export async function reauthenticate(
     current === undefined
       ? 'enter your current password, or request a new password reset link'
       : 'the current password is wrong';
-  return rejectWith('schema-invalid', detail, [{ pointer: '/current', detail }]);
+  return errorOutcome('schema-invalid', detail, [{ pointer: '/current', detail }]);
 }

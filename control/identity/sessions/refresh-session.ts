@@ -5,16 +5,16 @@ import { successResult } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
-import { findAccountBy, subjectOfAccount, type AccountStores } from '../accounts/stored-account.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { findAccountBy, accountAuditSubject, type AccountStores } from '../accounts/stored-account.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import {
   accountActor,
   SESSION_IDLE_DAYS,
   type ClientKind,
   type OpenedSession,
-  type SignInSource,
+  type SignInClientInfo,
 } from './open-session.ts';
-import type { RefreshClaim } from './session-secrets.ts';
+import type { RefreshTokenClaims } from './session-secrets.ts';
 
 interface SessionRow {
   readonly account_id: string;
@@ -23,7 +23,7 @@ interface SessionRow {
   readonly replaced_at_ms: readonly number[];
 }
 
-const sessionEnded = () => rejectWith('unauthorized', 'this session has ended: sign in again');
+const sessionEnded = () => errorOutcome('unauthorized', 'this session has ended: sign in again');
 
 /**
  * Rotates a session's refresh token. Reuse of a token that was superseded long ago indicates theft and ends the
@@ -32,8 +32,8 @@ const sessionEnded = () => rejectWith('unauthorized', 'this session has ended: s
  */
 export async function refreshSession(
   { database, keyRing }: AccountStores,
-  { session, generation: used }: RefreshClaim,
-  { client: clientKind, address }: SignInSource,
+  { session, generation: used }: RefreshTokenClaims,
+  { client: clientKind, address }: SignInClientInfo,
   nowMs: number,
 ): Promise<Outcome<OpenedSession>> {
   return await inTransaction(database, async (client) => {
@@ -46,12 +46,15 @@ export async function refreshSession(
       await client.query(`UPDATE sessions SET ended_at = now(), ended_why = 'stolen' WHERE id = $1`, [session]);
       const event = { kind: 'session-stolen', actor: 'api', device: null, code: null, detail: {} } as const;
       await insertSecurityEvents(client, [{ id: randomUUID(), at_ms: nowMs, address, ...event }]);
-      const subject = subjectOfAccount(account.handle);
+      const subject = accountAuditSubject(account.handle);
       const after = { session, why: 'stolen' };
       await appendAudit(client, accountActor(account, address), [
         { action: 'session.end', subject, before: { session }, after },
       ]);
-      return rejectWith('session-stolen', 'an old refresh token was used again: the session has ended, sign in again');
+      return errorOutcome(
+        'session-stolen',
+        'an old refresh token was used again: the session has ended, sign in again',
+      );
     }
     if (decision.kind === 'rotated') {
       await client.query(

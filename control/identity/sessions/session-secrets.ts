@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SIGN_IN_METHODS, type SignInMethod } from './open-session.ts';
 
-export interface RefreshClaim {
+export interface RefreshTokenClaims {
   readonly session: string;
   readonly generation: number;
 }
@@ -13,11 +13,11 @@ const REFRESH_TOKEN = /^tr_([0-9a-f-]{36})_(\d{1,9})_([A-Za-z0-9_-]{43})$/;
  * Derives a refresh token from the session id, its generation and a keyed hash, so that tokens are never stored.
  * Derivation is deterministic: two tabs that refresh at once get the same token.
  */
-export function makeRefreshToken(keyRing: KeyRing, { session, generation }: RefreshClaim): string {
+export function makeRefreshToken(keyRing: KeyRing, { session, generation }: RefreshTokenClaims): string {
   return `tr_${session}_${generation}_${sign(keyRing, 'refresh-token', `${session}.${generation}`)}`;
 }
 
-export function verifyRefreshToken(keyRing: KeyRing, token: string): RefreshClaim | undefined {
+export function verifyRefreshToken(keyRing: KeyRing, token: string): RefreshTokenClaims | undefined {
   const [, session, generation, signature] = REFRESH_TOKEN.exec(token) ?? [];
   if (session === undefined || generation === undefined || signature === undefined) return undefined;
   return constantTimeEqual(signature, sign(keyRing, 'refresh-token', `${session}.${generation}`))

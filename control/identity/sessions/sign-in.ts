@@ -1,16 +1,16 @@
 import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
-import { hashLinkCode } from '../accounts/create-sign-in-link.ts';
+import { hashOneTimeCode } from '../accounts/create-sign-in-link.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import {
   findAccountBy,
   hashEmail,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountStores,
   type AccountRecord,
 } from '../accounts/stored-account.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { verifyTwoFactorCode } from '../second-factor/check-code.ts';
 import {
   accountActor,
@@ -18,7 +18,7 @@ import {
   openSession,
   type OpenedSession,
   type SignInMethod,
-  type SignInSource,
+  type SignInClientInfo,
 } from './open-session.ts';
 import type { PendingSignIn } from './session-secrets.ts';
 
@@ -35,7 +35,7 @@ const HAS_SECOND_FACTOR = 'totp_sealed IS NOT NULL AS has_second_factor';
  * enumeration.
  */
 const invalidCredentials = (account?: AccountRecord): Outcome<never> => {
-  const { error } = rejectWith('unauthorized', 'the name or the password is wrong');
+  const { error } = errorOutcome('unauthorized', 'the name or the password is wrong');
   return { ok: false, error: { ...error, ...(account !== undefined && { about: account.handle }) } };
 };
 
@@ -48,7 +48,7 @@ export interface PasswordCredentials {
 export async function signInByPassword(
   { database, keyRing, passwords }: PasswordStores,
   { name, password }: PasswordCredentials,
-  source: SignInSource,
+  source: SignInClientInfo,
 ): Promise<Outcome<SignInResult>> {
   const folded = name.trim().normalize('NFC').toLowerCase();
   const account = folded.includes('@')
@@ -72,9 +72,9 @@ export async function signInByPassword(
 export async function signInByLink(
   { database, keyRing }: AccountStores,
   code: string,
-  source: SignInSource,
+  source: SignInClientInfo,
 ): Promise<Outcome<SignInResult>> {
-  const codeHash = hashLinkCode(code);
+  const codeHash = hashOneTimeCode(code);
   const { rows } = await database.query<{ account_id: string }>(
     'SELECT account_id FROM sign_in_links WHERE code_hash = $1',
     [codeHash],
@@ -101,7 +101,7 @@ export async function signInByLink(
 async function proceed(
   client: PoolClient,
   account: AccountRecord,
-  source: SignInSource,
+  source: SignInClientInfo,
   by: PendingSignIn['by'],
   { has_second_factor: hasSecondFactor }: FactorRow,
 ): Promise<AuditedChange<SignInResult>> {
@@ -109,7 +109,7 @@ async function proceed(
     const { result, audit } = await openSession(client, account, source, by);
     return { result: { opened: result }, audit };
   }
-  const subject = subjectOfAccount(account.handle);
+  const subject = accountAuditSubject(account.handle);
   const event = {
     action: 'session.begin',
     subject,
@@ -123,7 +123,7 @@ export async function signInByTwoFactorCode(
   { database, keyRing }: AccountStores,
   pending: PendingSignIn,
   code: string,
-  source: SignInSource,
+  source: SignInClientInfo,
   nowMs: number,
 ): Promise<Outcome<OpenedSession>> {
   const account = await findAccountBy(database, keyRing, 'id', pending.account);
@@ -135,7 +135,7 @@ export async function signInByTwoFactorCode(
 }
 
 const invalidLink = () =>
-  rejectWith(
+  errorOutcome(
     'unauthorized',
     'this link was used already or has expired; "Forgot password?" or "telltale accounts link <username>" makes another one',
   );

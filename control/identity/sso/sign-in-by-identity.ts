@@ -8,20 +8,20 @@ import {
   findAccountBy,
   hashEmail,
   lockAccount,
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountStores,
   type AccountRecord,
 } from '../accounts/stored-account.ts';
-import { writeEmail, writePendingEmail } from '../accounts/write-email.ts';
+import { saveVerifiedEmailAddress, savePendingEmailAddress } from '../accounts/write-email.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { accountActor } from '../sessions/open-session.ts';
-import { addIdentity, findLinkedAccountId, type SsoIdentity } from './stored-identity.ts';
+import { linkSsoIdentity, findLinkedAccountId, type SsoIdentity } from './stored-identity.ts';
 
 /** Long enough for the browser to load the console after the callback. */
 const LINK_TTL_S = 60;
 
-export interface IdentitySignIn {
+export interface SsoSignInOptions {
   readonly address: string | null;
   /** Whether an unknown identity gets an account without zones. */
   readonly maySignUp: boolean;
@@ -35,7 +35,7 @@ type Resolved = Outcome<AuditedChange<AccountRecord>>;
 export async function signInByIdentity(
   { database, keyRing }: AccountStores,
   identity: SsoIdentity,
-  { address, maySignUp, registration }: IdentitySignIn,
+  { address, maySignUp, registration }: SsoSignInOptions,
 ): Promise<Outcome<string>> {
   const actor = accountActor({ handle: 'provider', role: 'viewer', zones: [] }, address);
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
@@ -44,11 +44,11 @@ export async function signInByIdentity(
       : register(client, keyRing, identity, registration));
     if (!resolved.ok) return resolved;
     const { result: account, audit } = resolved.value;
-    if (account.disabled) return rejectWith('account-disabled', `${account.handle} is disabled`);
-    const linked = await addIdentity(client, account, identity);
+    if (account.disabled) return errorOutcome('account-disabled', `${account.handle} is disabled`);
+    const linked = await linkSsoIdentity(client, account, identity);
     if (!linked.ok) return linked;
     const { code } = await insertSignInLink(client, account.id, { method: 'provider', ttlS: LINK_TTL_S });
-    const event = { subject: subjectOfAccount(account.handle), before: null, after: { issuer: identity.issuer } };
+    const event = { subject: accountAuditSubject(account.handle), before: null, after: { issuer: identity.issuer } };
     return successResult({ result: code, audit: [...audit, ...linked.value, { action: 'account.link', ...event }] });
   });
 }
@@ -70,7 +70,7 @@ async function resolveAccount(
     if (maySignUp) return await register(client, keyRing, identity, { handle: `new-${randomUUID().slice(0, 8)}` });
     const reason =
       email?.isVerified === true ? 'no account has its email address' : 'the provider sent no verified email address';
-    return rejectWith(
+    return errorOutcome(
       'not-found',
       `the identity is not linked, and ${reason}: link it in the profile, or use an invitation`,
     );
@@ -81,7 +81,7 @@ async function resolveAccount(
     issuer,
   ]);
   if (rowCount === 0) return successResult({ result: match, audit: [] });
-  return rejectWith(
+  return errorOutcome(
     'not-found',
     `${match.handle} has this address but another identity: "telltale accounts set ${match.handle} --no-sso" unlinks it`,
   );
@@ -96,9 +96,9 @@ async function register(
   const added = await registerAccount(client, keyRing, { ...registration, name: registration.name ?? name }, null);
   if (!added.ok || email === undefined) return added;
   if (!email.isVerified) {
-    await writePendingEmail(client, keyRing, added.value.result, email.address);
+    await savePendingEmailAddress(client, keyRing, added.value.result, email.address);
     return added;
   }
-  const written = await writeEmail(client, keyRing, added.value.result, email.address);
+  const written = await saveVerifiedEmailAddress(client, keyRing, added.value.result, email.address);
   return written.ok ? added : written;
 }

@@ -2,11 +2,11 @@ import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { PasswordStores } from '../accounts/password-stores.ts';
 import {
-  subjectOfAccount,
+  accountAuditSubject,
   type AccountRecord,
   findOwnAccount,
   type AccountStores,
@@ -34,7 +34,7 @@ export async function findLinkedAccountId(
 }
 
 /** Links the identity, unless another account has it. Idempotent. */
-export async function addIdentity(
+export async function linkSsoIdentity(
   client: PoolClient,
   account: AccountRecord,
   identity: SsoIdentity,
@@ -46,14 +46,14 @@ export async function addIdentity(
   );
   if (rowCount === 0) {
     const isOwn = (await findLinkedAccountId(client, identity)) === account.id;
-    return isOwn ? successResult([]) : rejectWith('identity-in-use', 'this identity is linked to another account');
+    return isOwn ? successResult([]) : errorOutcome('identity-in-use', 'this identity is linked to another account');
   }
   const change = { before: { sso: account.has_sso }, after: { sso: true, issuer } };
-  return successResult([{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }]);
+  return successResult([{ action: 'account.change', subject: accountAuditSubject(account.handle), ...change }]);
 }
 
 /** Unlinks the account's identities, and ends the sessions that they opened except `keptSession`. */
-export async function removeIdentities(client: PoolClient, account: string, keptSession?: string): Promise<void> {
+export async function unlinkSsoIdentities(client: PoolClient, account: string, keptSession?: string): Promise<void> {
   await client.query('DELETE FROM account_identities WHERE account_id = $1', [account]);
   await client.query(`DELETE FROM sign_in_links WHERE account_id = $1 AND method = 'provider'`, [account]);
   await client.query(
@@ -72,7 +72,7 @@ export async function linkOwnIdentity(
   const own = await findOwnAccount(stores, actor);
   if (!own.ok) return own;
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
-    const added = await addIdentity(client, own.value, identity);
+    const added = await linkSsoIdentity(client, own.value, identity);
     return added.ok ? successResult({ result: null, audit: added.value }) : added;
   });
 }
@@ -89,13 +89,13 @@ export async function unlinkOwnIdentity(
   if (!verified.ok) return verified;
   if (!account.has_sso) return successResult(null);
   if (!account.has_password)
-    return rejectWith('last-sign-in-method', 'set a password before you unlink single sign-on');
+    return errorOutcome('last-sign-in-method', 'set a password before you unlink single sign-on');
   return await changeWithAudit(stores.database, actor, 'viewer', async (client) => {
-    await removeIdentities(client, account.id, credentials.session);
+    await unlinkSsoIdentities(client, account.id, credentials.session);
     const change = { before: { sso: true }, after: { sso: false } };
     return successResult({
       result: null,
-      audit: [{ action: 'account.change', subject: subjectOfAccount(account.handle), ...change }],
+      audit: [{ action: 'account.change', subject: accountAuditSubject(account.handle), ...change }],
     });
   });
 }

@@ -6,10 +6,10 @@ import { successResult } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor, type Role } from '../../actor.ts';
 import { accountNotFound } from '../accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
-import { roleOfScopes } from '../sessions/find-permissions.ts';
+import { errorOutcome, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
+import { highestRoleForScopes } from '../sessions/find-permissions.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { visibleTokensFilter, selectTokens } from './stored-token.ts';
+import { visibleTokensFilter, queryApiTokens } from './stored-token.ts';
 import { coversZones } from '../../zone-scope.ts';
 
 export interface CreatedApiToken {
@@ -39,9 +39,9 @@ export async function addToken(
   }: NewApiToken,
 ): Promise<Outcome<CreatedApiToken>> {
   if (!actor.name.startsWith('operator:'))
-    return rejectWith('forbidden', 'an API token cannot create other tokens: sign in');
+    return errorOutcome('forbidden', 'an API token cannot create other tokens: sign in');
   if (expiresAt !== null && Date.parse(expiresAt) <= Date.now()) {
-    return rejectField('expires_at', 'is in the past: choose a later time');
+    return fieldErrorOutcome('expires_at', 'is in the past: choose a later time');
   }
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const isOwn = actor.name === `operator:${account}`;
@@ -54,7 +54,11 @@ export async function addToken(
     if (!isOwn && !(hasRole(actor, 'admin') && coversZones(actor.zones, owner.zones))) return accountNotFound(account);
     // A zone admin knows the secret, so the token must not grow when its account gets more zones.
     const zones = requested ?? (isOwn || actor.zones === null ? null : owner.zones);
-    const forbidden = checkRole(roleOfScopes(scopes), { ...actor, name: `operator:${account}`, role: owner.role });
+    const forbidden = checkRole(highestRoleForScopes(scopes), {
+      ...actor,
+      name: `operator:${account}`,
+      role: owner.role,
+    });
     if (forbidden !== undefined) return { ok: false, error: forbidden };
     const unknown = await client.query<{ id: string }>(
       `SELECT id FROM unnest($1::text[]) AS given (id)
@@ -62,7 +66,7 @@ export async function addToken(
       [requested ?? [], owner.zones],
     );
     if (unknown.rows.length > 0) {
-      return rejectField(
+      return fieldErrorOutcome(
         'zones',
         `includes zones that ${account} cannot access: ${unknown.rows.map(({ id }) => id).join(', ')}`,
       );
@@ -74,7 +78,7 @@ export async function addToken(
        VALUES ($1, $2, $3, $4, $5, $6, $7)`,
       [id, name, createHash('sha256').update(secret).digest(), [...new Set(scopes)], zones, owner.id, expiresAt],
     );
-    const [token] = await selectTokens(client, { id, account: null, zones: null, limit: 1 });
+    const [token] = await queryApiTokens(client, { id, account: null, zones: null, limit: 1 });
     if (token === undefined) throw new Error('the inserted token is missing');
     const after = { name, scopes, zones, account, expires_at: expiresAt };
     return successResult({
@@ -87,8 +91,8 @@ export async function addToken(
 /** Revokes an API token. Takes effect within seconds. */
 export async function revokeToken({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<undefined>> {
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
-    const [token] = await selectTokens(client, { id, ...visibleTokensFilter(actor), limit: 1 });
-    if (token === undefined) return rejectWith('not-found', `there is no token ${id}`);
+    const [token] = await queryApiTokens(client, { id, ...visibleTokensFilter(actor), limit: 1 });
+    if (token === undefined) return errorOutcome('not-found', `there is no token ${id}`);
     await client.query('UPDATE machine_tokens SET revoked_at = now() WHERE id = $1', [id]);
     const { name, account } = token;
     return successResult({

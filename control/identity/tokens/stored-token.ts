@@ -36,7 +36,7 @@ export interface ApiTokenFilter {
   readonly limit: number;
 }
 
-export async function selectTokens(
+export async function queryApiTokens(
   database: Pick<PoolClient, 'query'>,
   { id, account, zones, after, limit }: ApiTokenFilter,
 ): Promise<readonly ApiToken[]> {
@@ -53,14 +53,14 @@ export async function selectTokens(
 const cursorSchema = z.tuple([z.string(), z.string()]);
 
 /** Lists the API tokens visible to the actor, ordered by name. */
-export async function listTokens(
+export async function listApiTokens(
   { database }: DatabaseStore,
   actor: Actor,
   { limit, after }: PageQuery,
 ): Promise<Outcome<{ readonly items: ApiToken[]; readonly next: string | null }>> {
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
-  const rows = await selectTokens(database, { ...visibleTokensFilter(actor), after: cursor.value, limit: limit + 1 });
+  const rows = await queryApiTokens(database, { ...visibleTokensFilter(actor), after: cursor.value, limit: limit + 1 });
   return successResult(pageOfRows(rows, limit, { map: (token) => token, sortKey: ({ name, id }) => [name, id] }));
 }
 

@@ -10,14 +10,14 @@ import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
+import { parseInput, errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
-import { authorizeChannel, authorizeChannelZones } from './channel-scope.ts';
+import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
 import {
   loadChannels,
-  noSuchChannel,
-  sealConfiguration,
+  channelNotFound,
+  encryptChannelConfiguration,
   channelAuditSubject,
   type ChannelStores,
   type StoredChannel,
@@ -43,12 +43,12 @@ export async function addChannel(
     const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
     if (!allowed.ok) return allowed;
     const id = channel.id ?? (await deriveId(client, channel));
-    const { kind, settings, sealed } = sealConfiguration(keyRing, id, configuration);
+    const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
     const { rowCount } = await client.query(
       `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
       [id, kind, name, settings, sealed, zones],
     );
-    if (rowCount === 0) return rejectWith('channel-exists', `the channel ${id} already exists: choose another id`);
+    if (rowCount === 0) return errorOutcome('channel-exists', `the channel ${id} already exists: choose another id`);
     const after = { name, zones, ...auditedFields(configuration) };
     return successResult({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
@@ -86,7 +86,7 @@ export async function changeChannel(
     const before = locked.value;
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
       const detail = `${id} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
-      return rejectWith('version-mismatch', detail);
+      return errorOutcome('version-mismatch', detail);
     }
     const { configuration: old } = before;
     const merged = applyChange(before, change);
@@ -106,7 +106,7 @@ export async function changeChannel(
     ];
     const compared = diffFields<AuditedFields>(was, is);
     if (compared === undefined) return successResult({ result: { id, secret: null }, audit: [] });
-    const { settings, sealed } = sealConfiguration(keyRing, id, next);
+    const { settings, sealed } = encryptChannelConfiguration(keyRing, id, next);
     // Clear the failure state: it described the old settings.
     await client.query(
       `UPDATE channels SET name = $2, settings = $3, sealed = $4, disabled = $5, failing_since = NULL, failure = NULL,
@@ -153,7 +153,7 @@ export async function rotateWebhookSecret(
     const channel = locked.value;
     const { configuration } = channel;
     if (configuration.kind !== 'webhook')
-      return rejectWith('schema-invalid', `${id} has no secret: only webhooks have one`);
+      return errorOutcome('schema-invalid', `${id} has no secret: only webhooks have one`);
     const fresh = newSecret();
     const nowMs = Date.now();
     const older = configuration.secrets.map(({ secret, until_ms: untilMs }) => ({
@@ -161,7 +161,7 @@ export async function rotateWebhookSecret(
       until_ms: Math.min(untilMs ?? Infinity, nowMs + overlapS * 1000),
     }));
     const secrets = [fresh, ...older.filter(({ until_ms: untilMs }) => untilMs > nowMs)];
-    const { sealed } = sealConfiguration(keyRing, id, { ...configuration, secrets });
+    const { sealed } = encryptChannelConfiguration(keyRing, id, { ...configuration, secrets });
     await client.query('UPDATE channels SET sealed = $2, version = version + 1 WHERE id = $1', [id, sealed]);
     const after = { overlap_s: overlapS };
     return successResult({
@@ -188,7 +188,7 @@ export async function removeChannel(
       [id],
     );
     if (rows.length > 0) {
-      return rejectWith(
+      return errorOutcome(
         'channel-used',
         `the channel is used by these routes: ${rows.map((route) => route.id).join(', ')}`,
       );
@@ -208,10 +208,10 @@ async function lockChannel(
   actor: Actor,
   id: string,
 ): Promise<Outcome<StoredChannel>> {
-  const allowed = await authorizeChannel(client, actor, id);
+  const allowed = await lockAndAuthorizeChannel(client, actor, id);
   if (!allowed.ok) return allowed;
   const [channel] = await loadChannels(client, keyRing, [id]);
-  return channel === undefined ? noSuchChannel(id) : successResult(channel);
+  return channel === undefined ? channelNotFound(id) : successResult(channel);
 }
 
 /** @param before the channel's previous configuration, whose generated keys are preserved */
@@ -269,5 +269,5 @@ function rejectDestinationChange(
   const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);
   if (changed === undefined || missing === undefined) return undefined;
   const detail = `is required when ${changed} changes: enter it again`;
-  return rejectWith('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
+  return errorOutcome('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
 }

@@ -2,11 +2,11 @@ import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import { checkZonesExist, checkZonesGrantable } from '../../identity/accounts/account-permissions.ts';
 import type { Actor } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 import { coversZones, type ZoneScope } from '../../zone-scope.ts';
-import { noSuchChannel, type StoredChannel } from './stored-channel.ts';
+import { channelNotFound, type StoredChannel } from './stored-channel.ts';
 
 /** SQL condition on `channels`: an enabled mail server that global admins manage and that has no fixed recipients. */
 export const IS_SHARED_EMAIL_CHANNEL_SQL = `kind = 'email' AND NOT disabled AND zones IS NULL
@@ -41,15 +41,19 @@ export const channelVisibleSql = (zones: string): string => `CASE
   ELSE (SELECT coalesce(bool_or(${routeVisibleSql(zones)}), true) FROM routes r WHERE ${IS_USED_BY_ROUTE}) END`;
 
 /** Locks the channel's row. Rejects the request unless the actor has access to all of the channel's zones. */
-export async function authorizeChannel(client: PoolClient, actor: Actor, id: string): Promise<Outcome<undefined>> {
+export async function lockAndAuthorizeChannel(
+  client: PoolClient,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<undefined>> {
   const { rows } = await client.query<{ zones: ZoneScope }>(
     `SELECT c.zones FROM channels c WHERE c.id = $2 AND ${channelVisibleSql('$1')} FOR UPDATE OF c`,
     [actor.zones, id],
   );
   const [channel] = rows;
-  if (channel === undefined) return noSuchChannel(id);
+  if (channel === undefined) return channelNotFound(id);
   if (coversZones(actor.zones, channel.zones)) return successResult(undefined);
-  return rejectWith('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
+  return errorOutcome('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
 }
 
 /** Whether the actor may assign a channel to these zones. `id` is undefined for a new channel. */
@@ -61,13 +65,14 @@ export async function authorizeChannelZones(
   const wider = checkZonesGrantable(actor, zones);
   if (wider !== undefined) return { ok: false, error: wider };
   if (zones === null) return successResult(undefined);
-  if (zones.length === 0) return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
-  if (kind === 'push') return rejectWith('forbidden', 'web push is shared by all zones: only global admins manage it');
+  if (zones.length === 0) return errorOutcome('forbidden', `${actor.name} has no zone: ask a global admin for one`);
+  if (kind === 'push')
+    return errorOutcome('forbidden', 'web push is shared by all zones: only global admins manage it');
   const route = (await loadRoutes(client, { zones: actor.zones })).find(
     (each) => id !== undefined && channelsUsedBy(each.route).includes(id) && !coversZones(zones, zonesOfRoute(each)),
   );
   if (route !== undefined) {
-    return rejectWith('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
+    return errorOutcome('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
   }
   return actor.zones === null ? await checkZonesExist(client, zones) : successResult(undefined);
 }

@@ -55,7 +55,7 @@ type ProviderConfiguration = Unnamed<z.output<(typeof PROVIDER_CHANNEL_SCHEMAS)[
 
 /** All settings of a channel, including its secrets. */
 export type ChannelConfiguration = z.infer<typeof protocolSchema> | ProviderConfiguration;
-export type ConfigurationOf<Kind extends ChannelType> = Extract<ChannelConfiguration, { kind: Kind }>;
+export type ChannelConfigurationOf<Kind extends ChannelType> = Extract<ChannelConfiguration, { kind: Kind }>;
 
 const providerSchemas = new Map<unknown, z.ZodType>(
   PROVIDER_CHANNEL_SCHEMAS.map(({ shape: { id: _id, name: _name, ...shape } }) => [shape.kind.value, z.object(shape)]),

@@ -7,7 +7,7 @@ import type { Outcome } from '../../outcome.ts';
 import { coversZones, intersectZones } from '../../zone-scope.ts';
 import { channelVisibleSql } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
-import { loadChannels, noSuchChannel, type ChannelStores, type StoredChannel } from './stored-channel.ts';
+import { loadChannels, channelNotFound, type ChannelStores, type StoredChannel } from './stored-channel.ts';
 
 const RECENT_ATTEMPTS = 24;
 const MEDIAN_WINDOW = '7 days';
@@ -41,7 +41,7 @@ export async function findChannel(stores: ChannelStores, actor: Actor, id: strin
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [channel] = await describeChannels(stores, actor, [id]);
-  return channel === undefined ? noSuchChannel(id) : successResult(channel);
+  return channel === undefined ? channelNotFound(id) : successResult(channel);
 }
 
 async function describeChannels(

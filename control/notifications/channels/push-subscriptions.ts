@@ -10,15 +10,15 @@ import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { ChannelStores } from './stored-channel.ts';
 
-export interface StoredPushTarget extends WebPushSubscription {
+export interface StoredPushSubscription extends WebPushSubscription {
   readonly id: string;
 }
 
-export const MAX_PUSH_TARGETS = 20;
+export const MAX_PUSH_SUBSCRIPTIONS = 20;
 const idOf = (endpoint: string): string => createHash('sha256').update(endpoint).digest('base64url');
 const sealContextOf = (id: string) => ({ table: 'push_subscriptions', column: 'sealed', row: id });
 const IS_OWN_ACCOUNT = `account_id = (SELECT id FROM accounts WHERE 'operator:' || handle = $1)`;
@@ -27,18 +27,18 @@ export async function loadPushTargets(
   database: Pool,
   keyRing: KeyRing,
   accountId: string,
-): Promise<readonly StoredPushTarget[]> {
+): Promise<readonly StoredPushSubscription[]> {
   const { rows } = await database.query<{ id: string; sealed: string }>(
     'SELECT id, sealed FROM push_subscriptions WHERE account_id = $1 ORDER BY created_at DESC LIMIT $2',
-    [accountId, MAX_PUSH_TARGETS],
+    [accountId, MAX_PUSH_SUBSCRIPTIONS],
   );
-  return rows.map((row) => decryptPushTarget(row, keyRing));
+  return rows.map((row) => decryptPushSubscription(row, keyRing));
 }
 
-export const decryptPushTarget = (
+export const decryptPushSubscription = (
   { id, sealed }: { readonly id: string; readonly sealed: string },
   keyRing: KeyRing,
-): StoredPushTarget => ({
+): StoredPushSubscription => ({
   id,
   ...webPushSubscriptionSchema.parse(JSON.parse(keyRing.open(sealed, sealContextOf(id)))),
 });
@@ -52,7 +52,7 @@ export async function listOwnPushSubscriptions(
   );
   const { rows: devices } = await database.query<{ id: string; label: string; created_at: Date }>(
     `SELECT id, label, created_at FROM push_subscriptions WHERE ${IS_OWN_ACCOUNT} ORDER BY created_at DESC LIMIT $2`,
-    [name, MAX_PUSH_TARGETS],
+    [name, MAX_PUSH_SUBSCRIPTIONS],
   );
   return successResult({
     channels,
@@ -74,7 +74,7 @@ export async function addPushTarget(
        ON CONFLICT (id) DO UPDATE SET account_id = excluded.account_id, sealed = excluded.sealed, label = excluded.label`,
       [actor.name, id, keyRing.seal(JSON.stringify(target), sealContextOf(id)), label],
     );
-    if (rowCount === 0) return rejectWith('forbidden', 'this requires a user account, not an API token');
+    if (rowCount === 0) return errorOutcome('forbidden', 'this requires a user account, not an API token');
     return successResult({
       result: { id },
       audit: [{ action: 'push.add', subject: `push:${id}`, before: null, after: { label } }],
@@ -89,7 +89,7 @@ export async function removePushTarget({ database }: DatabaseStore, actor: Actor
       [actor.name, id],
     );
     const [removed] = rows;
-    if (removed === undefined) return rejectWith('not-found', `you have no browser with the id ${id}`);
+    if (removed === undefined) return errorOutcome('not-found', `you have no browser with the id ${id}`);
     return successResult({
       result: null,
       audit: [{ action: 'push.remove', subject: `push:${id}`, before: { ...removed }, after: null }],

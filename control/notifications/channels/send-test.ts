@@ -3,10 +3,10 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { noSuchChannel, channelAuditSubject } from './stored-channel.ts';
-import { authorizeChannel } from './channel-scope.ts';
+import { channelNotFound, channelAuditSubject } from './stored-channel.ts';
+import { lockAndAuthorizeChannel } from './channel-scope.ts';
 
 /**
  * Queues a test notification. The returned delivery records the result.
@@ -20,7 +20,7 @@ export async function sendTestNotification(
   to = authorNameOf(actor),
 ): Promise<Outcome<{ readonly delivery: string }>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const allowed = await authorizeChannel(client, actor, id);
+    const allowed = await lockAndAuthorizeChannel(client, actor, id);
     if (!allowed.ok) return allowed;
     const { rows } = await client.query<{ disabled: boolean; recipient: string | null }>(
       `SELECT disabled, CASE WHEN kind = 'webhook' OR coalesce((settings->>'recipients')::int, 0) > 0 THEN 'channel'
@@ -29,9 +29,9 @@ export async function sendTestNotification(
       [id, to],
     );
     const [channel] = rows;
-    if (channel === undefined) return noSuchChannel(id);
-    if (channel.disabled) return rejectWith('channel-disabled', `${id} is disabled`);
-    if (channel.recipient === null) return rejectWith('not-found', `there is no account ${to} to send the test to`);
+    if (channel === undefined) return channelNotFound(id);
+    if (channel.disabled) return errorOutcome('channel-disabled', `${id} is disabled`);
+    if (channel.recipient === null) return errorOutcome('not-found', `there is no account ${to} to send the test to`);
     const delivery = randomUUID();
     await client.query(`INSERT INTO deliveries (id, purpose, channel_id, recipient) VALUES ($1, 'test', $2, $3)`, [
       ...[delivery, id, channel.recipient],

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { fromChannelColumns, toChannelColumns, type ChannelConfiguration } from './configuration.ts';
 
@@ -49,7 +49,7 @@ export function decryptChannel({ kind, settings, sealed, ...row }: ChannelRow, k
 }
 
 /** Values for the columns of `channels` that hold a configuration. */
-export function sealConfiguration(
+export function encryptChannelConfiguration(
   keyRing: KeyRing,
   id: string,
   configuration: ChannelConfiguration,
@@ -60,4 +60,4 @@ export function sealConfiguration(
 
 export const channelAuditSubject = (id: string): string => `channel:${id}`;
 
-export const noSuchChannel = (id: string): Outcome<never> => rejectWith('not-found', `there is no channel ${id}`);
+export const channelNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no channel ${id}`);

@@ -5,10 +5,10 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { spansOtherZones } from '../../alerting/alerts/spans-other-zones.ts';
 import { alertVisibleSql, findStoredAlert } from '../../alerting/alerts/stored-alert.ts';
-import { WARNS_FROM_OUTSIDE_SQL } from '../../alerting/alerts/warned-alert.ts';
+import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../../alerting/alerts/warned-alert.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { sharesZoneSql, coversZones } from '../../zone-scope.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
@@ -51,7 +51,7 @@ export async function findDelivery({ database }: DatabaseStore, actor: Actor, id
   return row === undefined ? noSuchDelivery(id) : successResult(describeDelivery(row));
 }
 
-const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `no message has the id ${id}`);
+const noSuchDelivery = (id: string): Outcome<never> => errorOutcome('not-found', `no message has the id ${id}`);
 
 /**
  * SQL condition: the delivery is visible to the actor ($1 zones, $2 name). An alert may span zones, so route, channel
@@ -61,7 +61,7 @@ const noSuchDelivery = (id: string): Outcome<never> => rejectWith('not-found', `
  */
 const IS_VISIBLE = `CASE WHEN $1::text[] IS NULL THEN true
   WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
-  ELSE (${alertVisibleSql('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${WARNS_FROM_OUTSIDE_SQL}))
+  ELSE (${alertVisibleSql('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL}))
     AND ${channelVisibleSql('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
     AND coalesce((SELECT ${routeVisibleSql('$1')} FROM routes r WHERE r.id = d.route_id), a.zones <@ $1) END`;
 
@@ -118,7 +118,7 @@ export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: st
   const found = await findDelivery(stores, actor, id);
   if (!found.ok) return found;
   if (await reachesOtherZones(stores, actor, found.value)) {
-    return rejectWith('forbidden', 'this message also reaches other zones: ask an operator who has all of them');
+    return errorOutcome('forbidden', 'this message also reaches other zones: ask an operator who has all of them');
   }
   return await changeWithAudit(stores.database, actor, 'operator', async (client) => {
     const { rowCount } = await client.query(
@@ -126,7 +126,7 @@ export async function resendDelivery(stores: DatabaseStore, actor: Actor, id: st
        WHERE id = $1 AND state <> 'waiting'`,
       [id],
     );
-    if (rowCount === 0) return rejectWith('delivery-waits', 'the message is already queued');
+    if (rowCount === 0) return errorOutcome('delivery-waits', 'the message is already queued');
     return successResult({
       result: null,
       audit: [

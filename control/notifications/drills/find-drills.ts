@@ -6,7 +6,7 @@ import { checkRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { noSuchDrill } from './start-drill.ts';
+import { drillNotFound } from './start-drill.ts';
 
 type DrillRow = Omit<Drill, 'starts_at' | 'ends_at'> & { readonly starts_at: Date; readonly ends_at: Date };
 
@@ -35,7 +35,7 @@ export async function findDrill({ database }: DatabaseStore, actor: Actor, id: s
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [drill] = z.uuid().safeParse(id).success ? await loadDrills(database, actor, { id, limit: 1 }) : [];
-  if (drill === undefined) return noSuchDrill(id);
+  if (drill === undefined) return drillNotFound(id);
   const earlier = await loadDrills(database, actor, { beforeMs: drill.starts_at.getTime(), beforeId: id, limit: 20 });
   const [previous] = earlier.flatMap(({ id: earlierId, starts_at: at, half_within_s: half }) =>
     half === null ? [] : [{ id: earlierId, starts_at: at.toISOString(), half_within_s: half }],

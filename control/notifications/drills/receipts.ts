@@ -2,7 +2,7 @@ import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 import { drillAuditSubject } from './start-drill.ts';
@@ -10,7 +10,7 @@ import { drillAuditSubject } from './start-drill.ts';
 const PURPOSE = 'drill receipt';
 
 /** Token that proves possession of a drill notification. */
-export const createDrillReceipt = (keyRing: KeyRing, deliveryId: string): string =>
+export const createDrillReceiptToken = (keyRing: KeyRing, deliveryId: string): string =>
   signLinkToken(keyRing, PURPOSE, deliveryId);
 
 /** Returns the delivery id, or undefined if the token is invalid. */
@@ -52,11 +52,11 @@ export async function confirmDrillReceipt(
     [verifyDrillReceipt(keyRing, receipt) ?? ''],
   );
   const [participant] = rows;
-  if (participant === undefined) return rejectWith('not-found', 'this is not a valid drill link');
+  if (participant === undefined) return errorOutcome('not-found', 'this is not a valid drill link');
   const { name, person, after_s: afterS } = participant;
   const confirmation = { name, person, after_s: afterS };
   if (participant.is_answered) return successResult(confirmation);
-  if (participant.is_over) return rejectWith('drill-over', 'the drill has already ended');
+  if (participant.is_over) return errorOutcome('drill-over', 'the drill has already ended');
   const actor: Actor = { name: `operator:${participant.handle}`, via: 'api', from, role: 'viewer', zones: [] };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     await client.query(

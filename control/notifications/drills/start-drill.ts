@@ -7,7 +7,7 @@ import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
 import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome, rejectField } from '../../outcome.ts';
+import { errorOutcome, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 
@@ -15,7 +15,7 @@ const NIGHT_FROM_H = 22;
 const NIGHT_TO_H = 7;
 
 export const drillAuditSubject = (id: string): string => `drill:${id}`;
-export const noSuchDrill = (id: string): Outcome<never> => rejectWith('not-found', `there is no drill ${id}`);
+export const drillNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no drill ${id}`);
 
 /** Starts or schedules a drill. Participants confirm receipt with the token from receipts.ts. */
 export async function startDrill(
@@ -27,17 +27,17 @@ export async function startDrill(
   const nowMs = Date.now();
   const startsMs = at === undefined ? nowMs : localTimeToUnixMs(at, timeZone);
   if (startsMs < nowMs - 60_000) {
-    return rejectField('at', 'is in the past: choose a later time');
+    return fieldErrorOutcome('at', 'is in the past: choose a later time');
   }
   if (!atNight && isNight(startsMs, timeZone)) {
     const detail = `the drill would start at night, between ${NIGHT_FROM_H}:00 and 0${NIGHT_TO_H}:00 (${timeZone}): set at_night, or choose another time`;
-    return rejectWith('drill-at-night', detail);
+    return errorOutcome('drill-at-night', detail);
   }
   const id = randomUUID();
   return await changeWithAudit(database, actor, 'operator', async (client) => {
     const usable = await findChannels(client, actor, channels);
     if (usable.length === 0)
-      return rejectWith(
+      return errorOutcome(
         'no-mail',
         'none of the channels can address individual users: choose an email or web push channel',
       );
@@ -53,7 +53,9 @@ export async function startDrill(
       [id, to.people, rolesFrom(to.roles), actor.zones],
     );
     if (rows.length === 0)
-      return rejectWith('schema-invalid', 'to matches no account', [{ pointer: '/to', detail: 'matches no account' }]);
+      return errorOutcome('schema-invalid', 'to matches no account', [
+        { pointer: '/to', detail: 'matches no account' },
+      ]);
     await client.query(
       `INSERT INTO deliveries (id, purpose, channel_id, next_channels, recipient, about, wanted_at, due_at)
        SELECT gen_random_uuid(), 'drill', $2, $3, 'account:' || account_id, $4, $5, $5 FROM unnest($1::text[]) AS p (account_id)`,

@@ -5,12 +5,12 @@ import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type FieldError, type Outcome, rejectField } from '../../outcome.ts';
+import { errorOutcome, type FieldError, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
   serialiseRouteDefinition,
   loadRoutes,
-  noSuchRoute,
+  routeNotFound,
   routeAuditSubject,
   type StoredRoute,
 } from './stored-route.ts';
@@ -27,14 +27,14 @@ export async function addRoute(
   const id = given ?? slugifyName(route.name);
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     if (actor.zones?.length === 0)
-      return rejectWith('forbidden', `${actor.name} has no zone: ask a global admin for one`);
+      return errorOutcome('forbidden', `${actor.name} has no zone: ask a global admin for one`);
     const validated = await validateReferences(client, actor, route);
     if (!validated.ok) return validated;
     const { rowCount } = await client.query(
       'INSERT INTO routes (id, definition, reach, all_clear, min_intensity) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING',
       [id, serialiseRouteDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
     );
-    if (rowCount === 0) return rejectWith('route-exists', `the route ${id} already exists: choose another id`);
+    if (rowCount === 0) return errorOutcome('route-exists', `the route ${id} already exists: choose another id`);
     return successResult({
       result: { id, route, reach: actor.zones, disabled: false, version: 1 },
       audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }],
@@ -59,11 +59,11 @@ export async function changeRoute(
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     await client.query('SELECT FROM routes WHERE id = $1 FOR UPDATE', [id]);
     const [before] = await loadRoutes(client, { zones: actor.zones, id });
-    if (before === undefined) return noSuchRoute(id);
+    if (before === undefined) return routeNotFound(id);
     if (!coversZones(actor.zones, zonesOfRoute(before))) return rejectSharedRoute(id);
     if (expectedVersion !== undefined && expectedVersion !== before.version) {
       const detail = `${id} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
-      return rejectWith('version-mismatch', detail);
+      return errorOutcome('version-mismatch', detail);
     }
     const { route: fields = before.route, disabled = before.disabled } = change;
     const route = { ...fields, all_clear: fields.all_clear ?? before.route.all_clear };
@@ -88,7 +88,7 @@ export async function changeRoute(
 export async function removeRoute({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<null>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const [route] = await loadRoutes(client, { zones: actor.zones, id });
-    if (route === undefined) return noSuchRoute(id);
+    if (route === undefined) return routeNotFound(id);
     if (!coversZones(actor.zones, zonesOfRoute(route))) return rejectSharedRoute(id);
     await client.query('DELETE FROM routes WHERE id = $1', [id]);
     // The notifier would skip these deliveries too, but may not be running. All-clears and cancellations are still
@@ -107,7 +107,7 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
 }
 
 const rejectSharedRoute = (id: string): Outcome<never> =>
-  rejectWith('forbidden', `the route ${id} also serves other zones: ask a global admin`);
+  errorOutcome('forbidden', `the route ${id} also serves other zones: ask a global admin`);
 
 /** Sets removed fields to null, so that the audit log shows their removal. */
 function withRemovedAsNull(before: AuditedFields, after: NotificationRoute): AuditedFields {
@@ -121,7 +121,7 @@ async function validateReferences(
   route: NotificationRoute,
 ): Promise<Outcome<undefined>> {
   if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
-    return rejectField('min_intensity', 'applies only to earthquakes: add quorum to kinds, or remove it');
+    return fieldErrorOutcome('min_intensity', 'applies only to earthquakes: add quorum to kinds, or remove it');
   }
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(
@@ -138,7 +138,7 @@ async function validateReferences(
     pointer: { channel: '/channels', account: '/to/people', zone: '/zones' }[kind] ?? '',
     detail: `there is no ${kind} ${id}`,
   }));
-  return rejectWith('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
+  return errorOutcome('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 
 /** A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others. */
@@ -154,5 +154,5 @@ async function validateChannelZones(
   const narrow = rows.find(({ zones }) => !coversZones(zones, zonesOfRoute({ route, reach: actor.zones })));
   if (narrow === undefined) return successResult(undefined);
   const detail = `the channel ${narrow.id} does not serve all zones of this route: limit the route to the channel's zones, or use a shared channel`;
-  return rejectWith('schema-invalid', detail, [{ pointer: '/channels', detail }]);
+  return errorOutcome('schema-invalid', detail, [{ pointer: '/channels', detail }]);
 }

@@ -4,7 +4,7 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { routeAuditSubject } from './stored-route.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 
@@ -35,7 +35,7 @@ export async function setRouteEmailsEnabled(
   const [route = '', account = ''] = id.split(SEPARATOR);
   const { rows } = await database.query<{ handle: string }>('SELECT handle FROM accounts WHERE id = $1', [account]);
   const handle = id === '' ? undefined : rows[0]?.handle;
-  if (handle === undefined) return rejectWith('not-found', 'this link has expired');
+  if (handle === undefined) return errorOutcome('not-found', 'this link has expired');
   const actor: Actor = { name: `operator:${handle}`, via: 'api', from, role: 'viewer', zones: null };
   return await changeWithAudit(database, actor, 'viewer', async (client) => {
     const isChanged = await (isEnabled ? optIn : optOut)(client, route, account);

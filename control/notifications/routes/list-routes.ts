@@ -1,16 +1,16 @@
-import type { ListedRoute } from '../../../contracts/api/notifications.ts';
+import type { NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
-import { limitWarnedZones } from '../../../core/alerts/warned-area.ts';
+import { restrictEvidenceToZones } from '../../../core/alerts/warned-area.ts';
 import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
-import { WARNS_FROM_OUTSIDE_SQL } from '../../alerting/alerts/warned-alert.ts';
+import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../../alerting/alerts/warned-alert.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadRoutes, loadEmailOptOuts, noSuchRoute, type StoredRoute } from './stored-route.ts';
+import { loadRoutes, loadEmailOptOuts, routeNotFound, type StoredRoute } from './stored-route.ts';
 import { coversZones } from '../../zone-scope.ts';
 import { loadOtherZoneUsernames, redactRoute, zonesOfRoute } from './route-scope.ts';
 
@@ -27,7 +27,7 @@ export async function listRoutes(
   { database }: DatabaseStore,
   actor: Actor,
   { limit, after }: PageQuery,
-): Promise<Outcome<{ items: ListedRoute[]; next: string | null }>> {
+): Promise<Outcome<{ items: NotificationRouteListItem[]; next: string | null }>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const place = decodePageCursor(idCursorSchema, after);
@@ -39,11 +39,15 @@ export async function listRoutes(
   );
 }
 
-export async function findRoute({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<ListedRoute>> {
+export async function findRoute(
+  { database }: DatabaseStore,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<NotificationRouteListItem>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
   const [row] = await loadRoutes(database, { zones: actor.zones, id });
-  if (row === undefined) return noSuchRoute(id);
+  if (row === undefined) return routeNotFound(id);
   const describe = await loadDescriber(database, actor);
   return successResult(describe(row));
 }
@@ -61,7 +65,7 @@ export async function countRouteMatches(
 async function loadDescriber(
   database: DatabaseStore['database'],
   actor: Actor,
-): Promise<(stored: StoredRoute) => ListedRoute> {
+): Promise<(stored: StoredRoute) => NotificationRouteListItem> {
   const past = await loadPastAlerts(database, actor);
   const foreign = await loadOtherZoneUsernames(database, actor.zones);
   const stopped = (await loadEmailOptOuts(database)).filter(({ handle }) => !foreign.has(handle));
@@ -86,13 +90,13 @@ async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Ac
      FROM alerts a LEFT JOIN LATERAL (
        SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
        WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true
-     WHERE raised_at > now() - interval '${ROUTE_PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${WARNS_FROM_OUTSIDE_SQL})
+     WHERE raised_at > now() - interval '${ROUTE_PREVIEW_DAYS} days' AND ($1::text[] IS NULL OR zones && $1 OR ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL})
      ORDER BY raised_at DESC LIMIT ${MAX_PREVIEW_ALERTS}`,
     [zones],
   );
   // A zone-limited actor must not learn from a count which other zones were warned.
   return rows.map(({ shaking, ...alert }) => {
     const evidence = { shaking: shaking ?? undefined };
-    return { ...alert, ...(zones === null ? evidence : limitWarnedZones(evidence, zones)) };
+    return { ...alert, ...(zones === null ? evidence : restrictEvidenceToZones(evidence, zones)) };
   });
 }

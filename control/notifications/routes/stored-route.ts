@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { routeVisibleSql } from './route-scope.ts';
 
 export interface StoredRoute {
@@ -76,4 +76,4 @@ export async function loadEmailOptOuts(database: Pick<Pool, 'query'>): Promise<r
 
 export const routeAuditSubject = (id: string): string => `route:${id}`;
 
-export const noSuchRoute = (id: string): Outcome<never> => rejectWith('not-found', `there is no route ${id}`);
+export const routeNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no route ${id}`);

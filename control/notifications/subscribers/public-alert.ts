@@ -1,11 +1,11 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import { toPublicView } from '../../../core/alerts/public-view.ts';
+import { toPublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { intensityClassRadiusM } from '../../../core/seismology/shaking.ts';
-import { describeQuorum, describeWave } from '../../alerting/alerts/quorum-summary.ts';
-import { toTimestamp } from '../../alerting/alerts/wire.ts';
-import { describeNearbyPlace, describeShaking } from '../../alerting/places/alert-places.ts';
+import { toApiQuorumSummary, toApiSeismicWave } from '../../alerting/alerts/quorum-summary.ts';
+import { toIsoTimestamp } from '../../alerting/alerts/wire.ts';
+import { toApiNearbyPlace, toApiShaking } from '../../alerting/places/alert-places.ts';
 
 const STRONG_INTENSITY = 6;
 
@@ -16,7 +16,7 @@ const STRONG_INTENSITY = 6;
  * @param rule the rule's definition, possibly written by another release
  */
 export function toPublicAlert(transition: Transition, rule: unknown, named: readonly Place[]): PublicAlert {
-  const view = toPublicView(transition);
+  const view = toPublicEarthquakeView(transition);
   const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
   return {
     id: view.alert_id,
@@ -25,11 +25,11 @@ export function toPublicAlert(transition: Transition, rule: unknown, named: read
     severity: view.severity,
     status: view.status,
     headline: view.headline,
-    began_at: toTimestamp((view.evidence.origin?.time_us ?? view.at_us) / 1000),
-    ended_at: state === 'active' ? null : toTimestamp(view.decided_us / 1000),
-    near: view.position && describeNearbyPlace(view.evidence, view.position, named),
-    ...describeShaking(view.evidence, named),
-    wave: describeWave(rule, view.evidence),
+    began_at: toIsoTimestamp((view.evidence.origin?.time_us ?? view.at_us) / 1000),
+    ended_at: state === 'active' ? null : toIsoTimestamp(view.decided_us / 1000),
+    near: view.position && toApiNearbyPlace(view.evidence, view.position, named),
+    ...toApiShaking(view.evidence, named),
+    wave: toApiSeismicWave(rule, view.evidence),
     agreement: roundedAgreement(transition, rule),
     strong_within_km: strongWithinKm(transition),
     reason: state === 'cancelled' ? (transition.note ?? null) : null,
@@ -38,7 +38,7 @@ export function toPublicAlert(transition: Transition, rule: unknown, named: read
 
 /** Rounded to whole seconds: an exact travel time would reveal one device's distance from the epicentre. */
 function roundedAgreement({ evidence }: Transition, rule: unknown): PublicAlert['agreement'] {
-  const agreement = describeQuorum(rule, evidence, () => false);
+  const agreement = toApiQuorumSummary(rule, evidence, () => false);
   if (agreement === null) return null;
   const { votes, needed, listening, within_m, took_s } = agreement;
   return { votes, needed, listening, within_m, took_s };

@@ -45,7 +45,7 @@ async function listEarthquakes(database: Pool, since: Date, limit: number): Prom
   );
 }
 
-export const PUBLIC_HISTORY_MS = 30 * 86_400_000;
+export const PUBLIC_HISTORY_WINDOW_MS = 30 * 86_400_000;
 export const MAX_PUBLIC_ALERTS = 50;
 export const MAX_PUBLIC_PLACES = 200;
 const REFRESH_AFTER_MS = 3000;
@@ -59,7 +59,7 @@ interface History extends Pick<PublicStatusPage, 'places'> {
 }
 
 /** The part of the public page that comes from PostgreSQL: stale-while-revalidate, one query at a time. */
-export class PublicHistory {
+export class PublicHistoryCache {
   readonly #stores: DatabaseStore;
   readonly #onOutage: (error: unknown) => void;
   #places = new PlaceDirectory();
@@ -85,7 +85,7 @@ export class PublicHistory {
     try {
       const alerts = await listEarthquakes(
         this.#stores.database,
-        new Date(Date.now() - PUBLIC_HISTORY_MS),
+        new Date(Date.now() - PUBLIC_HISTORY_WINDOW_MS),
         MAX_PUBLIC_ALERTS,
       );
       const listed = await this.#places.list(this.#stores, SYSTEM_ACTOR, { limit: MAX_PUBLIC_PLACES });

@@ -15,7 +15,12 @@ import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { getHealthMonitor, type HealthMonitor } from '../../system/health/monitor.ts';
 import { toProbeStatus } from '../../system/health/present.ts';
 import { toPublicAlert } from './public-alert.ts';
-import { PUBLIC_HISTORY_MS, MAX_PUBLIC_ALERTS, MAX_PUBLIC_PLACES, type PublicHistory } from './public-history.ts';
+import {
+  PUBLIC_HISTORY_WINDOW_MS,
+  MAX_PUBLIC_ALERTS,
+  MAX_PUBLIC_PLACES,
+  type PublicHistoryCache,
+} from './public-history.ts';
 
 const REFRESH_AFTER_MS = 3000;
 /** Maximum time that a request waits for the refresh it triggered. */
@@ -91,11 +96,11 @@ const AROUND_EPICENTRE_M = 150_000;
 /** The public page: the current state from Redis, on top of the last known history. */
 export class PublicPageService {
   readonly #stores: DeviceStores;
-  readonly #history: PublicHistory;
+  readonly #history: PublicHistoryCache;
   readonly #health: PublicHealth;
   #shown: readonly PublicAlert[] = [];
 
-  constructor(stores: DeviceStores, history: PublicHistory) {
+  constructor(stores: DeviceStores, history: PublicHistoryCache) {
     this.#stores = stores;
     this.#history = history;
     this.#health = new PublicHealth(getHealthMonitor(stores));
@@ -115,7 +120,7 @@ export class PublicPageService {
     // Redis drops an alert an hour after it ends, and a database outage can last longer.
     const remembered = this.#shown.filter(({ id }) => !history.isComplete || live.some((alert) => alert.id === id));
     const alerts = mergeVersions([...remembered, ...history.alerts, ...live])
-      .filter(({ began_at: beganAt }) => Date.parse(beganAt) >= Date.now() - PUBLIC_HISTORY_MS)
+      .filter(({ began_at: beganAt }) => Date.parse(beganAt) >= Date.now() - PUBLIC_HISTORY_WINDOW_MS)
       .sort((a, b) => b.began_at.localeCompare(a.began_at))
       .filter(({ state }, index) => index < MAX_PUBLIC_ALERTS || state === 'active');
     this.#shown = alerts;

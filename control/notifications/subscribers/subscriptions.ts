@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import type { NewSubscription } from '../../../contracts/operations/subscriptions.ts';
+import type { NewEmailSubscription } from '../../../contracts/operations/subscriptions.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { successResult } from '../../../core/result.ts';
@@ -10,7 +10,7 @@ import { findNearestTown } from '../../alerting/places/gazetteer.ts';
 import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { hashEmail } from '../../identity/accounts/stored-account.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { IS_SHARED_EMAIL_CHANNEL_SQL } from '../channels/channel-scope.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
@@ -24,7 +24,7 @@ const IN_TOWN_KM = 6;
 function nameSubscriptionArea(
   position: Position,
   named: readonly Place[],
-  language: NewSubscription['language'],
+  language: NewEmailSubscription['language'],
 ): string {
   const awayM = (place: Place): number => distanceM(position, place.position);
   const town = findNearestTown(position);
@@ -54,7 +54,14 @@ export const createSubscriberToken = (keyRing: KeyRing, id: string): string => s
 /** Double opt-in: sends a confirmation email. An existing subscription stays active until it is confirmed. */
 export async function requestEmailSubscription(
   { database, keyRing }: ChannelStores,
-  { email, position, radius_km: radiusKm, min_intensity: minIntensity, language, time_zone: timeZone }: NewSubscription,
+  {
+    email,
+    position,
+    radius_km: radiusKm,
+    min_intensity: minIntensity,
+    language,
+    time_zone: timeZone,
+  }: NewEmailSubscription,
   from: string | null,
 ): Promise<Outcome<null>> {
   const id = randomUUID();
@@ -64,7 +71,7 @@ export async function requestEmailSubscription(
       `DELETE FROM subscribers WHERE confirmed_at IS NULL AND created_at < now() - interval '${CONFIRM_WITHIN}'`,
     );
     const channels = await findEmailChannels(client);
-    if (channels.length === 0) return rejectWith('no-mail', 'no email channel is configured');
+    if (channels.length === 0) return errorOutcome('no-mail', 'no email channel is configured');
     const { rows } = await client.query<{ own: number; all: number }>(
       `SELECT count(*) FILTER (WHERE email_hash = $1)::int AS own, count(*) FILTER (WHERE created_at > now() - interval '1 hour')::int AS all
        FROM subscribers WHERE confirmed_at IS NULL`,
@@ -162,7 +169,7 @@ export async function endSubscription(
   });
 }
 
-const noSuchSubscription = () => rejectWith('not-found', 'this link has expired: subscribe again');
+const noSuchSubscription = () => errorOutcome('not-found', 'this link has expired: subscribe again');
 
 /** Shared mail servers, the failing ones last. Those with fixed recipients are used only if there is no other. */
 async function findEmailChannels(client: PoolClient): Promise<readonly string[]> {

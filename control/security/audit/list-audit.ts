@@ -1,6 +1,6 @@
 import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor, type Role } from '../../actor.ts';
-import { type Outcome, rejectWith } from '../../outcome.ts';
+import { type Outcome, errorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { AuditAction, AuditedFields } from './audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -53,7 +53,8 @@ export async function readAudit(
   actor: Actor,
   filter: AuditFilter,
 ): Promise<Outcome<readonly AuditLogEntry[]>> {
-  if (actor.zones !== null) return rejectWith('forbidden', 'the audit log covers all zones, and your account does not');
+  if (actor.zones !== null)
+    return errorOutcome('forbidden', 'the audit log covers all zones, and your account does not');
   const found = await listAudit(stores, actor, filter);
   if (!found.ok) return found;
   const audited = await changeWithAudit(stores.database, actor, 'admin', () => {

@@ -9,7 +9,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { parseInput, rejectWith, type Outcome } from '../../outcome.ts';
+import { parseInput, errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listBlockedNetworks } from './list-blocks.ts';
 import { networkContains, isWideNetwork, parseNetwork, type IpNetwork } from './ip-network.ts';
@@ -45,20 +45,20 @@ interface ParsedBlock {
 }
 
 /** @param input see contracts/operations/blocks.ts */
-export function parseNewBlock(input: unknown): Outcome<ParsedBlock> {
+export function parseIpBlockInput(input: unknown): Outcome<ParsedBlock> {
   const parsed = parseInput(newIpBlockSchema, input);
   if (!parsed.ok) return parsed;
   const { network: text, reason, for_s: forS, even_wide: evenWide } = parsed.value;
   const network = parseBlockedNetwork(text);
   if (!network.ok) return network;
   if (evenWide || !isWideNetwork(network.value)) return successResult({ network: network.value, reason, forS });
-  return rejectWith('network-too-wide', `${network.value.text} is very wide and may lock out your own devices`);
+  return errorOutcome('network-too-wide', `${network.value.text} is very wide and may lock out your own devices`);
 }
 
 export function parseBlockedNetwork(text: string): Outcome<IpNetwork> {
   const network = parseNetwork(text);
   if (network.ok) return network;
-  return rejectWith('schema-invalid', network.error, [{ pointer: '/network', detail: network.error }]);
+  return errorOutcome('schema-invalid', network.error, [{ pointer: '/network', detail: network.error }]);
 }
 
 const subjectOf = (network: string): string => `network:${network}`;
@@ -107,7 +107,8 @@ export async function unblockNetwork(
       'UPDATE ip_blocks SET ended_at = now(), registry_version = $2 WHERE network = $1 AND ended_at IS NULL',
       [name, registryVersion],
     );
-    if (rowCount === 0 && ended.length === 0) return rejectWith('not-found', await explainNotBlocked(client, network));
+    if (rowCount === 0 && ended.length === 0)
+      return errorOutcome('not-found', await explainNotBlocked(client, network));
     const events = ended.map(({ address, claimant }) =>
       operatorBlockEvent('operator-unblocked', address, deviceOf(claimant)),
     );

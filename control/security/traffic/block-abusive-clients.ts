@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
 import {
   detectClientAnomaly,
-  type Anomaly,
+  type ClientAnomalyKind,
   type AnomalyThresholds,
   type ClientRejections,
 } from '../../../core/access/client-anomalies.ts';
@@ -105,7 +105,7 @@ async function findSuspects(client: PoolClient, limits: AnomalyThresholds, nowMs
 async function block(
   client: PoolClient,
   suspect: Suspect,
-  anomaly: Anomaly,
+  anomaly: ClientAnomalyKind,
   { offence, untilMs }: BlockPeriod,
   nowMs: number,
 ): Promise<AuditEvent> {
@@ -120,9 +120,14 @@ async function block(
 }
 
 /** An anomaly without a block gets a deterministic id, so that it is reported once per hour. */
-function eventOf(suspect: Suspect, anomaly: Anomaly, untilMs: number | undefined, nowMs: number): SecurityEvent {
+function eventOf(
+  suspect: Suspect,
+  anomaly: ClientAnomalyKind,
+  untilMs: number | undefined,
+  nowMs: number,
+): SecurityEvent {
   const { address, who, refused, missing, wrongPasswords, accounts } = suspect;
-  const counts: Readonly<Record<Anomaly, number>> = {
+  const counts: Readonly<Record<ClientAnomalyKind, number>> = {
     ...{ 'many-accounts': accounts, 'wrong-passwords': wrongPasswords, 'weak-spots': missing },
     ...{ 'unknown-pages': missing, 'refused-often': refused },
   };

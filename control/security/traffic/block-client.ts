@@ -5,7 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { parseBlockedNetwork, operatorBlockEvent } from '../blocks/block-network.ts';
 import { networkContains, isWideNetwork, type IpNetwork } from '../blocks/ip-network.ts';
@@ -56,7 +56,7 @@ export async function unblockClient({ database }: DatabaseStore, actor: Actor, i
       [id],
     );
     const [ended] = rows;
-    if (ended === undefined) return rejectWith('not-found', `there is no block ${id}`);
+    if (ended === undefined) return errorOutcome('not-found', `there is no block ${id}`);
     const { address, country, reason } = ended;
     if (address !== null) await insertSecurityEvents(client, [operatorBlockEvent('operator-unblocked', address)]);
     const subject = `visitor:${address ?? country ?? ''}`;
@@ -88,12 +88,12 @@ export async function liftAutomaticBlocks(
 }
 
 function parseTarget(whom: string, { from }: Actor): Outcome<BlockTarget> {
-  const invalid = (detail: string) => rejectWith('schema-invalid', detail, [{ pointer: '/whom', detail }]);
+  const invalid = (detail: string) => errorOutcome('schema-invalid', detail, [{ pointer: '/whom', detail }]);
   if (/^[A-Za-z]{2}$/.test(whom)) return successResult({ country: whom.toUpperCase() });
   const network = parseBlockedNetwork(whom);
   if (!network.ok) return invalid(network.error.detail);
   if (isWideNetwork(network.value))
-    return rejectWith('network-too-wide', `${whom} is very wide and may lock out your own users`);
+    return errorOutcome('network-too-wide', `${whom} is very wide and may lock out your own users`);
   if (from !== null && networkContains(network.value, from)) return invalid(`${whom} includes your own address`);
   return successResult({ network: network.value });
 }
@@ -104,7 +104,7 @@ type Row = Omit<ClientBlock, 'created_at' | 'expires_at'> & {
 };
 
 /** SQL expression that formats an address or network, omitting the prefix length of a single address. */
-export const formatAddressSql = (column: string): string =>
+export const formatIpAddressSql = (column: string): string =>
   `CASE WHEN masklen(${column}) = CASE family(${column}) WHEN 4 THEN 32 ELSE 128 END THEN host(${column}) ELSE ${column}::text END`;
 
 /** Lists the active API blocks, newest first. Ingest has a separate list; see control/security/blocks. */
@@ -118,7 +118,7 @@ export async function listClientBlocks(stores: DatabaseStore, actor: Actor): Pro
 /** Loads the active API blocks without a role check, for enforcement. */
 export async function loadClientBlocks(database: Pick<Pool, 'query'>): Promise<readonly ClientBlock[]> {
   const { rows } = await database.query<Row>(
-    `SELECT id, ${formatAddressSql('address')} AS address, country, who, reason, made_by, created_at, expires_at FROM api_blocks
+    `SELECT id, ${formatIpAddressSql('address')} AS address, country, who, reason, made_by, created_at, expires_at FROM api_blocks
      WHERE ended_at IS NULL AND (expires_at IS NULL OR expires_at > now()) ORDER BY created_at DESC, id`,
   );
   return rows.map(toClientBlock);

@@ -9,7 +9,7 @@ import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { parseBlockedNetwork } from '../blocks/block-network.ts';
-import { formatAddressSql } from './block-client.ts';
+import { formatIpAddressSql } from './block-client.ts';
 
 type Row = Omit<LoggedRequest, 'at'> & { readonly at_ms: number; readonly id: number };
 
@@ -65,7 +65,7 @@ async function loadRequests(
       : [`(time, id) < (to_timestamp(${param(cursor[0])}::float8 / 1000), ${param(cursor[1])}::int)`]),
   ];
   const { rows } = await database.query<Row>(
-    `SELECT round(extract(epoch FROM time) * 1000)::float8 AS at_ms, id, ${formatAddressSql('address')} AS address,
+    `SELECT round(extract(epoch FROM time) * 1000)::float8 AS at_ms, id, ${formatIpAddressSql('address')} AS address,
        country, city, who, method, route, probe, status, times, tried
      FROM api_requests ${conditions.length === 0 ? '' : `WHERE ${conditions.join(' AND ')}`}
      ORDER BY time DESC, id DESC LIMIT ${param(limit)}`,

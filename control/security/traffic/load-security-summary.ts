@@ -4,7 +4,7 @@ import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadClientBlocks, formatAddressSql } from './block-client.ts';
+import { loadClientBlocks, formatIpAddressSql } from './block-client.ts';
 
 const HOURS = 24;
 const HOUR_MS = 3_600_000;
@@ -62,7 +62,7 @@ async function loadClients(
        SELECT address, max(country) AS country, max(city) AS city, sum(answered + refused)::float8 AS requests, sum(refused)::float8 AS refused,
          array_agg(DISTINCT split_part(who, ':', 2)) FILTER (WHERE who LIKE 'operator:%' AND answered > 0) AS people
        FROM api_visits WHERE time >= $1 GROUP BY address ORDER BY sum(refused) DESC, sum(answered) DESC, address LIMIT ${MAX_CLIENTS})
-     SELECT ${formatAddressSql('came.address')} AS address, country, city, requests, refused,
+     SELECT ${formatIpAddressSql('came.address')} AS address, country, city, requests, refused,
        coalesce(people[:${MAX_NAMES}], '{}') AS people, coalesce(cardinality(people), 0) AS people_count,
        ARRAY(SELECT DISTINCT tried FROM api_requests r WHERE r.address = came.address AND r.time >= $1 AND r.tried IS NOT NULL AND r.tried <> ''
              ORDER BY tried LIMIT ${MAX_NAMES}) AS tried
@@ -90,7 +90,7 @@ async function loadAnomalies({ database }: DatabaseStore, since: Date): Promise<
        SELECT 'session-stolen', s.ended_at, NULL, 'operator:' || a.handle, NULL, true, NULL, '{}'
        FROM sessions s JOIN accounts a ON a.id = s.account_id WHERE s.ended_why = 'stolen' AND s.ended_at >= $1
        ORDER BY at DESC LIMIT ${MAX_ANOMALIES})
-     SELECT kind, at, ${formatAddressSql('address')} AS address, who, count, stopped, country, before,
+     SELECT kind, at, ${formatIpAddressSql('address')} AS address, who, count, stopped, country, before,
        (SELECT name FROM machine_tokens t WHERE who = 'token:' || t.id) AS name,
        CASE WHEN kind IN ('wrong-passwords', 'many-accounts') THEN ARRAY(
          SELECT DISTINCT tried FROM api_requests r WHERE r.address = found.address AND r.time >= $1 AND r.tried <> '' ORDER BY tried LIMIT ${MAX_NAMES})

@@ -2,7 +2,7 @@ import type { ActiveSession } from '../../../contracts/api/security.ts';
 import { successResult } from '../../../core/result.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
-import { accountNotFound, subjectOfAccount } from '../../identity/accounts/stored-account.ts';
+import { accountNotFound, accountAuditSubject } from '../../identity/accounts/stored-account.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
@@ -51,7 +51,7 @@ export async function endAccountSessions(
        WHERE a.id = s.account_id AND a.handle = $1 AND s.ended_at IS NULL RETURNING s.id`,
       [handle],
     );
-    const subject = subjectOfAccount(handle);
+    const subject = accountAuditSubject(handle);
     const audit = rows.map(
       ({ id: session }) => ({ action: 'session.end', subject, before: { session }, after: null }) as const,
     );

@@ -1,7 +1,7 @@
 import { successResult } from '../../../core/result.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { queueAccountEmail } from '../../identity/accounts/account-email.ts';
-import { subjectOfAccount } from '../../identity/accounts/stored-account.ts';
+import { accountAuditSubject } from '../../identity/accounts/stored-account.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -32,7 +32,7 @@ export async function recordSignInCountries(
       // Without an email channel, admins still see the anomaly in the console.
       const mail = { mail: 'new-country', country } as const;
       if ((await queueAccountEmail(client, id, mail)) === undefined) continue;
-      audit.push({ action: 'account.mail', subject: subjectOfAccount(handle), before: null, after: mail } as const);
+      audit.push({ action: 'account.mail', subject: accountAuditSubject(handle), before: null, after: mail } as const);
     }
     return successResult({ result: rows.map(({ handle }) => handle), audit });
   });

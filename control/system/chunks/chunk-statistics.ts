@@ -1,11 +1,11 @@
-import { countReadings, extractChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { countReadings, compressIntoChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 /** A numeric reading in `readings`, with its index entry. */
-export const BYTES_PER_ROW = 140;
+export const BYTES_PER_READING_ROW = 140;
 /** A row of `chunks` without its packed data, with its index entry. */
 const BYTES_PER_CHUNK = 170;
 const SAMPLED_DEVICES = 20;
@@ -56,7 +56,7 @@ export async function estimateChunkSavings(stores: DatabaseStore): Promise<Chunk
     passed += readings;
     if (picks > 0) meanRatio += (picks / SAMPLED_DEVICES) * (await measureSizeRatio(stores, device));
   }
-  return { rowBytes: total * BYTES_PER_ROW, chunkBytes: Math.round(total * BYTES_PER_ROW * meanRatio) };
+  return { rowBytes: total * BYTES_PER_READING_ROW, chunkBytes: Math.round(total * BYTES_PER_READING_ROW * meanRatio) };
 }
 
 /** The size of a device's newest messages with chunks, relative to their size as rows. */
@@ -78,12 +78,12 @@ async function measureSizeRatio({ database }: DatabaseStore, device: string): Pr
   }
   let [rowBytes, chunkBytes] = [0, 0];
   for (const message of messages.values()) {
-    const pack = extractChunks<PackColumns>({
+    const pack = compressIntoChunks<PackColumns>({
       ...{ metrics, units, metric: message.map(({ metric }) => metric) },
       ...{ time_us: message.map(({ timeUs }) => timeUs), value: message.map(({ value }) => value) },
     });
-    rowBytes += countReadings(pack) * BYTES_PER_ROW;
-    chunkBytes += pack.metric.length * BYTES_PER_ROW;
+    rowBytes += countReadings(pack) * BYTES_PER_READING_ROW;
+    chunkBytes += pack.metric.length * BYTES_PER_READING_ROW;
     for (const { data, jitter } of pack.chunks ?? [])
       chunkBytes += BYTES_PER_CHUNK + data.length + (jitter?.length ?? 0);
   }

@@ -4,15 +4,15 @@ import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.
 
 type Queryable = Pick<Pool, 'query'>;
 
-export interface DemoRecord {
+export interface DemoInstallation {
   readonly state: DemoState;
   readonly stateChangedAt: Date;
   readonly devices: readonly string[];
 }
 
 /** Undefined if the demo was never installed. */
-export async function loadDemoRecord(database: Queryable): Promise<DemoRecord | undefined> {
-  const { rows } = await database.query<DemoRecord>(
+export async function loadDemoInstallation(database: Queryable): Promise<DemoInstallation | undefined> {
+  const { rows } = await database.query<DemoInstallation>(
     `SELECT state, state_changed_at AS "stateChangedAt", ARRAY(SELECT device_id FROM demo_devices ORDER BY 1) AS devices FROM demo`,
   );
   return rows[0];
@@ -61,4 +61,4 @@ const testSources = (aggregate: 'bool_and' | 'bool_or'): string =>
 
 export const IS_SIMULATED_ALERT_SQL = testSources('bool_and');
 /** SQL: at least one demo device contributed to `alerts a`. */
-export const INVOLVES_DEMO_DEVICE = testSources('bool_or');
+export const INVOLVES_DEMO_DEVICE_SQL = testSources('bool_or');

@@ -3,13 +3,13 @@ import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from '../../alerting/rules/rule-extensions.ts';
-import { writeRules } from '../../alerting/rules/write-rules.ts';
+import { insertRuleVersions } from '../../alerting/rules/write-rules.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { writeDeviceRegistrations, type DeviceRegistration } from '../../fleet/devices/register-devices.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { listDemoRules, loadDemoRecord, setDemoState } from './demo-manifest.ts';
+import { listDemoRules, loadDemoInstallation, setDemoState } from './demo-manifest.ts';
 
 /** The demo's rules as release 38b2dba stores them, at every start and without a record. An upgrade recognises them by these values. */
 const RELEASED_DEMO_RULES: readonly Rule[] = [
@@ -53,9 +53,9 @@ export async function installDemo(
   const adopted = await adoptDemo(stores, actor, manifest);
   if (!adopted.ok) return adopted;
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
-    const record = await loadDemoRecord(client);
+    const record = await loadDemoInstallation(client);
     if (record?.state === 'removing')
-      return rejectWith('too-late', 'the demo is still being removed: try again when that is done');
+      return errorOutcome('too-late', 'the demo is still being removed: try again when that is done');
     const known = new Set(record?.devices);
     // Known devices are listed again only for their keys, which change if the simulator's folder was lost.
     const { rows: active } = await client.query<{ id: string }>(
@@ -99,7 +99,7 @@ export async function adoptDemo(
        WHERE k.thumbprint = ANY($1) ON CONFLICT DO NOTHING`,
       [manifest.devices.flatMap(({ keys }) => keys.map(({ thumbprint }) => thumbprint))],
     );
-    const record = await loadDemoRecord(client);
+    const record = await loadDemoInstallation(client);
     const isFirst = record === undefined || adopted.rowCount !== 0;
     const unscoped =
       (await recordUnscopedRules(client, RELEASED_DEMO_RULES, isFirst)) +
@@ -146,14 +146,14 @@ async function writeScopedRules(
   rules: readonly Rule[],
   registryVersion: string,
 ): Promise<Outcome<readonly AuditEvent[]>> {
-  const devices = [...((await loadDemoRecord(client))?.devices ?? [])];
+  const devices = [...((await loadDemoInstallation(client))?.devices ?? [])];
   const scoped = rules.map((rule) => (devices.length === 0 ? { ...rule, enabled: false } : scopeTo(rule, devices)));
   await client.query(
     `INSERT INTO demo_rules SELECT * FROM json_to_recordset($1) AS given (id text, definition jsonb)
      ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition`,
     [formatDefinitions(scoped)],
   );
-  return await writeRules(client, actor, scoped, registryVersion);
+  return await insertRuleVersions(client, actor, scoped, registryVersion);
 }
 
 /** A quorum has no scope of its own: it sees only what its trigger rules see. */

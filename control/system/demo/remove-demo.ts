@@ -2,26 +2,26 @@ import type { DemoRemoval } from '../../../contracts/api/demo.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import {
-  INVOLVES_DEMO_DEVICE,
+  INVOLVES_DEMO_DEVICE_SQL,
   IS_SIMULATED_ALERT_SQL,
   listDemoRules,
-  loadDemoRecord,
+  loadDemoInstallation,
   setDemoState,
 } from './demo-manifest.ts';
 import { stopDemoFleet } from './demo.ts';
 
 export async function previewDemoRemoval({ database }: DatabaseStore, actor: Actor): Promise<Outcome<DemoRemoval>> {
   if (actor.role !== 'admin' || actor.zones !== null)
-    return rejectWith('forbidden', 'only a global admin can remove the demo');
-  const record = await loadDemoRecord(database);
-  if (record === undefined) return rejectWith('not-found', 'this installation has no demo');
+    return errorOutcome('forbidden', 'only a global admin can remove the demo');
+  const record = await loadDemoInstallation(database);
+  if (record === undefined) return errorOutcome('not-found', 'this installation has no demo');
   const rules = await listDemoRules(database);
   const { rows } = await database.query<{ simulated: number; involved: number }>(
     `SELECT count(*) FILTER (WHERE ${IS_SIMULATED_ALERT_SQL})::int AS simulated, count(*)::int AS involved
-     FROM alerts a WHERE EXISTS (TABLE demo_devices) AND ${INVOLVES_DEMO_DEVICE}`,
+     FROM alerts a WHERE EXISTS (TABLE demo_devices) AND ${INVOLVES_DEMO_DEVICE_SQL}`,
   );
   const { simulated = 0, involved = 0 } = rows[0] ?? {};
   return successResult({

@@ -3,16 +3,16 @@ import { z } from 'zod';
 import { PROBE_DEVICE_ID, PROBE_KEY_ID } from '../../../contracts/redis/probe-device.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import type { PackSigner } from '../../../platform/crypto/sign-pack.ts';
+import type { PackSigningKey } from '../../../platform/crypto/sign-pack.ts';
 import type { AccountStores } from '../../identity/accounts/stored-account.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { generateApiKey } from '../../fleet/credentials/write-api-keys.ts';
-import { parseKeyBytes } from '../../fleet/credentials/write-keys.ts';
+import { parsePublicKeyBytes } from '../../fleet/credentials/write-keys.ts';
 
-export interface ProbeIdentity {
-  readonly signer: PackSigner;
+export interface ProbeCredentials {
+  readonly signer: PackSigningKey;
   readonly apiKey: string;
   /** Id under which the API key is projected to Redis. */
   readonly apiKeyId: string;
@@ -25,7 +25,7 @@ const secretsSchema = z.object({ api_key: z.string(), private_key: z.string() })
  * Loads the probe device's credentials, creating them if they are missing or cannot be decrypted.
  * @param isLost true if the projection lacks them, which forces new ones
  */
-export async function openProbeIdentity(stores: AccountStores, isLost = false): Promise<ProbeIdentity> {
+export async function openProbeIdentity(stores: AccountStores, isLost = false): Promise<ProbeCredentials> {
   const stored = await loadIdentity(stores);
   const known = isLost ? undefined : tryOpen(stores.keyRing, stored);
   if (known !== undefined) return known;
@@ -46,7 +46,7 @@ async function loadIdentity({ database }: AccountStores): Promise<StoredIdentity
   return rows[0];
 }
 
-function tryOpen(keyRing: KeyRing, stored: StoredIdentity | undefined): ProbeIdentity | undefined {
+function tryOpen(keyRing: KeyRing, stored: StoredIdentity | undefined): ProbeCredentials | undefined {
   if (stored === undefined) return undefined;
   try {
     const { api_key: apiKey, private_key: key } = secretsSchema.parse(
@@ -64,7 +64,11 @@ function tryOpen(keyRing: KeyRing, stored: StoredIdentity | undefined): ProbeIde
  */
 async function createIdentity(stores: AccountStores, unreadable: StoredIdentity | undefined): Promise<void> {
   const pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const key = parseKeyBytes(PROBE_DEVICE_ID, PROBE_KEY_ID, pair.publicKey.export({ type: 'spki', format: 'der' }));
+  const key = parsePublicKeyBytes(
+    PROBE_DEVICE_ID,
+    PROBE_KEY_ID,
+    pair.publicKey.export({ type: 'spki', format: 'der' }),
+  );
   if (!key.ok) throw new Error(key.error.detail);
   const { text, registration } = generateApiKey();
   const secrets = { api_key: text, private_key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }) };

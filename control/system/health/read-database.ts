@@ -21,7 +21,7 @@ export interface DatabaseHealthInputs {
   readonly stuckDeliveries: number;
 }
 
-export async function loadDatabaseState(database: Pool, withClocks: boolean): Promise<DatabaseHealthInputs> {
+export async function loadDatabaseHealthInputs(database: Pool, withClocks: boolean): Promise<DatabaseHealthInputs> {
   const routing = await loadRoutingRows(database);
   const { rows } = await database.query<{ clocks: [string, number][]; links: StoredProbeStage[]; stuck: number }>(
     `SELECT

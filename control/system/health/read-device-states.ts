@@ -9,7 +9,7 @@ import type { ReadingSkipReason } from '../../../core/sensor-health/skipped-read
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceReader } from '../../fleet/devices/presence.ts';
-import { readSensorProblems, readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
+import { readSensorProblems, readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 
 /** Faults with which a sensor misses earthquakes, or detects only strong ones. */
 const DISABLING_FAULTS: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
@@ -28,7 +28,7 @@ export async function readDeviceStates(
     new PresenceReader(redis).read(),
     readSensorProblems(redis),
     redis.hgetall(redisKeys.associate),
-    readBooleanMetrics(redis, possibleSwitches),
+    readBooleanMetricNames(redis, possibleSwitches),
   ]);
   const { states: quorums } = parseQuorumCheckpoint(associate);
   const [online, late] = [new Set(fleet.online), new Set(fleet.late)];
@@ -67,7 +67,7 @@ export async function readDeviceStates(
 }
 
 /** Reports devices with a large clock offset, regardless of the rules' tolerance. */
-export async function findWrongClocks(
+export async function findClockSkewProblems(
   redis: Redis,
   devices: readonly FleetDevice[],
   offsetsMs: ReadonlyMap<string, number>,

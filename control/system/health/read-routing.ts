@@ -106,7 +106,11 @@ const channelHealthSchema = z.object({
  * Adds the channel failures that the notifier has not stored in PostgreSQL yet.
  * @param isStale also clears stored failures that have ended
  */
-export async function withLiveFailures(redis: Redis, rows: RoutingRows, isStale: boolean): Promise<RoutingRows> {
+export async function mergeLiveChannelFailures(
+  redis: Redis,
+  rows: RoutingRows,
+  isStale: boolean,
+): Promise<RoutingRows> {
   if (rows.channels.length === 0) return rows;
   const values = await redis.hmget(redisKeys.notifyLog, ...rows.channels.map(({ id }) => channelHealthField(id)));
   const channels = rows.channels.map((row, index) => {
@@ -128,20 +132,20 @@ export interface FailingChannel {
   readonly isDisabled: boolean;
 }
 
-export interface HealthRouting extends RoutingWithAddresses {
+export interface NotificationRoutingState extends RoutingWithAddresses {
   readonly routes: readonly StoredRoute[];
   readonly unreadableRoutes: readonly string[];
   readonly bounces: readonly EmailBounce[];
   readonly failingChannels: readonly FailingChannel[];
 }
 
-export function toRouting({
+export function toNotificationRoutingState({
   routes: routeRows,
   channels,
   accounts,
   stoppedMails,
   bounces = [],
-}: RoutingRows): HealthRouting {
+}: RoutingRows): NotificationRoutingState {
   const routes: StoredRoute[] = [];
   const unreadableRoutes: string[] = [];
   for (const row of routeRows) {

@@ -1,5 +1,5 @@
 import {
-  checkSetup,
+  findIncompleteSetup,
   overallHealthStatus,
   sortFindingsBySeverity,
   type RuleHealth,
@@ -10,9 +10,9 @@ import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
 import { coversZones, type ZoneScope } from '../../zone-scope.ts';
-import { findWrongClocks } from './read-device-states.ts';
+import { findClockSkewProblems } from './read-device-states.ts';
 import type { HealthStores, HealthSnapshot } from './snapshot.ts';
-import { assessRules, ruleModelForZones } from './zone-view.ts';
+import { assessRuleHealthInZones, coverageAnalyserForZones } from './zone-view.ts';
 
 export interface HealthReport {
   readonly status: FindingLevel | 'ok';
@@ -36,13 +36,13 @@ export async function buildHealthReport(
   viewer: HealthViewer,
 ): Promise<HealthReport> {
   const { zones } = viewer;
-  const model = ruleModelForZones(snapshot.model, zones);
-  const rules = assessRules(snapshot, zones);
+  const model = coverageAnalyserForZones(snapshot.model, zones);
+  const rules = assessRuleHealthInZones(snapshot, zones);
   const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
   const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...(snapshot.routing === undefined ? [{ code: 'routing-unknown', level: 'unknown', facts: {} } as const] : []),
-    ...(isRegistryKnown ? checkSetup(rules, snapshot) : []),
+    ...(isRegistryKnown ? findIncompleteSetup(rules, snapshot) : []),
     ...model.registry.unreadableRules.map((id): Finding => ({
       code: 'rule-unreadable',
       level: 'problem',
@@ -76,7 +76,7 @@ function checkAddresses({ routing }: HealthSnapshot): readonly Finding[] {
 
 function checkRoutes({ routing, delivery, model, pipeline }: HealthSnapshot, zones: ZoneScope): readonly Finding[] {
   if (routing === undefined || delivery === undefined || pipeline === undefined) return [];
-  const { rules, unreadableRules, zones: allZones } = ruleModelForZones(model, zones).registry;
+  const { rules, unreadableRules, zones: allZones } = coverageAnalyserForZones(model, zones).registry;
   const ruleIds = new Set([...rules.map(({ id }) => id), ...unreadableRules]);
   const zoneIds = [...allZones.keys()];
   const subjectOf = (id: string) => ({ type: 'route', id }) as const;
@@ -123,7 +123,7 @@ async function checkDevices(
 ): Promise<readonly Finding[]> {
   const { model, lastStates: states, clockOffsetsMs } = snapshot;
   if (states === undefined) return [];
-  const { devices } = ruleModelForZones(model, zones).registry;
+  const { devices } = coverageAnalyserForZones(model, zones).registry;
   const offline = findZonesWithOfflineDevices({
     ...{ devices, zones, states },
     hasZones: model.registry.zones.size > 0,
@@ -133,7 +133,7 @@ async function checkDevices(
       rule.kind === 'quorum' ? [{ rule, stations: model.networkOf(rule).stations }] : [],
     ),
   });
-  const clocks = await findWrongClocks(redis, devices, clockOffsetsMs, states).catch(() => []);
+  const clocks = await findClockSkewProblems(redis, devices, clockOffsetsMs, states).catch(() => []);
   // During a platform outage, offline devices are only a warning.
   return [
     ...(snapshot.states === undefined ? offline.map((each): Finding => ({ ...each, level: 'warning' })) : offline),

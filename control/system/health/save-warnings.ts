@@ -7,14 +7,14 @@ import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyse
 import type { RouteEntry } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { readBooleanMetrics } from '../../fleet/devices/sensor-health.ts';
+import { readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 import { waitForProjection } from '../../projection.ts';
 import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
 import { ruleVisibleSql } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { getHealthMonitor } from './monitor.ts';
-import { loadRoutingRows, toRouting } from './read-routing.ts';
-import { assessRules } from './zone-view.ts';
+import { loadRoutingRows, toNotificationRoutingState } from './read-routing.ts';
+import { assessRuleHealthInZones } from './zone-view.ts';
 
 type WarningStores = DatabaseStore & { readonly redis?: Redis | undefined };
 
@@ -42,10 +42,10 @@ export async function findRuleWarnings(
     (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
   );
   const model = new RuleCoverageAnalyser({ ...snapshot.model.registry, rules: [...others, ...saved] });
-  const switches = await readBooleanMetrics(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
+  const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const states = snapshot.states && { ...snapshot.states, switches };
   const warnings = new Map<string, readonly string[]>();
-  for (const { rule, findings } of assessRules({ ...snapshot, model, states }, zones)) {
+  for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {
     const cause = ids.has(rule.id)
       ? rule.id
       : rule.kind === 'quorum'
@@ -73,7 +73,7 @@ export async function findRouteWarnings(
        ARRAY(SELECT id FROM zones) AS zones`,
     [zones],
   );
-  const check = new DeliverabilityChecker(toRouting(await loadRoutingRows(database)), []);
+  const check = new DeliverabilityChecker(toNotificationRoutingState(await loadRoutingRows(database)), []);
   return check
     .checkRoute(route, new Set(rows[0]?.rules), rows[0]?.zones ?? [])
     .map((finding) => toWarning({ ...finding, subject: { type: 'route', id: route.id } }, language));
@@ -90,7 +90,7 @@ export async function findFleetWarnings({ database, redis }: WarningStores, { zo
   if (isProjected !== true) return [];
   const snapshot = await getHealthMonitor({ database, redis }).invalidate().snapshot();
   // New devices have not sent anything yet, so only the configuration is checked.
-  return assessRules({ ...snapshot, states: undefined, delivery: undefined }, zones)
+  return assessRuleHealthInZones({ ...snapshot, states: undefined, delivery: undefined }, zones)
     .filter(({ rule }) => rule.kind === 'quorum' && rule.status === 'Actual')
     .flatMap(({ findings }) => findings.filter(({ code }) => code !== 'rule-muted' && code !== 'only-simulated'))
     .map((finding) => toWarning(finding));

@@ -10,17 +10,17 @@ import {
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import { createBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { loadDatabaseState, type DatabaseHealthInputs } from './read-database.ts';
+import { loadDatabaseHealthInputs, type DatabaseHealthInputs } from './read-database.ts';
 import { readDeviceStates } from './read-device-states.ts';
 import { readPipelineState, readProbeResult } from './read-pipeline-state.ts';
 import { RegistryReader } from './read-registry.ts';
 import {
   readProjectedRoutingRows,
-  toRouting,
-  withLiveFailures,
-  type HealthRouting,
+  toNotificationRoutingState,
+  mergeLiveChannelFailures,
+  type NotificationRoutingState,
   type RoutingRows,
 } from './read-routing.ts';
 
@@ -40,7 +40,7 @@ export interface HealthSnapshot extends RuleHealthContext {
   /** Undefined while Redis is down. */
   readonly pipeline: PipelineState | undefined;
   readonly probe: ProbeResult | undefined;
-  readonly routing: HealthRouting | undefined;
+  readonly routing: NotificationRoutingState | undefined;
   /** Like `states`, but also set during a platform outage, when every device looks offline. */
   readonly lastStates: DeviceStates | undefined;
   readonly clockOffsetsMs: ReadonlyMap<string, number>;
@@ -56,13 +56,13 @@ export class HealthSnapshotReader {
   #reads = 0;
   #model = EMPTY_MODEL;
   #clockOffsetsMs: ReadonlyMap<string, number> = new Map();
-  #routing: { readonly json: string; readonly routing: HealthRouting } | undefined;
+  #routing: { readonly json: string; readonly routing: NotificationRoutingState } | undefined;
   #delivery: { readonly key: readonly unknown[]; readonly check: DeliverabilityChecker } | undefined;
 
   constructor(stores: HealthStores) {
     this.#stores = stores;
     this.#registry = new RegistryReader(stores.redis);
-    this.#readBacklog = openBacklogReader(stores.redis);
+    this.#readBacklog = createBacklogReader(stores.redis);
   }
 
   /** Never rejects: a failing store becomes a finding. */
@@ -97,7 +97,7 @@ export class HealthSnapshotReader {
     if (database === undefined) return undefined;
     this.#reads += 1;
     const withClocks = this.#reads % Math.max(1, Math.ceil(this.#clockOffsetsMs.size / CLOCKS_PER_READ)) === 0;
-    this.#query ??= loadDatabaseState(database, withClocks)
+    this.#query ??= loadDatabaseHealthInputs(database, withClocks)
       .catch(() => undefined)
       .finally(() => (this.#query = undefined));
     return await this.#query;
@@ -116,16 +116,16 @@ export class HealthSnapshotReader {
       stored?.routing ?? readProjectedRoutingRows(redis),
     ]);
     const isStale = stored === undefined || probe?.writeFailure !== undefined;
-    return { pipeline, probe, model, states, rows: rows && (await withLiveFailures(redis, rows, isStale)) };
+    return { pipeline, probe, model, states, rows: rows && (await mergeLiveChannelFailures(redis, rows, isStale)) };
   }
 
-  #routingOf(rows: RoutingRows): HealthRouting {
+  #routingOf(rows: RoutingRows): NotificationRoutingState {
     const json = JSON.stringify(rows);
-    if (this.#routing?.json !== json) this.#routing = { json, routing: toRouting(rows) };
+    if (this.#routing?.json !== json) this.#routing = { json, routing: toNotificationRoutingState(rows) };
     return this.#routing.routing;
   }
 
-  #deliveryOf(routing: HealthRouting, nowMs: number): DeliverabilityChecker {
+  #deliveryOf(routing: NotificationRoutingState, nowMs: number): DeliverabilityChecker {
     const closed = findOffScheduleRoutes(routing, nowMs);
     const key = [routing, closed.map(({ id }) => id).join()];
     if (this.#delivery === undefined || this.#delivery.key.some((part, index) => part !== key[index])) {

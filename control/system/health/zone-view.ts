@@ -10,7 +10,7 @@ const MAX_VIEWS = 100;
 const views = new WeakMap<RuleCoverageAnalyser, Map<string, RuleCoverageAnalyser>>();
 
 /** The registry as users of these zones see it: their devices, and the rules that may concern them. */
-export function ruleModelForZones(full: RuleCoverageAnalyser, zones: ZoneScope): RuleCoverageAnalyser {
+export function coverageAnalyserForZones(full: RuleCoverageAnalyser, zones: ZoneScope): RuleCoverageAnalyser {
   if (zones === null) return full;
   const cache = views.get(full) ?? new Map<string, RuleCoverageAnalyser>();
   views.set(full, cache);
@@ -38,8 +38,8 @@ function isVisible(rule: Rule, zones: readonly string[], devices: ReadonlySet<st
 }
 
 /** The health of each rule, derived only from devices in these zones. Quorums are global, so only their outcome is shown. */
-export function assessRules(snapshot: HealthSnapshot, zones: ZoneScope): readonly RuleHealth[] {
-  const model = ruleModelForZones(snapshot.model, zones);
+export function assessRuleHealthInZones(snapshot: HealthSnapshot, zones: ZoneScope): readonly RuleHealth[] {
+  const model = coverageAnalyserForZones(snapshot.model, zones);
   if (zones === null) return model.alerting.map((rule) => assessRuleHealth(rule, snapshot));
   return model.alerting.flatMap((rule) => {
     if (rule.kind === 'quorum') return [redactQuorum(assessRuleHealth(rule, snapshot))];

@@ -9,7 +9,7 @@ import {
 import { successResult } from '../../../core/result.ts';
 import type { Job as QueuedJob, JobsOptions, Queue } from '../../../platform/jobs/job-queues.ts';
 import { hasRole, type Actor } from '../../actor.ts';
-import { rejectWith, type Outcome } from '../../outcome.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { jobDataSchema, type JobData, type JobPayloadStore } from './job-payloads.ts';
 
 /** Limit of unfinished jobs per user or API token. */
@@ -47,13 +47,13 @@ export class JobService {
     const waiting = await this.#queue.getJobs(['active', 'waiting', 'delayed'], 0, MAX_WAITING);
     const own = waiting.filter(({ data }) => data.by === actor.name && !data.stopped);
     if (own.length >= MAX_JOBS_PER_ACTOR) {
-      return rejectWith(
+      return errorOutcome(
         'quota-exceeded',
         `you already have ${MAX_JOBS_PER_ACTOR} unfinished jobs: wait for one, or stop it`,
       );
     }
     if (waiting.length >= MAX_WAITING)
-      return rejectWith('quota-exceeded', 'too many jobs are queued: try again in a minute');
+      return errorOutcome('quota-exceeded', 'too many jobs are queued: try again in a minute');
     const by = jobDataSchema.shape.by.parse(actor.name);
     const id = randomUUID();
     await this.#payloads.write('input', id, input);
@@ -91,7 +91,7 @@ export class JobService {
     const state = stateOf(await job.value.getState());
     if (state === 'waiting' || state === 'running') {
       if ((await this.#payloads.read('plan', id)) !== undefined) {
-        return rejectWith('too-late', 'the import is already being written, and cannot be stopped halfway');
+        return errorOutcome('too-late', 'the import is already being written, and cannot be stopped halfway');
       }
       await job.value.updateData({ ...job.value.data, stopped: true });
     }
@@ -109,7 +109,7 @@ export class JobService {
     const job = await this.#queue.getJob(id);
     return job !== undefined && isVisible(job, actor)
       ? successResult(job)
-      : rejectWith('not-found', `there is no job ${id}`);
+      : errorOutcome('not-found', `there is no job ${id}`);
   }
 }
 

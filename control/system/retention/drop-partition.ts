@@ -14,16 +14,16 @@ import type { DatabaseStore } from '../../stores.ts';
 /** Dropping a partition locks the parent table, and all other queries queue behind the waiting lock. */
 const LOCK_TIMEOUT_MS = 2000;
 
-export interface OldPartition extends Partition {
+export interface ExpiredPartition extends Partition {
   readonly table: PartitionedTable | 'audit_entries';
 }
 
 /** Lists the partitions that ended at or before `endedByMs` (Unix milliseconds). */
 export async function listOldPartitions(
   { database }: DatabaseStore,
-  tables: readonly OldPartition['table'][],
+  tables: readonly ExpiredPartition['table'][],
   endedByMs: number,
-): Promise<readonly OldPartition[]> {
+): Promise<readonly ExpiredPartition[]> {
   const all = await Promise.all(
     tables.map(async (table) => (await listPartitions(database, table)).map((each) => ({ ...each, table }))),
   );
@@ -36,7 +36,7 @@ export async function listOldPartitions(
 export async function dropPartition(
   { database }: DatabaseStore,
   actor: Actor,
-  { name, table, bytes }: OldPartition,
+  { name, table, bytes }: ExpiredPartition,
 ): Promise<Outcome<{ readonly dropped: string }>> {
   const forbidden = checkRole('admin', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };

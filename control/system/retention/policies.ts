@@ -31,11 +31,11 @@ const RETENTION = {
   storage_samples: 2,
 } as const satisfies Record<string, Setting | number>;
 
-export type GrowingTable = keyof typeof RETENTION;
-export const GROWING_TABLES = Object.keys(RETENTION) as GrowingTable[];
+export type RetentionTable = keyof typeof RETENTION;
+export const RETENTION_TABLES = Object.keys(RETENTION) as RetentionTable[];
 
 /** Days to retain each table. A table without an entry is kept forever. */
-export type RetentionDays = { readonly [Table in GrowingTable]?: number | undefined };
+export type RetentionDays = { readonly [Table in RetentionTable]?: number | undefined };
 
 export function retentionDaysOf(config: RetentionConfig): RetentionDays {
   const entries = Object.entries(RETENTION).map(([table, policy]) => {

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import { inRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
+import { inTimeRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
 
-export interface AlertBucket {
+export interface AlertCountBucket {
   readonly step: number;
   readonly severity: Severity;
   readonly alerts: number;
@@ -16,7 +16,7 @@ export interface AcknowledgementStatistics {
 }
 
 export interface AlertStatistics {
-  readonly steps: readonly AlertBucket[];
+  readonly steps: readonly AlertCountBucket[];
   readonly acknowledged: AcknowledgementStatistics;
 }
 
@@ -29,27 +29,27 @@ type StatisticsRow = Omit<AcknowledgementStatistics, 'alerts'> & {
 };
 
 /** SQL condition for the alerts that statistics count. $3 is the zones, $4 the device. */
-export const COUNTED_ALERTS_SQL = `a.status = 'Actual' AND ${inRangeSql('a.raised_at')} AND ($4::text IS NULL OR a.subject = $4)
+export const ALERT_STATISTICS_FILTER_SQL = `a.status = 'Actual' AND ${inTimeRangeSql('a.raised_at')} AND ($4::text IS NULL OR a.subject = $4)
   AND ($3::text[] IS NULL OR EXISTS (
     SELECT 1 FROM zones z WHERE z.id = ANY($3) AND ST_Covers(z.area, a.position::geometry)))`;
 
-export const scopeParams = ({ stepsS, toS, zones, device }: StatisticsScope): unknown[] => [
+export const statisticsSqlParams = ({ stepsS, toS, zones, device }: StatisticsScope): unknown[] => [
   stepsS,
   toS,
   zones,
   device ?? null,
 ];
 
-export async function countAlerts(database: Pool, scope: StatisticsScope): Promise<AlertStatistics> {
+export async function loadAlertStatistics(database: Pool, scope: StatisticsScope): Promise<AlertStatistics> {
   const { rows } = await database.query<StatisticsRow>(
     `SELECT step, severity, count(*)::int AS alerts, count(took_s)::int AS acknowledged,
             percentile_cont(0.5) WITHIN GROUP (ORDER BY took_s) AS median_s, max(took_s) AS slowest_s
      FROM (SELECT ${bucketNumberSql('a.raised_at')} AS step, a.severity,
                   CASE WHEN a.acknowledged_at IS NOT NULL
                        THEN greatest(0, date_part('epoch', a.acknowledged_at - a.raised_at)) END AS took_s
-           FROM alerts a WHERE ${COUNTED_ALERTS_SQL}) counted
+           FROM alerts a WHERE ${ALERT_STATISTICS_FILTER_SQL}) counted
      GROUP BY GROUPING SETS ((step, severity), ())`,
-    scopeParams(scope),
+    statisticsSqlParams(scope),
   );
   const all = rows.find(({ step }) => step === null);
   return {
@@ -69,8 +69,8 @@ export async function countAlertsByZone(
 ): Promise<ReadonlyMap<string | null, number>> {
   const { rows } = await database.query<{ zone: string | null; alerts: number }>(
     `SELECT z.id AS zone, count(*)::int AS alerts FROM alerts a LEFT JOIN zones z ON ST_Covers(z.area, a.position::geometry)
-     WHERE ${COUNTED_ALERTS_SQL} GROUP BY z.id`,
-    scopeParams(scope),
+     WHERE ${ALERT_STATISTICS_FILTER_SQL} GROUP BY z.id`,
+    statisticsSqlParams(scope),
   );
   return new Map(rows.map(({ zone, alerts }) => [zone, alerts]));
 }

@@ -12,7 +12,7 @@ interface Counted {
   readonly zones: readonly (NamedRef | null)[];
 }
 
-export async function findAnnotations(
+export async function buildChartAnnotations(
   database: Pool,
   scope: StatisticsScope,
   { intake, refused, zones }: Counted,

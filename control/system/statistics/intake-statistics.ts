@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { inRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
+import { inTimeRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
 
 /** Ingest totals of one time bucket for the devices that share a set of zones. */
 export interface IngestStatsBucket {
@@ -28,7 +28,7 @@ async function loadFleetIntake(
   const { rows } = await database.query<IngestStatsBucket>(
     `SELECT ${bucketNumberSql('time')} AS step, zones, sum(readings)::float8 AS readings, sum(packs)::float8 AS packs,
             sum(samples)::float8 AS samples, sum(devices)::float8 AS devices, sum(heard)::float8 AS heard
-     FROM fleet_quarters WHERE ${inRangeSql('time')} AND ($3::text[] IS NULL OR zones && $3) GROUP BY 1, 2`,
+     FROM fleet_quarters WHERE ${inTimeRangeSql('time')} AND ($3::text[] IS NULL OR zones && $3) GROUP BY 1, 2`,
     [stepsS, toS, zones],
   );
   return rows;
@@ -52,13 +52,13 @@ async function loadDeviceIntake(
     `WITH counted AS (
        SELECT ${bucketNumberSql('r.time')} AS step, sum(r.readings) AS readings
        FROM metrics m JOIN readings_hour r ON r.device_id = m.device_id AND r.metric_id = m.metric_id
-       WHERE m.device_id = $3 AND ${inRangeSql('r.time')} AND date_part('epoch', r.time) <> ALL($4::float8[]) GROUP BY 1
+       WHERE m.device_id = $3 AND ${inTimeRangeSql('r.time')} AND date_part('epoch', r.time) <> ALL($4::float8[]) GROUP BY 1
        ${splitHours.length === 0 ? '' : SPLIT_HOUR_READINGS}),
      heard AS (
        SELECT ${bucketNumberSql('time')} AS step, sum(samples) AS samples, sum(heard) AS heard, sum(packs - before) AS packs
        FROM (SELECT time, samples, heard, packs, coalesce(lag(packs) OVER (ORDER BY time), 0) AS before FROM device_hours
              WHERE device_id = $3 AND time >= to_timestamp(($1::float8[])[1]) - interval '1 day' AND time < to_timestamp($2::float8)) h
-       WHERE ${inRangeSql('time')} GROUP BY 1)
+       WHERE ${inTimeRangeSql('time')} GROUP BY 1)
      SELECT step, coalesce(readings, 0)::float8 AS readings, coalesce(packs, 0)::float8 AS packs,
             coalesce(samples, 0)::float8 AS samples, coalesce(samples, 0)::float8 AS devices, coalesce(heard, 0)::float8 AS heard
      FROM (SELECT step, sum(readings) AS readings FROM counted GROUP BY step) c FULL JOIN heard USING (step)`,
@@ -71,5 +71,5 @@ const SPLIT_HOUR_READINGS = `UNION ALL
   SELECT ${bucketNumberSql('r.time')}, sum(r.readings)
   FROM metrics m CROSS JOIN unnest($4::float8[]) AS parted (from_s) CROSS JOIN LATERAL (
     SELECT time, readings FROM readings_minute WHERE device_id = m.device_id AND metric_id = m.metric_id
-      AND time >= to_timestamp(from_s) AND time < to_timestamp(from_s + ${HOUR_S}) AND ${inRangeSql('time')} OFFSET 0) r
+      AND time >= to_timestamp(from_s) AND time < to_timestamp(from_s + ${HOUR_S}) AND ${inTimeRangeSql('time')} OFFSET 0) r
   WHERE m.device_id = $3 GROUP BY 1`;

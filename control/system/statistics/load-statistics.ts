@@ -10,16 +10,16 @@ import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import type { CoverageService } from '../../fleet/coverage/coverage-service.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import type { ZoneMembershipCache } from '../../fleet/zones/zone-membership.ts';
-import { type Outcome, rejectField } from '../../outcome.ts';
+import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import {
-  countAlerts,
-  type AlertBucket,
-  COUNTED_ALERTS_SQL,
-  scopeParams,
+  loadAlertStatistics,
+  type AlertCountBucket,
+  ALERT_STATISTICS_FILTER_SQL,
+  statisticsSqlParams,
   countAlertsByZone,
 } from './alert-statistics.ts';
-import { findAnnotations } from './annotations.ts';
+import { buildChartAnnotations } from './annotations.ts';
 import { loadIngestStats, type IngestStatsBucket } from './intake-statistics.ts';
 import { countRejections, type RejectionBucket, countRejectionsByDevice } from './rejection-statistics.ts';
 import { resolveStatisticsScope, type StatisticsScope } from './statistics-scope.ts';
@@ -81,12 +81,12 @@ const NO_NOTIFICATION_DELAYS: StatisticsResponse['told'] = { median_s: null, slo
 async function loadNotificationDelays(database: Pool, scope: StatisticsScope): Promise<StatisticsResponse['told']> {
   const { rows } = await database.query<{ at: Date; half_s: number }>(
     `SELECT a.raised_at AS at, told.half_s
-     FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${COUNTED_ALERTS_SQL} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
+     FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${ALERT_STATISTICS_FILTER_SQL} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
      CROSS JOIN LATERAL (
        SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY greatest(0, date_part('epoch', d.done_at - d.created_at))) AS half_s
        FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'delivered') told
      WHERE told.half_s IS NOT NULL ORDER BY a.raised_at`,
-    scopeParams(scope),
+    statisticsSqlParams(scope),
   );
   const medians = rows.map(({ half_s: halfS }) => halfS).sort((a, b) => a - b);
   return {
@@ -156,11 +156,11 @@ export class StatisticsService {
   ): Promise<Outcome<StatisticsResponse>> {
     const localTime = createZonedCalendar(timeZone);
     if (localTime === undefined) {
-      return rejectField('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
+      return fieldErrorOutcome('time_zone', 'is not the name of a time zone, such as Europe/Budapest');
     }
     const fromMs = Math.floor(Date.parse(from) / QUARTER_MS) * QUARTER_MS;
     const toMs = Math.ceil(Date.parse(to) / QUARTER_MS) * QUARTER_MS;
-    if (toMs - fromMs > MAX_RANGE_MS) return rejectField('from', 'is more than 400 days before to');
+    if (toMs - fromMs > MAX_RANGE_MS) return fieldErrorOutcome('from', 'is more than 400 days before to');
     const scope = await resolveStatisticsScope(this.#stores.database, actor, narrowed);
     if (!scope.ok) return scope;
     const key = JSON.stringify([fromMs, toMs, timeZone, scope.value.zones, scope.value.device ?? null]);
@@ -195,11 +195,15 @@ async function computeStatistics(
   // Run sequentially, so that other queries can interleave on the embedded database's single session.
   const now = await loadCurrentStatistics(stores, scope);
   const intake = await loadIngestStats(database, scope);
-  const { steps: alerts, acknowledged } = await countAlerts(database, scope);
+  const { steps: alerts, acknowledged } = await loadAlertStatistics(database, scope);
   const told = alerts.length === 0 ? NO_NOTIFICATION_DELAYS : await loadNotificationDelays(database, scope);
   const refused = await countRejections(database, scope);
   const byZone = await loadZoneStatistics(database, stores.zoneMembership, scope, intake);
-  const notes = await findAnnotations(database, scope, { intake, refused, zones: byZone.map(({ zone }) => zone) });
+  const notes = await buildChartAnnotations(database, scope, {
+    intake,
+    refused,
+    zones: byZone.map(({ zone }) => zone),
+  });
   return {
     from: new Date(fromMs).toISOString(),
     to: new Date(toMs).toISOString(),
@@ -229,7 +233,7 @@ function coverageShares({ area_km2: { soon, late, never } }: CoverageReport): St
 
 interface Counted {
   readonly intake: readonly IngestStatsBucket[];
-  readonly alerts: readonly AlertBucket[];
+  readonly alerts: readonly AlertCountBucket[];
   readonly refused: readonly RejectionBucket[];
 }
 
@@ -252,7 +256,7 @@ function sumOf<Name extends string>(items: readonly Readonly<Record<Name, number
   return items.reduce((sum, item) => sum + item[name], 0);
 }
 
-function bySeverity(steps: readonly AlertBucket[]): Partial<Record<Severity, number>> {
+function bySeverity(steps: readonly AlertCountBucket[]): Partial<Record<Severity, number>> {
   const counts: Partial<Record<Severity, number>> = {};
   for (const { severity, alerts } of steps) counts[severity] = (counts[severity] ?? 0) + alerts;
   return counts;

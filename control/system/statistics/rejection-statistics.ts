@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { deviceVisibleSql } from '../../actor.ts';
-import { inRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
+import { inTimeRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
 
 export interface RejectionBucket {
   readonly step: number;
@@ -17,7 +17,7 @@ export async function countRejections(database: Pool, scope: StatisticsScope): P
       : `r.device_id IN (SELECT d.id FROM devices d WHERE ($4::text IS NULL OR d.id = $4) AND ${deviceVisibleSql('$3')})`;
   const { rows } = await database.query<RejectionBucket>(
     `SELECT ${bucketNumberSql('r.time')} AS step, r.code, sum(r.refused)::float8 AS refused FROM refused_quarters r
-     WHERE ${inRangeSql('r.time')} AND ${senderFilter} GROUP BY 1, 2`,
+     WHERE ${inTimeRangeSql('r.time')} AND ${senderFilter} GROUP BY 1, 2`,
     [stepsS, toS, zones, device ?? null],
   );
   return rows;
@@ -29,7 +29,7 @@ export async function countRejectionsByDevice(
 ): Promise<ReadonlyMap<string, number>> {
   const { rows } = await database.query<{ device: string; refused: number }>(
     `SELECT device_id AS device, sum(refused)::float8 AS refused FROM refused_quarters
-     WHERE ${inRangeSql('time')} AND device_id <> '' GROUP BY device_id`,
+     WHERE ${inTimeRangeSql('time')} AND device_id <> '' GROUP BY device_id`,
     [stepsS, toS],
   );
   return new Map(rows.map(({ device, refused }) => [device, refused]));

@@ -39,5 +39,5 @@ export async function resolveStatisticsScope(
 export const bucketNumberSql = (time: string): string => `width_bucket(date_part('epoch', ${time}), $1::float8[])`;
 
 /** SQL condition: the time is within the range; $2 is `toS`. */
-export const inRangeSql = (time: string): string =>
+export const inTimeRangeSql = (time: string): string =>
   `${time} >= to_timestamp(($1::float8[])[1]) AND ${time} < to_timestamp($2::float8)`;

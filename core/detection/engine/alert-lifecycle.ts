@@ -9,7 +9,7 @@
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
 import { advanceHysteresis, type HysteresisState } from '../kinds/hysteresis.ts';
-import { isRuleActive } from '../rules/active-hours.ts';
+import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
@@ -52,7 +52,7 @@ export function effectiveClearDelayS(
  * The earliest time from `fromUs` on at which a measure can lead to a transition although it neither raises nor clears
  * the condition nor is stronger. Before that time it is enough to call `advanceAlertLifecycle` for the last of several measures.
  */
-export function nextDecisionUs(
+export function nextLifecycleCheckUs(
   rule: Extract<DeviceRule, { readonly levels: unknown }>,
   device: string,
   { raised, held, toldUs, toldSeverity }: Condition & AlertLifecycleState,
@@ -90,13 +90,14 @@ export function advanceAlertLifecycle(
   }
   const published = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
   if (!wasPublished) {
-    if (!isRuleActive(rule, device, timeUs)) return { alert: { held: true, raises, levels, untoldUs: timeUs } };
+    if (!isRuleScheduledAndUnmuted(rule, device, timeUs))
+      return { alert: { held: true, raises, levels, untoldUs: timeUs } };
     return { alert: published, transition: buildTransition(rule, 'raised', severity, measured) };
   }
   const isDue = rule.repeat_every_s !== undefined && timeUs - toldUs >= rule.repeat_every_s * 1e6;
   const hasUpdate = isStronger || isDue || severity !== toldSeverity;
   // A suppressed update is recorded in `untoldUs`, and published when the suppression ends.
-  if (!hasUpdate || !isRuleActive(rule, device, timeUs)) {
+  if (!hasUpdate || !isRuleScheduledAndUnmuted(rule, device, timeUs)) {
     const alert = { raises, levels, toldUs, toldSeverity: before.toldSeverity };
     return { alert: hasUpdate ? { ...alert, untoldUs: timeUs } : alert };
   }

@@ -12,7 +12,7 @@ type OrderedState = ConditionState & AlertLifecycleState & ReorderBuffer;
  *
  * @param before the state before that reading; times that were already evaluated then stay blocked
  */
-export function clampNewestTimes<State extends OrderedState>(
+export function clampLastReadingTimes<State extends OrderedState>(
   state: State,
   reachedUs: number,
   before?: OrderedState,

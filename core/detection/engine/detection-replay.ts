@@ -4,11 +4,11 @@ import type { ZoneArea } from '../../geo/zone-area.ts';
 import type { LocatedDevice, DevicePresence } from '../quorum/presence.ts';
 import type { QuorumTransition } from '../quorum/quorum-event.ts';
 import { QuorumEngine, type QuorumDecision } from '../quorum/quorum-engine.ts';
-import { motionMessageOf, triggerMessageOf, type VotingDevice } from '../quorum/trigger-messages.ts';
+import { toMotionTriggerMessage, triggerMessageOf, type VotingDevice } from '../quorum/trigger-messages.ts';
 import type { TriggerMessage } from '../quorum/trigger.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { Detector, triggerActivityOf, updatedPresence, type IncomingPack } from './detector.ts';
-import type { FoundPastAlert } from './evaluate-record.ts';
+import type { DevicePastAlert } from './evaluate-record.ts';
 import { ReadingColumns } from './reading-columns.ts';
 import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from './rule-index.ts';
@@ -98,7 +98,7 @@ export class DetectionReplay {
         this.#withQuorumTransitions(device, rule, transition, arrivedUs),
       ),
       ...reports.flatMap(({ rule, motion }) =>
-        this.#associate(device, arrivedUs, (entry, voter) => motionMessageOf(entry, rule, voter, motion)),
+        this.#associate(device, arrivedUs, (entry, voter) => toMotionTriggerMessage(entry, rule, voter, motion)),
       ),
     ];
   }
@@ -114,7 +114,7 @@ export class DetectionReplay {
   }
 
   /** Returns the past alerts found in late readings since the last call. */
-  takePastAlerts(): readonly FoundPastAlert[] {
+  takePastAlerts(): readonly DevicePastAlert[] {
     return this.#detector.states.takePastAlerts();
   }
 

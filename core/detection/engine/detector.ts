@@ -6,8 +6,8 @@ import { updatePresence, type LocatedDevice, type DevicePresence } from '../quor
 import type { DeviceRule } from '../rules/rule.ts';
 import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
-import type { CausedTransition } from './evaluate-message.ts';
-import { liveFromUs, readingAgeOf } from './reading-age.ts';
+import type { TransitionWithReadingIndex } from './evaluate-message.ts';
+import { freshReadingCutoffUs, readingStalenessOf } from './reading-age.ts';
 import type { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
@@ -37,7 +37,7 @@ interface DetectionResult {
   /** Transitions caused by a change of the device's zones or tags, or by its clock being set back. */
   readonly timed: readonly TimerCausedTransition[];
   /** Transitions caused by the readings. */
-  readonly caused: readonly CausedTransition[];
+  readonly caused: readonly TransitionWithReadingIndex[];
   readonly reports: readonly RuleMotionReport[];
 }
 
@@ -81,10 +81,10 @@ export class Detector {
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
     const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, {
       reachedUs,
-      ageOf: (timeUs) => readingAgeOf(timeUs, pack, seenUs),
+      ageOf: (timeUs) => readingStalenessOf(timeUs, pack, seenUs),
       skips: sensor.skips,
     });
-    const live = { readings, fromUs: liveFromUs(pack, seenUs), untilUs: reachedUs };
+    const live = { readings, fromUs: freshReadingCutoffUs(pack, seenUs), untilUs: reachedUs };
     const { caused, reports } = this.motion.observe(target, rules, live, evaluated);
     this.#monitorHealth(sensor, target, rules, pack);
     return { timed: reset.length === 0 ? cancelled : [...cancelled, ...reset], caused, reports };

@@ -1,17 +1,22 @@
 import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
 import { IngestDowntime } from '../../telemetry/downtime.ts';
 import { TimerWheel } from '../../time/timer-wheel.ts';
-import { raisesAlerts, withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
+import { isAlertingConditionRule, withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutRetainedReadings } from './clock-correction.ts';
-import { evaluateMessage, type CausedTransition, type MessageContext } from './evaluate-message.ts';
-import { earliestDueUs, fireRecordTimer, restartRecord, type FoundPastAlert } from './evaluate-record.ts';
+import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
+import {
+  recordTimerDueUs,
+  fireRecordTimer,
+  resetRecordAfterClockStep,
+  type DevicePastAlert,
+} from './evaluate-record.ts';
 import { resetAfterClockStep } from './evaluate-timer.ts';
 import type { ReadingColumns } from './reading-columns.ts';
 import type { RuleTransition } from './reading-evaluation.ts';
-import { isInScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
+import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
 import { RuleStateStore, parseRuleStateKey, type RuleStateRecord, type SavedRuleState } from './rule-state-store.ts';
-import { initialState, isSameState, type RuleState } from './state.ts';
+import { initialRuleState, isSameRuleState, type RuleState } from './state.ts';
 
 /** A transition caused by a timer, or by a change of the rule or of the device's zones or tags. */
 export interface TimerCausedTransition {
@@ -37,7 +42,7 @@ export class DeviceRuleEngine {
   /** Records with a raised alert, by device. */
   readonly #raised = new Map<string, Set<RuleStateRecord>>();
   readonly #timers = new TimerWheel();
-  readonly #past: FoundPastAlert[] = [];
+  readonly #past: DevicePastAlert[] = [];
   /** The rules for which the timers were last set. */
   #rules: RuleIndex | undefined;
 
@@ -74,8 +79,12 @@ export class DeviceRuleEngine {
     rules: RuleIndex,
     readings: ReadingColumns,
     arrivedUs: number,
-    { reachedUs = Infinity, ageOf = noAge, skips }: Partial<Pick<MessageContext, 'reachedUs' | 'ageOf' | 'skips'>> = {},
-  ): readonly CausedTransition[] {
+    {
+      reachedUs = Infinity,
+      ageOf = noAge,
+      skips,
+    }: Partial<Pick<MessageEvaluationContext, 'reachedUs' | 'ageOf' | 'skips'>> = {},
+  ): readonly TransitionWithReadingIndex[] {
     const context = {
       arrivedUs,
       reachedUs,
@@ -84,10 +93,10 @@ export class DeviceRuleEngine {
       past: this.#past,
       areaOf: (zone: string) => rules.areaOf(zone),
     };
-    let caused: readonly CausedTransition[] = NOTHING;
+    let caused: readonly TransitionWithReadingIndex[] = NOTHING;
     for (const { rule, record } of this.#store.applicableRules(target, rules, readings.presentMetrics())) {
       const { axes, late } = record;
-      const before = record.state ?? initialState(rule, record.isRaisedWithoutState);
+      const before = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
       const { state, transitions } = evaluateMessage(rule, record, before, readings, context);
       if (state !== before || record.axes !== axes || record.late !== late) this.#save(record, rule, state);
       if (transitions === undefined) continue;
@@ -96,7 +105,7 @@ export class DeviceRuleEngine {
     }
     if (caused.length < 2) return caused;
     // Transitions of the same reading follow the order of the metric's rules.
-    const placeOf = ({ rule, index }: CausedTransition): number =>
+    const placeOf = ({ rule, index }: TransitionWithReadingIndex): number =>
       rules.rulesFor(readings.metricAt(readings.ranks.indexOf(index)), target).indexOf(rule);
     return [...caused].sort((a, b) => a.index - b.index || placeOf(a) - placeOf(b));
   }
@@ -118,7 +127,7 @@ export class DeviceRuleEngine {
       const record = this.#store.find(rule.id, device);
       if (record?.state === undefined) return [];
       const reset = resetAfterClockStep(rule, device, record.state, atUs, context);
-      const { state, transitions } = restartRecord(rule, record, record.state, reset, this.#past);
+      const { state, transitions } = resetRecordAfterClockStep(rule, record, record.state, reset, this.#past);
       if (state !== record.state) this.#save(record, rule, state);
       return transitions.map((each) => ({ rule, device, ...each, dueUs: arrivedUs }));
     });
@@ -151,7 +160,7 @@ export class DeviceRuleEngine {
       const before = record?.state;
       const due = record === undefined || before === undefined ? undefined : this.#dueUs(record, rule, before, nowUs);
       if (record === undefined || before === undefined || due === undefined) return fired;
-      if (target === undefined || !isInScope(rule, target))
+      if (target === undefined || !isDeviceInRuleScope(rule, target))
         return [...fired, ...this.#cancelAndReset(rule, device, nowUs)];
       if (due >= nowUs) {
         this.#setTimer(record, due);
@@ -164,7 +173,11 @@ export class DeviceRuleEngine {
       const { state, transitions } = evaluation;
       this.#save(record, rule, state);
       recordStatus(record, rule, target, transitions);
-      if (transitions.length === 0 && isSameState(state, before) && this.#dueUs(record, rule, state, nowUs) === due) {
+      if (
+        transitions.length === 0 &&
+        isSameRuleState(state, before) &&
+        this.#dueUs(record, rule, state, nowUs) === due
+      ) {
         this.#setTimer(record, undefined);
         return fired;
       }
@@ -186,7 +199,7 @@ export class DeviceRuleEngine {
       const { device, state } = record;
       const rule = rules.find(record.rule);
       if (rule?.enabled === true) {
-        if (state !== undefined) this.#setTimer(record, earliestDueUs(record, rule, state));
+        if (state !== undefined) this.#setTimer(record, recordTimerDueUs(record, rule, state));
       } else if (rule === undefined) this.#setTimer(record, undefined);
       else cancelled.push(...this.#cancelAndReset(rule, device, nowUs));
     }
@@ -203,7 +216,7 @@ export class DeviceRuleEngine {
     return [...raised].flatMap((record) => {
       const rule = rules.find(record.rule);
       if (rule === undefined) return [];
-      return isInScope(rule, target)
+      return isDeviceInRuleScope(rule, target)
         ? this.#cancelOutdated(record, rule, target, nowUs)
         : this.#cancelAndReset(rule, target.device, nowUs);
     });
@@ -225,13 +238,13 @@ export class DeviceRuleEngine {
   }
 
   /** Returns the past alerts found since the last call. They must not reach consumers of live alerts. */
-  takePastAlerts(): readonly FoundPastAlert[] {
+  takePastAlerts(): readonly DevicePastAlert[] {
     return this.#past.splice(0);
   }
 
   /** Ingest downtime postpones an absence deadline. A timer that fires too early is set again. */
   #dueUs(record: RuleStateRecord, rule: DeviceRule, state: RuleState, nowUs: number): number | undefined {
-    const due = earliestDueUs(record, rule, state);
+    const due = recordTimerDueUs(record, rule, state);
     if (due === undefined || state.kind !== 'absence' || state.raised || state.heardUs === undefined) return due;
     return this.downtime.extend(state.heardUs, due, nowUs);
   }
@@ -241,7 +254,7 @@ export class DeviceRuleEngine {
     if (record.state?.raised !== state.raised) this.#setRaised(record, state.raised);
     record.state = state;
     this.#store.markChanged(record);
-    const due = earliestDueUs(record, rule, state);
+    const due = recordTimerDueUs(record, rule, state);
     // A timer is only ever moved earlier. One that fires early is harmless, and cheaper than rescheduling on every
     // reading.
     if (due !== undefined && record.timerUs > due) this.#setTimer(record, due);
@@ -259,12 +272,12 @@ export class DeviceRuleEngine {
     if (record === undefined) return [];
     this.#setTimer(record, undefined);
     if (record.state === undefined && !record.isRaisedWithoutState) return [];
-    const before = record.state ?? initialState(rule, true);
-    const initial = initialState(rule, false);
+    const before = record.state ?? initialRuleState(rule, true);
+    const initial = initialRuleState(rule, false);
     const isWithheld = record.late?.catchUp?.excursion !== undefined;
     const hasMore = (record.axes ?? record.late) !== undefined;
     record.axes = record.late = undefined;
-    if (hasMore || !isSameState(before, initial)) this.#save(record, rule, initial);
+    if (hasMore || !isSameRuleState(before, initial)) this.#save(record, rule, initial);
     if (!before.raised || before.held === true || isWithheld) return [];
     return [cancellation(rule, device, nowUs)];
   }
@@ -280,7 +293,8 @@ export class DeviceRuleEngine {
     nowUs: number,
   ): readonly TimerCausedTransition[] {
     const { state, late, raisedAs } = record;
-    if (raisedAs === undefined || state === undefined || state.kind === 'absence' || !raisesAlerts(rule)) return [];
+    if (raisedAs === undefined || state === undefined || state.kind === 'absence' || !isAlertingConditionRule(rule))
+      return [];
     const status = statusOf(rule, target);
     const isPublished = state.held !== true && late?.catchUp?.excursion === undefined;
     if (!isPublished || leastSeriousStatus(status, raisedAs) === status) return [];
@@ -301,7 +315,7 @@ export class DeviceRuleEngine {
   }
 }
 
-const NOTHING: readonly CausedTransition[] = [];
+const NOTHING: readonly TransitionWithReadingIndex[] = [];
 const noAge = (): undefined => undefined;
 
 const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTargetDevice): CapStatus =>
@@ -313,7 +327,7 @@ function recordStatus(
   target: RuleTargetDevice,
   caused: readonly { readonly transition: RuleTransition }[],
 ): void {
-  if (!raisesAlerts(rule) || !caused.some(({ transition }) => transition.kind === 'raised')) return;
+  if (!isAlertingConditionRule(rule) || !caused.some(({ transition }) => transition.kind === 'raised')) return;
   const status = statusOf(rule, target);
   record.raisedAs = status === 'Actual' ? undefined : status;
 }

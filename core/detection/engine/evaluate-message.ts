@@ -4,16 +4,16 @@ import { DEVIATION_METRIC_KEY } from '../kinds/deviation.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { alignAxes, needsAxisAlignment } from '../signal/align-axes.ts';
-import { clampNewestTimes } from './clock-correction.ts';
-import { evaluateRecordReading, recordLiveAlerts, type FoundPastAlert } from './evaluate-record.ts';
+import { clampLastReadingTimes } from './clock-correction.ts';
+import { evaluateRecordReading, recordAlertedPeriods, type DevicePastAlert } from './evaluate-record.ts';
 import { evaluateReadingRange } from './evaluate.ts';
-import { acceptsReadingAge, type ReadingAge } from './reading-age.ts';
+import { acceptsReadingAge, type ReadingStaleness } from './reading-age.ts';
 import { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC, type RuleTransition } from './reading-evaluation.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { EvaluationContext, RuleState } from './state.ts';
 
-export interface CausedTransition {
+export interface TransitionWithReadingIndex {
   readonly rule: DeviceRule;
   readonly transition: RuleTransition;
   /** Rank of the causing reading in its message, by time and then by position. */
@@ -22,13 +22,13 @@ export interface CausedTransition {
   readonly place: number;
 }
 
-export interface MessageContext extends EvaluationContext {
+export interface MessageEvaluationContext extends EvaluationContext {
   readonly reachedUs: number;
   /** Returns undefined for a time that is recent enough for every rule. */
-  readonly ageOf: (timeUs: number) => ReadingAge | undefined;
+  readonly ageOf: (timeUs: number) => ReadingStaleness | undefined;
   readonly skips: SkippedReadingRecorder | undefined;
   /** Receives the past alerts that late readings reveal. */
-  readonly past: FoundPastAlert[];
+  readonly past: DevicePastAlert[];
 }
 
 /**
@@ -40,8 +40,8 @@ export function evaluateMessage(
   record: RuleStateRecord,
   before: RuleState,
   message: ReadingColumns,
-  context: MessageContext,
-): { readonly state: RuleState; readonly transitions: readonly CausedTransition[] | undefined } {
+  context: MessageEvaluationContext,
+): { readonly state: RuleState; readonly transitions: readonly TransitionWithReadingIndex[] | undefined } {
   const { reachedUs, ageOf, skips, past } = context;
   const isAligned = needsAxisAlignment(rule);
   let given: ReadingColumns;
@@ -64,7 +64,7 @@ export function evaluateMessage(
 
   let state = before;
   let beforeAhead: RuleState | undefined;
-  let transitions: CausedTransition[] | undefined;
+  let transitions: TransitionWithReadingIndex[] | undefined;
   for (let next = 0; next < length;) {
     if (next === aheadFrom) beforeAhead = state;
     // Alignment has already dropped the readings that are too old.
@@ -87,7 +87,7 @@ export function evaluateMessage(
             age === undefined ? given.at(next) : { ...given.at(next), age },
             context,
           )
-        : recordLiveAlerts(rule, record, state, range, past);
+        : recordAlertedPeriods(rule, record, state, range, past);
     state = evaluation.state;
     next = range?.next ?? next + 1;
     for (const { transition, place } of evaluation.transitions) {
@@ -95,7 +95,7 @@ export function evaluateMessage(
     }
   }
   if (beforeAhead !== undefined && beforeAhead.kind !== 'absence' && state.kind !== 'absence') {
-    state = clampNewestTimes(state, reachedUs, beforeAhead);
+    state = clampLastReadingTimes(state, reachedUs, beforeAhead);
   }
   return { state, transitions };
 }

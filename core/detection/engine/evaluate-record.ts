@@ -4,16 +4,16 @@
  */
 import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import type { PastAlert } from '../late/excursions.ts';
-import { lateTimerDueUs, LateReadingEvaluator, raisesAlerts } from '../late/late-reading-evaluator.ts';
+import { lateTimerDueUs, LateReadingEvaluator, isAlertingConditionRule } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { evaluateTimer, nextDueUs } from './evaluate-timer.ts';
+import { evaluateTimer, nextTimerDueUs } from './evaluate-timer.ts';
 import { evaluateRule } from './evaluate.ts';
-import type { ArrivedReading } from './reading-age.ts';
+import type { ReadingWithAge } from './reading-age.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import { hasDroppedSample, skipReasonOf } from './skip-reason.ts';
 import type { EvaluationContext, RuleEvaluation, RuleState } from './state.ts';
 
-export interface FoundPastAlert extends PastAlert {
+export interface DevicePastAlert extends PastAlert {
   readonly rule: DeviceRule;
   readonly device: string;
 }
@@ -23,19 +23,22 @@ export function evaluateRecordReading(
   rule: DeviceRule,
   record: RuleStateRecord,
   state: RuleState,
-  reading: ArrivedReading,
-  context: EvaluationContext & { readonly skips: SkippedReadingRecorder | undefined; readonly past: FoundPastAlert[] },
+  reading: ReadingWithAge,
+  context: EvaluationContext & { readonly skips: SkippedReadingRecorder | undefined; readonly past: DevicePastAlert[] },
 ): RuleEvaluation {
   const { age, metric } = reading;
   const { skips, past } = context;
   let evaluation: RuleEvaluation;
   let isEvaluated: boolean;
-  if (raisesAlerts(rule) && (age?.isLate === true || (record.late?.catchUp ?? record.late?.backfill) !== undefined)) {
+  if (
+    isAlertingConditionRule(rule) &&
+    (age?.isLate === true || (record.late?.catchUp ?? record.late?.backfill) !== undefined)
+  ) {
     const step = new LateReadingEvaluator(rule, record.device, state, record.late);
     isEvaluated = step.evaluate(reading, context);
     evaluation = adopt(rule, record, step, past);
   } else {
-    evaluation = recordLiveAlerts(rule, record, state, evaluateRule(rule, state, reading, context), past);
+    evaluation = recordAlertedPeriods(rule, record, state, evaluateRule(rule, state, reading, context), past);
     isEvaluated = evaluation.state !== state;
   }
   const reason = isEvaluated ? undefined : skipReasonOf(rule, state, reading);
@@ -45,14 +48,14 @@ export function evaluateRecordReading(
 }
 
 /** When the record's next timer is due, Unix microseconds by the server's clock. */
-export function earliestDueUs(
+export function recordTimerDueUs(
   { device, late }: RuleStateRecord,
   rule: DeviceRule,
   state: RuleState,
 ): number | undefined {
-  return late !== undefined && raisesAlerts(rule)
+  return late !== undefined && isAlertingConditionRule(rule)
     ? lateTimerDueUs(rule, device, state, late)
-    : nextDueUs(rule, device, state);
+    : nextTimerDueUs(rule, device, state);
 }
 
 /** Fires the timer that was due at `atUs`. No reading has arrived up to `nowUs`. */
@@ -62,27 +65,27 @@ export function fireRecordTimer(
   state: RuleState,
   atUs: number,
   nowUs: number,
-  { areaOf, past }: Pick<EvaluationContext, 'areaOf'> & { readonly past: FoundPastAlert[] },
+  { areaOf, past }: Pick<EvaluationContext, 'areaOf'> & { readonly past: DevicePastAlert[] },
 ): RuleEvaluation & { readonly dueUs: number } {
-  if (raisesAlerts(rule) && record.late !== undefined) {
+  if (isAlertingConditionRule(rule) && record.late !== undefined) {
     const step = new LateReadingEvaluator(rule, record.device, state, record.late);
     const dueUs = step.fireTimer(atUs, nowUs, areaOf);
     return { ...adopt(rule, record, step, past), dueUs };
   }
   const evaluation = evaluateTimer(rule, state, record.device, atUs, nowUs, areaOf);
-  return { ...recordLiveAlerts(rule, record, state, evaluation, past), dueUs: evaluation.dueUs };
+  return { ...recordAlertedPeriods(rule, record, state, evaluation, past), dueUs: evaluation.dueUs };
 }
 
 /** Drops the record's pending axes and late-reading state after the device's clock was set back. */
-export function restartRecord(
+export function resetRecordAfterClockStep(
   rule: DeviceRule,
   record: RuleStateRecord,
   before: RuleState,
   evaluation: RuleEvaluation,
-  past: FoundPastAlert[],
+  past: DevicePastAlert[],
 ): RuleEvaluation {
   record.axes = undefined;
-  if (!raisesAlerts(rule) || record.late === undefined) return evaluation;
+  if (!isAlertingConditionRule(rule) || record.late === undefined) return evaluation;
   const step = new LateReadingEvaluator(rule, record.device, before, record.late);
   step.apply(evaluation);
   step.restart();
@@ -90,14 +93,14 @@ export function restartRecord(
 }
 
 /** Records when live alerts were active, so that a backlog of the same period is not reported again. */
-export function recordLiveAlerts(
+export function recordAlertedPeriods(
   rule: DeviceRule,
   record: RuleStateRecord,
   before: RuleState,
   evaluation: RuleEvaluation,
-  past: FoundPastAlert[],
+  past: DevicePastAlert[],
 ): RuleEvaluation {
-  if (evaluation.transitions.length === 0 || !raisesAlerts(rule)) return evaluation;
+  if (evaluation.transitions.length === 0 || !isAlertingConditionRule(rule)) return evaluation;
   const step = new LateReadingEvaluator(rule, record.device, before, record.late);
   step.apply(evaluation);
   return adopt(rule, record, step, past);
@@ -107,7 +110,7 @@ function adopt(
   rule: DeviceRule,
   record: RuleStateRecord,
   step: LateReadingEvaluator,
-  past: FoundPastAlert[],
+  past: DevicePastAlert[],
 ): RuleEvaluation {
   record.late = step.late;
   for (const alert of step.past) past.push({ rule, device: record.device, ...alert });

@@ -9,7 +9,7 @@ import { evaluateReleasedReadings, reorderDelayUs } from './evaluate.ts';
 import { flushReorderBuffer, reorderFlushDueUs } from './reorder-buffer.ts';
 import {
   toTransitionList,
-  withOrdinal,
+  toOrderedTransition,
   type ConditionRule,
   type ConditionRuleState,
   type EvaluationContext,
@@ -22,13 +22,13 @@ import {
   fireRuleTimer,
   hasTimers,
   nextRuleTimer,
-  type NoReadingUntilFn,
+  type ReadingWatermarkFn,
   type RuleTimer,
-  type TimerRule,
+  type RuleWithTimers,
 } from './timers.ts';
 
 /** When the state's next timer is due, Unix microseconds by the server's clock. */
-export function nextDueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
+export function nextTimerDueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
   if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
   if (state.kind === 'absence') return undefined;
   const flushUs = reorderFlushDueUs(state, reorderDelayUs(rule));
@@ -67,7 +67,7 @@ export function evaluateTimer(
     const timer = nextTimerOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + untilUs - countsUs);
     if (timer !== undefined && timer.dueUs <= flushUs) {
       const { state, transitions } = fireRuleTimer(rule, device, before, timer.atUs);
-      return { state, transitions: transitions.map(withOrdinal), dueUs: timer.dueUs };
+      return { state, transitions: transitions.map(toOrderedTransition), dueUs: timer.dueUs };
     }
   }
   return {
@@ -85,7 +85,7 @@ export function fireTimersUntil(
 ): RuleEvaluation {
   if (before.kind !== rule.kind || !hasTimers(rule)) return { state: before, transitions: [] };
   const { state, transitions } = fireDueTimers(rule, device, before, untilUs);
-  return { state, transitions: transitions.map(withOrdinal) };
+  return { state, transitions: transitions.map(toOrderedTransition) };
 }
 
 /** Handles a device clock that was set back: flushes the reorder buffer, then resets ordering and durations. */
@@ -103,10 +103,10 @@ export function resetAfterClockStep(
 
 /** The next timer, unless a buffered reading precedes it. */
 function nextTimerOf(
-  rule: TimerRule,
+  rule: RuleWithTimers,
   device: string,
   state: ConditionRuleState,
-  reached?: NoReadingUntilFn,
+  reached?: ReadingWatermarkFn,
 ): RuleTimer | undefined {
   if (state.unit !== ruleUnitOf(rule)) return undefined;
   const untilUs = (state.waiting?.[0]?.timeUs ?? Infinity) - ARRIVAL_GRACE_US;

@@ -5,7 +5,7 @@
 import type { Position } from '../../geo/position.ts';
 import { evaluateAbsence } from '../kinds/absence.ts';
 import type { ConditionState } from '../kinds/condition-state.ts';
-import { evaluateDeviation, gatherDeviation } from '../kinds/deviation.ts';
+import { evaluateDeviation, evaluateDeviationReading } from '../kinds/deviation.ts';
 import { evaluateGeofence } from '../kinds/geofence.ts';
 import { isNewerReading, ownProperty, type ObservedValue, type MetricHysteresisState } from '../kinds/hysteresis.ts';
 import { evaluateRate } from '../kinds/rate.ts';
@@ -15,18 +15,18 @@ import type { DeviceRule } from '../rules/rule.ts';
 import {
   effectiveClearDelayS,
   advanceAlertLifecycle,
-  nextDecisionUs,
+  nextLifecycleCheckUs,
   type AlertLifecycleState,
 } from './alert-lifecycle.ts';
-import { clampNewestTimes, withoutRetainedReadings } from './clock-correction.ts';
-import type { ArrivedReading } from './reading-age.ts';
-import { allOf, ReadingColumns } from './reading-columns.ts';
+import { clampLastReadingTimes, withoutRetainedReadings } from './clock-correction.ts';
+import type { ReadingWithAge } from './reading-age.ts';
+import { fullReadingRange, ReadingColumns } from './reading-columns.ts';
 import type { ConditionEvaluation, LimitCheckResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
 import { bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
 import {
   toTransitionList,
-  initialState,
-  withOrdinal,
+  initialRuleState,
+  toOrderedTransition,
   type ConditionRule,
   type ConditionRuleState,
   type EvaluationContext,
@@ -43,10 +43,10 @@ import { ARRIVAL_GRACE_US, fireDueTimers, hasTimers, MAX_REORDER_DELAY_S } from 
 export function evaluateRule(
   rule: DeviceRule,
   known: RuleState,
-  reading: ArrivedReading,
+  reading: ReadingWithAge,
   context: EvaluationContext,
 ): RuleEvaluation {
-  const before = known.kind === rule.kind ? known : { ...initialState(rule, known.raised), held: known.held };
+  const before = known.kind === rule.kind ? known : { ...initialRuleState(rule, known.raised), held: known.held };
   if (rule.kind === 'absence') {
     if (before.kind !== 'absence') return { state: known, transitions: [] };
     const { state, transition } = evaluateAbsence(rule, before, reading, context.arrivedUs);
@@ -92,7 +92,7 @@ export function evaluateReadingRange(
   }
   if (rule.kind === 'rate' || rule.kind === 'geofence' || before.kind !== rule.kind) return undefined;
   if (rule.lateness_s !== 0 || before.waiting !== undefined || before.unit !== ruleUnitOf(rule)) return undefined;
-  const stopUs = nextDecisionUs(rule, given.device, before, given.timesUs[from] ?? 0);
+  const stopUs = nextLifecycleCheckUs(rule, given.device, before, given.timesUs[from] ?? 0);
   const range = { readings: converted, from, to, stopUs };
   const effective = withFlappingDelay(rule, before);
   const after =
@@ -157,7 +157,7 @@ export function evaluateReleasedReadings(
 ): { readonly state: ConditionRuleState; readonly transitions: readonly OrderedTransition[] } {
   const countsAfterUs = delayUs + reorderDelayUs(rule);
   const { state, transitions } = evaluateInOrder(rule, before, readings, context, countsAfterUs);
-  const known = buffer?.watermarkUs === undefined ? state : clampNewestTimes(state, buffer.watermarkUs);
+  const known = buffer?.watermarkUs === undefined ? state : clampLastReadingTimes(state, buffer.watermarkUs);
   return {
     state: { ...known, waiting: undefined, arrivedUs: undefined, reachedUs: undefined, ...buffer },
     transitions,
@@ -199,7 +199,7 @@ function evaluateInOrder(
     state = decided.state;
     if (decided.transition !== undefined) (transitions ??= []).push(decided.transition);
   }
-  return { state, transitions: transitions === undefined ? NO_TRANSITIONS : transitions.map(withOrdinal) };
+  return { state, transitions: transitions === undefined ? NO_TRANSITIONS : transitions.map(toOrderedTransition) };
 }
 
 const NO_TRANSITIONS: readonly OrderedTransition[] = [];
@@ -281,11 +281,11 @@ function evaluateKind(
 ): ConditionEvaluation<ConditionState> {
   const rule = withFlappingDelay(given, before);
   if (rule.kind === 'threshold' && before.kind === 'threshold') {
-    return evaluateThreshold(rule, before, allOf(single.load([reading]))) ?? { state: before };
+    return evaluateThreshold(rule, before, fullReadingRange(single.load([reading]))) ?? { state: before };
   }
   if (rule.kind === 'rate' && before.kind === 'rate') return evaluateRate(rule, before, reading);
   if (rule.kind === 'deviation' && before.kind === 'deviation')
-    return gatherDeviation(rule, before, reading, reachedUs);
+    return evaluateDeviationReading(rule, before, reading, reachedUs);
   if (rule.kind === 'geofence' && before.kind === 'geofence') {
     return evaluateGeofence(rule, before, reading, areaOf(rule.zone));
   }

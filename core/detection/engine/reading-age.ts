@@ -10,7 +10,7 @@ import type { NumericReading } from './reading-evaluation.ts';
 import { MAX_REORDER_DELAY_S } from './timers.ts';
 
 /** Describes a reading that is too old for at least some rules. */
-export interface ReadingAge {
+export interface ReadingStaleness {
   /** The envelope was delayed in transit, between signing and arrival. */
   readonly isHeld: boolean;
   readonly isLate: boolean;
@@ -23,9 +23,9 @@ export interface ReadingAge {
 }
 
 /** A reading together with its age on arrival. */
-export interface ArrivedReading extends NumericReading {
+export interface ReadingWithAge extends NumericReading {
   /** Set only if the reading is too old for some rules. */
-  readonly age?: ReadingAge | undefined;
+  readonly age?: ReadingStaleness | undefined;
 }
 
 /**
@@ -33,7 +33,11 @@ export interface ArrivedReading extends NumericReading {
  *
  * @param seenUs evaluation time, Unix microseconds by the server's clock
  */
-export function readingAgeOf(timeUs: number, envelope: EnvelopeTimes, seenUs: number): ReadingAge | undefined {
+export function readingStalenessOf(
+  timeUs: number,
+  envelope: EnvelopeTimes,
+  seenUs: number,
+): ReadingStaleness | undefined {
   const [late, old] = [isLateReading(timeUs, envelope), isStaleReading(timeUs, seenUs)];
   if (!late && !old) return undefined;
   const held = isDelayedEnvelope(envelope);
@@ -47,12 +51,12 @@ export function readingAgeOf(timeUs: number, envelope: EnvelopeTimes, seenUs: nu
 }
 
 /** The earliest reading time for which `readingAgeOf` returns undefined. */
-export function liveFromUs(envelope: EnvelopeTimes, seenUs: number): number {
+export function freshReadingCutoffUs(envelope: EnvelopeTimes, seenUs: number): number {
   return isDelayedEnvelope(envelope) ? Infinity : Math.max(envelope.createdUs, seenUs) - LATE_READING_THRESHOLD_US;
 }
 
 /** Whether the rule evaluates a reading of this age. A rule that accepts a reading accepts all newer ones of its message. */
-export function acceptsReadingAge(rule: DeviceRule, age: ReadingAge): boolean {
+export function acceptsReadingAge(rule: DeviceRule, age: ReadingStaleness): boolean {
   if (rule.kind === 'absence') return !age.isHeld;
   if (rule.emits === 'trigger') {
     // With a reorder buffer the decision must not depend on the evaluation time, or a replay would buffer other

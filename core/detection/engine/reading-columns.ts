@@ -142,7 +142,7 @@ export interface ReadingRange {
   readonly stopUs: number;
 }
 
-export const allOf = (readings: ReadingColumns): ReadingRange => ({
+export const fullReadingRange = (readings: ReadingColumns): ReadingRange => ({
   readings,
   from: 0,
   to: readings.length,

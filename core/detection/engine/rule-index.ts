@@ -110,7 +110,9 @@ export class RuleIndex {
     ].filter((rules) => rules.length > 0);
     // Deduplicate: a device may be in two zones of one rule.
     const found = candidates.length === 1 ? (candidates[0] ?? []) : [...new Set(candidates.flat())];
-    return found.every((rule) => isInScope(rule, target)) ? found : found.filter((rule) => isInScope(rule, target));
+    return found.every((rule) => isDeviceInRuleScope(rule, target))
+      ? found
+      : found.filter((rule) => isDeviceInRuleScope(rule, target));
   }
 
   #add(metric: string, rule: DeviceRule): void {
@@ -145,7 +147,7 @@ function addToIndex(rules: Map<string, DeviceRule[]>, names: readonly string[], 
   }
 }
 
-export function isInScope({ scope }: DeviceRule, target: RuleTargetDevice): boolean {
+export function isDeviceInRuleScope({ scope }: DeviceRule, target: RuleTargetDevice): boolean {
   if (scope.devices !== undefined && !scope.devices.includes(target.device)) return false;
   if (scope.zones !== undefined && !scope.zones.some((zone) => target.zones.includes(zone))) return false;
   return scope.tags === undefined || scope.tags.some((tag) => target.tags.includes(tag));

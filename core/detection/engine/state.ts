@@ -41,7 +41,7 @@ export interface EvaluationContext {
 }
 
 /** The state for a device of which only the alert's status is known. */
-export function initialState({ kind }: DeviceRule, raised: boolean): RuleState {
+export function initialRuleState({ kind }: DeviceRule, raised: boolean): RuleState {
   switch (kind) {
     case 'threshold':
       return { kind, raised, metrics: {} };
@@ -57,11 +57,11 @@ export function initialState({ kind }: DeviceRule, raised: boolean): RuleState {
 }
 
 /** Deep equality. Used to stop a timer that is due but changes nothing, which would otherwise fire forever. */
-export function isSameState(a: RuleState, b: RuleState): boolean {
+export function isSameRuleState(a: RuleState, b: RuleState): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }
 
-export function withOrdinal(transition: RuleTransition, place: number): OrderedTransition {
+export function toOrderedTransition(transition: RuleTransition, place: number): OrderedTransition {
   return { transition, place };
 }
 

@@ -15,13 +15,13 @@ import {
   type HysteresisState,
   type RetainedReading,
 } from '../kinds/hysteresis.ts';
-import { lastRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
+import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { DeviceRule, GeofenceRule, ThresholdRule } from '../rules/rule.ts';
 import { effectiveClearDelayS, advanceAlertLifecycle, type AlertLifecycleState } from './alert-lifecycle.ts';
 import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
-import { isSameState, type ConditionRuleState } from './state.ts';
+import { isSameRuleState, type ConditionRuleState } from './state.ts';
 
-export type TimerRule = ThresholdRule | GeofenceRule;
+export type RuleWithTimers = ThresholdRule | GeofenceRule;
 type TimerState = HysteresisState & AlertLifecycleState;
 
 export interface RuleTimer {
@@ -43,7 +43,7 @@ export const MAX_REORDER_DELAY_S = 60;
  */
 export const ARRIVAL_GRACE_US = 1_000_000;
 
-export function hasTimers(rule: DeviceRule): rule is TimerRule {
+export function hasTimers(rule: DeviceRule): rule is RuleWithTimers {
   return (
     (rule.kind === 'threshold' || rule.kind === 'geofence') &&
     rule.emits === 'alert' &&
@@ -52,7 +52,7 @@ export function hasTimers(rule: DeviceRule): rule is TimerRule {
 }
 
 /** Returns the time (device clock) up to which no reading has arrived, extrapolated from the last reading. */
-export type NoReadingUntilFn = (last: RetainedReading) => number;
+export type ReadingWatermarkFn = (last: RetainedReading) => number;
 
 /**
  * The next timer of a state.
@@ -60,10 +60,10 @@ export type NoReadingUntilFn = (last: RetainedReading) => number;
  * @param reached repeats that were missed before this time are skipped, not made up for
  */
 export function nextRuleTimer(
-  rule: TimerRule,
+  rule: RuleWithTimers,
   device: string,
   state: TimerState,
-  reached: NoReadingUntilFn = () => -Infinity,
+  reached: ReadingWatermarkFn = () => -Infinity,
 ): RuleTimer | undefined {
   const next = conditionTimer(rule, state, state);
   if (!state.raised) return next;
@@ -77,7 +77,7 @@ export function nextRuleTimer(
 }
 
 /** When the condition will be raised or cleared if no further reading arrives. */
-function conditionTimer(rule: TimerRule, condition: HysteresisState, state: TimerState): RuleTimer | undefined {
+function conditionTimer(rule: RuleWithTimers, condition: HysteresisState, state: TimerState): RuleTimer | undefined {
   let next: RuleTimer | undefined;
   if (!condition.raised) {
     for (const name of measureNamesOf(rule)) {
@@ -106,7 +106,7 @@ function conditionTimer(rule: TimerRule, condition: HysteresisState, state: Time
 
 /** When an active alert is next published: a repeat, or an update that was suppressed. */
 function repeatTimer(
-  rule: TimerRule,
+  rule: RuleWithTimers,
   device: string,
   { toldUs, untoldUs }: TimerState,
   last: RetainedReading,
@@ -115,7 +115,7 @@ function repeatTimer(
   const everyUs = rule.repeat_every_s === undefined ? undefined : Math.ceil(rule.repeat_every_s * 1e6);
   let updateUs = untoldUs;
   if (updateUs === undefined && everyUs !== undefined) {
-    updateUs = lastRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
+    updateUs = latestDueRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
   const atUs = updateUs === undefined ? undefined : nextRuleActiveTimeUs(rule, device, updateUs);
   return atUs === undefined ? undefined : { atUs, dueUs: last.countsUs + atUs - last.timeUs };
@@ -135,7 +135,7 @@ function durationTimer(
 
 /** The earlier timer: by event time if the rule reorders readings, otherwise by due time. */
 function earlierTimer(
-  { lateness_s: latenessS }: TimerRule,
+  { lateness_s: latenessS }: RuleWithTimers,
   a: RuleTimer | undefined,
   b: RuleTimer | undefined,
 ): RuleTimer | undefined {
@@ -143,7 +143,7 @@ function earlierTimer(
   return (latenessS > 0 ? b.atUs < a.atUs : b.dueUs < a.dueUs) ? b : a;
 }
 
-function newestRetained(rule: TimerRule, { metrics }: HysteresisState): RetainedReading | undefined {
+function newestRetained(rule: RuleWithTimers, { metrics }: HysteresisState): RetainedReading | undefined {
   let newest: RetainedReading | undefined;
   for (const name of measureNamesOf(rule)) {
     const lasting = ownProperty(metrics, name)?.lasting;
@@ -154,7 +154,7 @@ function newestRetained(rule: TimerRule, { metrics }: HysteresisState): Retained
 
 /** Fires a timer: evaluates the retained readings again as if they had been taken at `atUs`. */
 export function fireRuleTimer<State extends TimerState>(
-  rule: TimerRule,
+  rule: RuleWithTimers,
   device: string,
   before: State,
   atUs: number,
@@ -182,7 +182,7 @@ export function fireRuleTimer<State extends TimerState>(
 
 /** Fires the timers that would have fired between two buffered readings, had they arrived in time. */
 export function fireDueTimers(
-  rule: TimerRule,
+  rule: RuleWithTimers,
   device: string,
   before: ConditionRuleState,
   untilUs: number,
@@ -193,7 +193,7 @@ export function fireDueTimers(
     const timer = nextRuleTimer(rule, device, state, () => untilUs);
     if (timer === undefined || timer.atUs >= untilUs) return { state, transitions };
     const passed = fireRuleTimer(rule, device, state, timer.atUs);
-    if (passed.transitions.length === 0 && isSameState(passed.state, state)) return { state, transitions };
+    if (passed.transitions.length === 0 && isSameRuleState(passed.state, state)) return { state, transitions };
     state = passed.state;
     transitions.push(...passed.transitions);
   }
@@ -233,6 +233,6 @@ export function evidenceReadingsOf(
 
 const GEOFENCE_MEASURES = [POSITION_METRIC];
 
-function measureNamesOf(rule: TimerRule): readonly string[] {
+function measureNamesOf(rule: RuleWithTimers): readonly string[] {
   return rule.kind === 'geofence' ? GEOFENCE_MEASURES : rule.scope.metrics;
 }

@@ -12,8 +12,8 @@
 import type { Evidence } from '../../alerts/alert.ts';
 import type { AlertLifecycleState } from '../engine/alert-lifecycle.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
-import { isRuleActive } from '../rules/active-hours.ts';
-import { lastRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
+import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
+import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
 
 export interface AbsenceState {
@@ -70,9 +70,9 @@ export function fireAbsenceTimer(
 ): AbsenceEvaluation {
   const isPublished = before.raised && before.held !== true;
   const everyUs = Math.round((rule.repeat_every_s ?? Infinity) * 1e6);
-  const atUs = isPublished ? lastRepeatUs(rule, device, dueUs, { everyUs, untilUs: nowUs - 1 }) : dueUs;
+  const atUs = isPublished ? latestDueRepeatUs(rule, device, dueUs, { everyUs, untilUs: nowUs - 1 }) : dueUs;
   const state = { ...before, raised: true, toldUs: atUs };
-  if (!isRuleActive(rule, device, atUs)) return { state: { ...state, held: true } };
+  if (!isRuleScheduledAndUnmuted(rule, device, atUs)) return { state: { ...state, held: true } };
   const kind = isPublished ? 'updated' : 'raised';
   return {
     state: { ...state, held: undefined },

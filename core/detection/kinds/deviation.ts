@@ -7,7 +7,7 @@
  * A sample is one reading of each metric at the same time: see signal/align-axes.ts. A reading that is not newer than
  * the last sample is ignored.
  */
-import { allOf, ReadingColumns, type ReadingRange } from '../engine/reading-columns.ts';
+import { fullReadingRange, ReadingColumns, type ReadingRange } from '../engine/reading-columns.ts';
 import type { ConditionEvaluation, NumericReading, RangeEvaluation } from '../engine/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 import { BaselineTracker, type Baseline } from '../signal/baseline.ts';
@@ -126,7 +126,7 @@ const sample = new ReadingColumns();
  *
  * @param reachedUs an incomplete sample dated after this time is implausible, and is replaced by the reading
  */
-export function gatherDeviation(
+export function evaluateDeviationReading(
   rule: DeviationRule,
   before: DeviationState,
   reading: NumericReading,
@@ -138,7 +138,7 @@ export function gatherDeviation(
   if (!axes.every((metric) => Object.hasOwn(gathered.values, metric))) return { state: { ...before, gathered } };
   sample.reset({ device: reading.device, metrics: axes, units: [], positions: [] });
   for (const [axis, metric] of axes.entries()) sample.push(axis, gathered.timeUs, gathered.values[metric] ?? 0);
-  return evaluateDeviation(rule, before, allOf(sample)) ?? { state: before };
+  return evaluateDeviation(rule, before, fullReadingRange(sample)) ?? { state: before };
 }
 
 /** Readings from the reorder buffer are sorted but not aligned: those within half a sample interval form one sample. */

@@ -76,7 +76,7 @@ export const hasBreachedThreshold = (metric: MetricHysteresisState | undefined):
   metric !== undefined && (metric.alarmed === true || metric.beyondSinceUs !== undefined);
 
 /** The mutable form of a MetricState. NaN stands for an absent time, so that V8 stores the fields as doubles. */
-export class MetricTracker {
+export class MetricHysteresisTracker {
   readonly metric: string;
   newestUs = NaN;
   beyondSinceUs = NaN;
@@ -110,7 +110,7 @@ export class MetricTracker {
 export class Hysteresis {
   raised: boolean;
   readonly #before: HysteresisState;
-  readonly #trackers: MetricTracker[] = [];
+  readonly #trackers: MetricHysteresisTracker[] = [];
   readonly #limits: Limits;
   readonly #durationUs: number = NaN;
   readonly #clearAfterUs: number = NaN;
@@ -119,15 +119,15 @@ export class Hysteresis {
   constructor(limits: HysteresisLimits, before: HysteresisState, names: readonly string[]) {
     this.raised = before.raised;
     this.#before = before;
-    this.#limits = limitsOf(limits);
+    this.#limits = pickLimits(limits);
     this.#durationUs = limits.duration_s * 1e6;
     this.#clearAfterUs = limits.clear_after_s * 1e6;
     if (before.raised) for (const name of names) this.trackerOf(name);
   }
 
-  trackerOf(metric: string): MetricTracker {
+  trackerOf(metric: string): MetricHysteresisTracker {
     for (const tracker of this.#trackers) if (tracker.metric === metric) return tracker;
-    const tracker = new MetricTracker(metric, ownProperty(this.#before.metrics, metric));
+    const tracker = new MetricHysteresisTracker(metric, ownProperty(this.#before.metrics, metric));
     this.#trackers.push(tracker);
     return tracker;
   }
@@ -138,8 +138,8 @@ export class Hysteresis {
    * @param timeUs must be after the tracker's `newestUs`
    * @param value NaN if the measure is unknown
    */
-  add(tracker: MetricTracker, timeUs: number, value: number): boolean {
-    const side = limitSideOf(this.#limits, value);
+  add(tracker: MetricHysteresisTracker, timeUs: number, value: number): boolean {
+    const side = classifyAgainstLimits(this.#limits, value);
     tracker.alarmed = this.raised && tracker.hasAlarmed;
     tracker.beyondSinceUs = side === 'beyond' ? earlier(tracker.beyondSinceUs, timeUs) : NaN;
     tracker.withinSinceUs = side === 'within' ? earlier(tracker.withinSinceUs, timeUs) : NaN;
@@ -196,10 +196,10 @@ export function advanceHysteresis(
 type Limits = Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit'>;
 
 /** Copies the limits into an object of one shape, which keeps `limitSideOf` monomorphic although rules vary in shape. */
-export const limitsOf = ({ when, limit, clear_limit }: Limits): Limits => ({ when, limit, clear_limit });
+export const pickLimits = ({ when, limit, clear_limit }: Limits): Limits => ({ when, limit, clear_limit });
 
 /** Whether a value is beyond the limit, within the clear limit, or in the band between them, as NaN is. */
-export function limitSideOf(
+export function classifyAgainstLimits(
   { when, limit, clear_limit: clearLimit }: Limits,
   value: number,
 ): 'beyond' | 'band' | 'within' {

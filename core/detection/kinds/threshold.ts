@@ -5,7 +5,7 @@
 import type { ReadingRange } from '../engine/reading-columns.ts';
 import type { RangeEvaluation } from '../engine/reading-evaluation.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
-import { Hysteresis, type HysteresisState, type MetricTracker } from './hysteresis.ts';
+import { Hysteresis, type HysteresisState, type MetricHysteresisTracker } from './hysteresis.ts';
 
 export interface ThresholdState extends HysteresisState {
   readonly kind: 'threshold';
@@ -23,7 +23,7 @@ export function evaluateThreshold(
   const { metrics: names } = rule.scope;
   const { metricIds, timesUs, values } = readings;
   const hysteresis = new Hysteresis(rule, before, names);
-  const trackers: MetricTracker[] = [];
+  const trackers: MetricHysteresisTracker[] = [];
   let next = from;
   while (next < to) {
     const tracker = (trackers[metricIds[next] ?? 0] ??= hysteresis.trackerOf(readings.metricAt(next)));

@@ -77,7 +77,7 @@ export function addAlertedPeriod(reported: AlertedPeriods, span: Span): AlertedP
   return { ...reported, spans: [...reported.spans, span].slice(-MAX_SPANS) };
 }
 
-export function endActivePeriod(reported: AlertedPeriods, atUs: number): AlertedPeriods {
+export function closeAlertedPeriod(reported: AlertedPeriods, atUs: number): AlertedPeriods {
   const { spans, activeSinceUs } = reported;
   return activeSinceUs === undefined
     ? reported

@@ -8,13 +8,13 @@
  * A raise is withheld for a few seconds because the next message of the same upload may end it, and an alert that has
  * already ended must not sound a siren. A live reading ends the wait. All times come from the log, so replays agree.
  */
-import { evaluateTimer, fireTimersUntil, nextDueUs } from '../engine/evaluate-timer.ts';
+import { evaluateTimer, fireTimersUntil, nextTimerDueUs } from '../engine/evaluate-timer.ts';
 import { evaluateAfterGap, evaluateRule, reorderDelayUs } from '../engine/evaluate.ts';
-import type { ArrivedReading } from '../engine/reading-age.ts';
+import type { ReadingWithAge } from '../engine/reading-age.ts';
 import type { RuleTransition } from '../engine/reading-evaluation.ts';
 import { skipReasonOf } from '../engine/skip-reason.ts';
 import {
-  initialState,
+  initialRuleState,
   type ConditionRule,
   type EvaluationContext,
   type OrderedTransition,
@@ -26,7 +26,7 @@ import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
 import {
   addAlertedPeriod,
   beginExcursion,
-  endActivePeriod,
+  closeAlertedPeriod,
   isPeriodAlerted,
   NO_ALERTED_PERIODS,
   updateExcursion,
@@ -42,7 +42,7 @@ const HOLD = { share: 1 / 30, minUs: 2e6, maxUs: 15e6 };
 /** A backfill never raises a live alert, so it can wait longer for the rest of an excursion. */
 const BACKFILL = { openUs: 60e6, endingUs: 3e6, forgetUs: 600e6 };
 
-export function raisesAlerts(rule: DeviceRule): rule is ConditionRule {
+export function isAlertingConditionRule(rule: DeviceRule): rule is ConditionRule {
   return rule.emits === 'alert' && rule.kind !== 'absence';
 }
 
@@ -64,13 +64,13 @@ export function lateTimerDueUs(
 /** Timers are paused during an upload: the next reading decides how long the previous value held. */
 function ruleDueUs(rule: DeviceRule, device: string, state: RuleState, catchUp: CatchUpState | undefined): number {
   const isPaused = catchUp !== undefined && state.kind !== 'absence' && state.waiting === undefined;
-  return (isPaused ? undefined : nextDueUs(rule, device, state)) ?? Infinity;
+  return (isPaused ? undefined : nextTimerDueUs(rule, device, state)) ?? Infinity;
 }
 
 /** Closes the active period of a restored state whose alert ended after the checkpoint. */
 export function withActivePeriodClosed(late: LateReadingState, state: RuleState): LateReadingState {
   const newestUs = Math.max(0, ...metricsOf(state).map((metric) => metric.newestUs));
-  return { ...late, reported: endActivePeriod(late.reported, newestUs) };
+  return { ...late, reported: closeAlertedPeriod(late.reported, newestUs) };
 }
 
 const metricsOf = (state: RuleState): readonly MetricHysteresisState[] =>
@@ -104,7 +104,7 @@ export class LateReadingEvaluator {
   }
 
   /** Evaluates a reading. Returns false if it was skipped. */
-  evaluate(reading: ArrivedReading, context: EvaluationContext): boolean {
+  evaluate(reading: ReadingWithAge, context: EvaluationContext): boolean {
     const isLate = reading.age?.isLate === true;
     const isAfterGap = this.#rule.lateness_s === 0 && (isLate || this.#catchUp !== undefined);
     const evaluation = (isAfterGap ? evaluateAfterGap : evaluateRule)(this.#rule, this.state, reading, context);
@@ -162,7 +162,7 @@ export class LateReadingEvaluator {
     const earliestUs = this.#catchUp === undefined ? 0 : (this.#reported.activeSinceUs ?? 0);
     const transition = given.atUs < earliestUs ? { ...given, atUs: earliestUs } : given;
     if (transition.kind === 'raised') this.#reported = { ...this.#reported, activeSinceUs: transition.atUs };
-    else if (transition.kind !== 'updated') this.#reported = endActivePeriod(this.#reported, transition.atUs);
+    else if (transition.kind !== 'updated') this.#reported = closeAlertedPeriod(this.#reported, transition.atUs);
     this.transitions.push({ transition, place: this.transitions.length });
   }
 
@@ -185,7 +185,7 @@ export class LateReadingEvaluator {
   }
 
   /** Only an upload that is catching up extends the wait: a device that is always late must not postpone its alert forever. */
-  #extendCatchUp({ timeUs }: ArrivedReading, arrivedUs: number): void {
+  #extendCatchUp({ timeUs }: ReadingWithAge, arrivedUs: number): void {
     const before = this.#catchUp;
     if (before?.liveFromUs !== undefined) return;
     if (before !== undefined && timeUs - before.timeUs <= 2 * (arrivedUs - before.arrivedUs)) return;
@@ -195,7 +195,7 @@ export class LateReadingEvaluator {
     this.#catchUp = { untilUs, timeUs, arrivedUs, excursion: before?.excursion };
   }
 
-  #markLiveReading({ timeUs }: ArrivedReading, arrivedUs: number): void {
+  #markLiveReading({ timeUs }: ReadingWithAge, arrivedUs: number): void {
     const before = this.#catchUp;
     if (before === undefined || before.liveFromUs !== undefined) return;
     const untilUs = Math.min(before.untilUs, arrivedUs + Math.round(reorderDelayUs(this.#rule)));
@@ -215,7 +215,7 @@ export class LateReadingEvaluator {
     if (excursion !== undefined) this.#publish(excursion.current);
   }
 
-  #evaluateBackfill(reading: ArrivedReading, context: EvaluationContext): boolean {
+  #evaluateBackfill(reading: ReadingWithAge, context: EvaluationContext): boolean {
     if (this.#rule.kind !== 'threshold' || skipReasonOf(this.#rule, this.state, reading) !== 'out_of_order')
       return false;
     const { timeUs } = reading;
@@ -227,7 +227,7 @@ export class LateReadingEvaluator {
       this.#backfill = undefined;
     }
     const before = this.#backfill ?? {
-      state: initialState(rule, false),
+      state: initialRuleState(rule, false),
       fromUs: timeUs,
       newestUs: timeUs,
       excursion: undefined,

@@ -5,7 +5,7 @@ import { NearestStationFinder, shareSiteOrOwner, type StationWithDistance } from
 import { travelTimeS, type EligibleStation } from './detection-time.ts';
 
 /** One cell of the area whose coverage is evaluated. */
-export interface CoverageCell {
+export interface CoverageGridCell {
   readonly position: Position;
   readonly km2: number;
 }
@@ -23,7 +23,7 @@ export interface CoverageGain {
 
 type Rule = Pick<QuorumRule, 'k' | 'within_m' | 'wave'>;
 
-interface MappedCell extends CoverageCell {
+interface MappedCell extends CoverageGridCell {
   /** Up to `k` stations, nearest first. */
   readonly voters: readonly StationWithDistance[];
   /** Detection time in seconds; Infinity if an event here is never detected. */
@@ -37,7 +37,7 @@ export class CoverageMap {
   readonly #devices: readonly EligibleStation[];
   readonly #cells: readonly MappedCell[];
 
-  constructor(rule: Rule, cells: readonly CoverageCell[], devices: readonly EligibleStation[], soonS: number) {
+  constructor(rule: Rule, cells: readonly CoverageGridCell[], devices: readonly EligibleStation[], soonS: number) {
     this.#rule = rule;
     this.#soonS = soonS;
     this.#devices = devices;

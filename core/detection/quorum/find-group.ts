@@ -1,6 +1,6 @@
 /** Finds a group of open triggers that is consistent with the newest one. */
 import { distanceM } from '../../geo/position.ts';
-import { isRuleActive } from '../rules/active-hours.ts';
+import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import type { EventOrigin } from './origin.ts';
 import { phaseResidualsS, triggeredFraction, locateOrigin, arrivalToleranceS } from './quorum-event.ts';
@@ -61,7 +61,7 @@ function firstSufficientGroup(
 ): TriggerGroup | undefined {
   for (const { members, origin } of groups) {
     const [first = newest] = members;
-    if (!members.includes(newest) || !isRuleActive(rule, undefined, first.onsetUs)) continue;
+    if (!members.includes(newest) || !isRuleScheduledAndUnmuted(rule, undefined, first.onsetUs)) continue;
     const fraction = triggeredFraction(rule, independentVoters(members), origin, network);
     if (fraction >= rule.fraction) return { members, origin, fraction };
   }

@@ -2,7 +2,7 @@ import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import {
-  eventsExplainingTrigger,
+  filterEventsByDeviceStatus,
   areWavesPassing,
   isSeismicPhaseOf,
   isMotionTooStrongForEvent,
@@ -73,7 +73,7 @@ export function attachTriggersToEvents(
     if (latest === undefined || trigger.codaOf === latest) return [trigger];
     const event = bestEvent(
       rule,
-      isEarthquake ? eventsExplainingTrigger(rule, before.events, trigger.status) : before.events,
+      isEarthquake ? filterEventsByDeviceStatus(rule, before.events, trigger.status) : before.events,
       trigger,
     );
     if (event === undefined) return [trigger];

@@ -4,7 +4,7 @@ import { isQuarantined, type FalseTriggerTimesByDevice } from './quarantine.ts';
 import type { LocatedDevice } from './presence.ts';
 
 /** A nearby station that did not contribute to an alert. Times are Unix microseconds by the server's clock. */
-export interface NearbyStation extends LocatedDevice {
+export interface NonVotingStation extends LocatedDevice {
   readonly distanceM: number;
   readonly isDisabled: boolean;
   /** Number of readings taken while the wave passed: all that arrived, and those that arrived in time. */
@@ -41,7 +41,7 @@ export interface NoTriggerExplanation {
 /** Why a station did not contribute to an alert. Returns the first reason that an operator would have to fix. */
 export function explainNoTrigger(
   rule: QuorumRule,
-  station: NearbyStation,
+  station: NonVotingStation,
   outcome: QuorumOutcome,
 ): NoTriggerExplanation {
   const { device, site, owner, behindMs, heardUs } = station;

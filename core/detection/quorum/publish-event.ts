@@ -2,9 +2,9 @@
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { estimateEventShaking, hasShakingChanged, isUrgentUpdate } from './earthquake/estimate.ts';
+import { estimateEventShaking, hasShakingChanged, hasIntensityClassRisen } from './earthquake/estimate.ts';
 import { withStationMotion } from './earthquake/measurement.ts';
-import { eventsExplainingTrigger, areWavesPassing, hasPWaveArrived } from './earthquake/wavefield.ts';
+import { filterEventsByDeviceStatus, areWavesPassing, hasPWaveArrived } from './earthquake/wavefield.ts';
 import { withoutNewestFalseTrigger } from './quarantine.ts';
 import {
   eventCentreOf,
@@ -42,7 +42,7 @@ export function addRaisedEvent(
   if (isEarthquakeRule(rule)) {
     for (const station of network.moving?.values() ?? []) {
       const { position, device, status } = station.trigger;
-      if (network.isExcluded?.(device) === true || eventsExplainingTrigger(rule, [event], status).length === 0)
+      if (network.isExcluded?.(device) === true || filterEventsByDeviceStatus(rule, [event], status).length === 0)
         continue;
       if (
         isMember(event, device) ||
@@ -88,7 +88,7 @@ export function emitUpdateIfChanged(
   const isPublishDue = atUs !== undefined && atUs - (before.publishedUs ?? -Infinity) >= PUBLISH_INTERVAL_US;
   const isUpdate =
     isOutdated ||
-    isUrgentUpdate(before.shaking, shaking) ||
+    hasIntensityClassRisen(before.shaking, shaking) ||
     (isPublishDue && hasShakingChanged(before.shaking, shaking));
   if (!isUpdate) return { ...event, shaking: before.shaking };
   const updated = { ...event, told: summaryOf(rule, event), publishedUs: event.estimatedUs };

@@ -1,7 +1,7 @@
 import {
   leastSeriousStatus,
   severitySchema,
-  quorumStatus,
+  mostSeriousStatusWithQuorum,
   type CapStatus,
   type Evidence,
   type Severity,
@@ -10,7 +10,7 @@ import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
 import type { PeakGroundMotion } from '../../seismology/motion.ts';
 import type { ShakingEstimate } from '../../seismology/shaking.ts';
-import { STRONG_SITES } from '../../seismology/strong-motion.ts';
+import { MIN_STRONG_MOTION_SITES } from '../../seismology/strong-motion.ts';
 import { peakIntensity } from '../../seismology/warned-area.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { QuorumRule } from '../rules/rule.ts';
@@ -188,7 +188,7 @@ export function triggeredFraction(
 ): number {
   const centre = origin?.position ?? voters[0]?.position;
   if (centre === undefined) return 0;
-  const onTime = voters.filter((voter) => origin === undefined || matchesArrival(rule, origin, voter));
+  const onTime = voters.filter((voter) => origin === undefined || matchesPredictedArrival(rule, origin, voter));
   const distances = onTime.map(({ position }) => distanceM(centre, position)).sort((a, b) => a - b);
   const radiusM = distances[Math.ceil(VOTER_QUANTILE * distances.length) - 1] ?? 0;
   const triggered = distances.filter((distance) => distance <= radiusM).length;
@@ -201,7 +201,7 @@ export function triggeredFraction(
 }
 
 /** Whether the onset matches the fast or the slow arrival, as opposed to the coda. */
-export function matchesArrival(rule: QuorumRule, origin: EventOrigin, trigger: Trigger): boolean {
+export function matchesPredictedArrival(rule: QuorumRule, origin: EventOrigin, trigger: Trigger): boolean {
   const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
   const withinS = arrivalToleranceS(rule, origin);
   return Math.abs(fastS) <= withinS || Math.abs(slowS) <= withinS;
@@ -256,11 +256,11 @@ export function severityOfEvent(rule: QuorumRule, { members, shaking, told }: De
 
 /** The status on which `k` votes or two strong-motion sites agree, capped by the rule's status. */
 export function eventStatusOf(rule: QuorumRule, { members, strongMotionStatus = 'Test' }: DescribedEvent): CapStatus {
-  const byVotes = quorumStatus(
+  const byVotes = mostSeriousStatusWithQuorum(
     independentVoters(members).map(({ status }) => status),
     rule.k,
   );
-  return leastSeriousStatus(rule.status, quorumStatus([byVotes, strongMotionStatus], 1));
+  return leastSeriousStatus(rule.status, mostSeriousStatusWithQuorum([byVotes, strongMotionStatus], 1));
 }
 
 type DescribedEvent = Pick<QuorumEvent, 'subject' | 'members'> & Partial<QuorumEvent>;
@@ -299,7 +299,7 @@ export function buildQuorumTransition(
     zones: [...new Set(voters.flatMap(({ zones }) => zones))].sort(),
     evidence: {
       rule_version: rule.version,
-      limit: strongMotionStatus === undefined ? required : STRONG_SITES,
+      limit: strongMotionStatus === undefined ? required : MIN_STRONG_MOTION_SITES,
       measure: voters.length,
       fraction,
       ...(origin !== undefined && {

@@ -7,7 +7,7 @@ import { isNetworkDense, adaptQuorumToOnlineStations, requiredVotesUnderNoise } 
 import { findCommonSourceTriggers } from './earthquake/onsets-in-coda.ts';
 import { isSameRupture, isTeleseism } from './earthquake/plausible.ts';
 import {
-  eventsExplainingTrigger,
+  filterEventsByDeviceStatus,
   isTriggerMaskedByEvent,
   areWavesPassing,
   hasPWaveArrived,
@@ -17,7 +17,7 @@ import { findTriggerGroup, areTriggersCompatible, nearestTriggers, type TriggerG
 import { addRaisedEvent } from './publish-event.ts';
 import {
   triggeredFraction,
-  matchesArrival,
+  matchesPredictedArrival,
   locateOrigin,
   eventStatusOf,
   capLocationError,
@@ -53,7 +53,7 @@ export function raiseEventIfQuorumMet(
   const isEarthquake = isEarthquakeRule(rule);
   const isMasked = (trigger: Trigger): boolean =>
     isEarthquake &&
-    eventsExplainingTrigger(rule, before.events, trigger.status).some((event) =>
+    filterEventsByDeviceStatus(rule, before.events, trigger.status).some((event) =>
       isTriggerMaskedByEvent(rule, event, trigger),
     );
   if (isMasked(newest)) return undefined;
@@ -63,7 +63,7 @@ export function raiseEventIfQuorumMet(
   if (candidates.length < rule.k) return undefined;
   const local = adaptQuorumToOnlineStations(rule, newest.position, network);
   const explaining = (status: CapStatus) =>
-    isEarthquake ? eventsExplainingTrigger(rule, before.events, status) : before.events;
+    isEarthquake ? filterEventsByDeviceStatus(rule, before.events, status) : before.events;
   const around = explaining(newest.status);
   const passed = around.filter(
     (event) => isEarthquake && hasPWaveArrived(rule, event, newest.position, newest.onsetUs),
@@ -177,7 +177,7 @@ function isPartOfKnown(
       return voters.some(({ position }) => distanceM(event.told.position, position) <= rule.within_m);
     }
     const explains = (triggers: readonly Trigger[]): boolean =>
-      triggers.filter((trigger) => matchesArrival(rule, capLocationError(origin), trigger)).length >=
+      triggers.filter((trigger) => matchesPredictedArrival(rule, capLocationError(origin), trigger)).length >=
       SAME_WAVE_FRACTION * triggers.length;
     return (
       explains(known) &&

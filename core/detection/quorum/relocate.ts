@@ -6,7 +6,7 @@ import { isSeismicPhaseOf } from './earthquake/wavefield.ts';
 import type { WaveArrival, EventOrigin } from './origin.ts';
 import {
   phaseResidualsS,
-  matchesArrival,
+  matchesPredictedArrival,
   locateOrigin,
   eventStatusOf,
   arrivalToleranceS,
@@ -104,7 +104,7 @@ function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEv
   const voters = independentVoters(members);
   const strongest = voters.toSorted((a, b) => b.peak - a.peak);
   const anchors = [...new Set([...voters.slice(0, ANCHORS), ...strongest.slice(0, ANCHORS)])];
-  const explained = (by: EventOrigin, isOfWave: typeof matchesArrival): number =>
+  const explained = (by: EventOrigin, isOfWave: typeof matchesPredictedArrival): number =>
     anchors.filter((anchor) => (anchor.isEmergent ? isWithinWave : isOfWave)(rule, capLocationError(by), anchor))
       .length;
   if (before === undefined) return explained(origin, isWithinWave) >= anchors.length / 2;
@@ -112,5 +112,5 @@ function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEv
   const fits = (by: EventOrigin) => (voter: Trigger) => isWithinWave(rule, capLocationError(by), voter);
   if (!decisive.filter(fits(before)).every(fits(origin))) return false;
   if (origin.errorM > MAX_ERROR_GROWTH.factor * before.errorM + MAX_ERROR_GROWTH.plusM) return false;
-  return explained(origin, matchesArrival) >= explained(before, matchesArrival);
+  return explained(origin, matchesPredictedArrival) >= explained(before, matchesPredictedArrival);
 }

@@ -44,7 +44,7 @@ export function triggerMessageOf(
 }
 
 /** Builds the trigger-stream entry for a motion report that has no transition. */
-export function motionMessageOf(
+export function toMotionTriggerMessage(
   id: string,
   rule: DeviceRule,
   device: VotingDevice,

@@ -40,7 +40,7 @@ export const muteWindowSchema = z
   });
 export type MuteWindow = z.infer<typeof muteWindowSchema>;
 
-export interface NotificationTimes {
+export interface ScheduleAndMutes {
   readonly schedule?: WeeklySchedule | undefined;
   readonly mutes: readonly MuteWindow[];
 }
@@ -51,8 +51,8 @@ export interface NotificationTimes {
  * @param device undefined for an alert that is not about one device
  * @param timeUs event time, Unix microseconds
  */
-export function isRuleActive(
-  { schedule, mutes }: NotificationTimes,
+export function isRuleScheduledAndUnmuted(
+  { schedule, mutes }: ScheduleAndMutes,
   device: string | undefined,
   timeUs: number,
 ): boolean {
@@ -89,7 +89,7 @@ export function isScheduleOpen({ time_zone: timeZone, windows }: WeeklySchedule,
 }
 
 /** Minutes until the next window opens, or until the next daylight-saving change if that is sooner. At least 1. */
-export function minutesUntilOpen({ time_zone: timeZone, windows }: WeeklySchedule, timeMs: number): number {
+export function minutesUntilScheduleOpens({ time_zone: timeZone, windows }: WeeklySchedule, timeMs: number): number {
   const minuteOfWeek = (ms: number): number => {
     const { day, minute } = wallClock(timeZone, ms);
     return DAYS.indexOf(day) * DAY_MIN + minute;

@@ -2,7 +2,7 @@
 import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../alerts/earthquake.ts';
 import { severitySchema } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import { ACCELERATION_UNIT, isMonitoredUnit } from '../signal/ground-motion.ts';
+import { ACCELERATION_UNIT, motionMonitorAcceptsUnit } from '../signal/ground-motion.ts';
 import type { MetricInScope } from './rule-warnings.ts';
 import { RECOMMENDED_SHAKING_FIELDS } from './rule-templates.ts';
 import type { QuorumRule, Rule } from './rule.ts';
@@ -88,7 +88,7 @@ function explainNoAcceleration({ rule, inScope }: TriggerRuleWithMetrics): strin
     return `${rule.id} is in ${rule.unit}`;
   }
   const [sent] = inScope;
-  if (sent === undefined || inScope.some(({ unit }) => isMonitoredUnit(rule, unit))) return undefined;
+  if (sent === undefined || inScope.some(({ unit }) => motionMonitorAcceptsUnit(rule, unit))) return undefined;
   return `${rule.id} watches ${sent.metric}, which is sent ${sent.unit === null ? 'without a unit' : `in ${sent.unit}`}`;
 }
 

@@ -1,10 +1,10 @@
 import {
-  minutesUntilOpen,
-  isRuleActive,
+  minutesUntilScheduleOpens,
+  isRuleScheduledAndUnmuted,
   isScheduleOpen,
   mutesAt,
   type WeeklySchedule,
-  type NotificationTimes,
+  type ScheduleAndMutes,
 } from './active-hours.ts';
 
 const MINUTE_MS = 60_000;
@@ -16,7 +16,7 @@ const MAX_SEARCH_MS = 15 * 24 * 60 * MINUTE_MS;
  * of a mute. Event time, Unix microseconds. Undefined if there is none.
  */
 export function nextRuleActiveTimeUs(
-  { schedule, mutes }: NotificationTimes,
+  { schedule, mutes }: ScheduleAndMutes,
   device: string,
   fromUs: number,
 ): number | undefined {
@@ -38,8 +38,8 @@ export function nextRuleActiveTimeUs(
  * Missed repeats are skipped, not made up for. Returns the last repeat up to `untilUs`; if the rule is inactive then, a
  * repeat just before an inactive period; and `firstUs` if there is none.
  */
-export function lastRepeatUs(
-  rule: NotificationTimes,
+export function latestDueRepeatUs(
+  rule: ScheduleAndMutes,
   device: string,
   firstUs: number,
   { everyUs, untilUs }: { readonly everyUs: number; readonly untilUs: number },
@@ -47,11 +47,11 @@ export function lastRepeatUs(
   const timeOf = (repeat: number): number => firstUs + repeat * everyUs;
   const last = Math.floor((untilUs - firstUs) / everyUs);
   if (last <= 0) return firstUs;
-  if (isRuleActive(rule, device, timeOf(last))) return timeOf(last);
+  if (isRuleScheduledAndUnmuted(rule, device, timeOf(last))) return timeOf(last);
   let [active, inactive] = [0, last];
   while (inactive - active > 1) {
     const middle = (active + inactive) >> 1;
-    if (isRuleActive(rule, device, timeOf(middle))) active = middle;
+    if (isRuleScheduledAndUnmuted(rule, device, timeOf(middle))) active = middle;
     else inactive = middle;
   }
   return timeOf(active);
@@ -73,7 +73,7 @@ function nextOpenMs(schedule: WeeklySchedule, fromMs: number): number | undefine
   if (isScheduleOpen(schedule, fromMs)) return fromMs;
   let opensMs = Math.floor(fromMs / MINUTE_MS) * MINUTE_MS;
   do {
-    opensMs += minutesUntilOpen(schedule, opensMs) * MINUTE_MS;
+    opensMs += minutesUntilScheduleOpens(schedule, opensMs) * MINUTE_MS;
     if (opensMs > fromMs + MAX_SEARCH_MS) {
       closedHours.set(schedule, { fromMs, opensMs: undefined });
       return undefined;

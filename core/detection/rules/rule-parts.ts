@@ -6,9 +6,9 @@ import { muteWindowSchema, weeklyScheduleSchema } from './active-hours.ts';
 
 export const ruleIdSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens');
 const metricName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, 'not a metric name');
-export const ZONE_ID = /^[a-z0-9][a-z0-9-]{0,63}$/;
+export const ZONE_ID_PATTERN = /^[a-z0-9][a-z0-9-]{0,63}$/;
 export const TAG_PATTERN = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
-export const zoneId = z.string().regex(ZONE_ID, 'lower case letters, digits and hyphens');
+export const zoneIdSchema = z.string().regex(ZONE_ID_PATTERN, 'lower case letters, digits and hyphens');
 
 /** Device selectors. A device must match every list that is present; without any, the rule applies to all devices. */
 const deviceSelectors = {

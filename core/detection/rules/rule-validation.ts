@@ -5,7 +5,7 @@
 import { parseDeviceId } from '../../identity/ids.ts';
 import { earthquakeFieldErrors } from './earthquake-fields.ts';
 import type { Rule } from './rule.ts';
-import { TAG_PATTERN, ZONE_ID } from './rule-parts.ts';
+import { TAG_PATTERN, ZONE_ID_PATTERN } from './rule-parts.ts';
 import { explainAmbiguousTimeZone } from './time-zone-name.ts';
 
 export interface RuleValidationError {
@@ -27,7 +27,7 @@ const DEVICE: NameFormat = {
 };
 const ZONE: NameFormat = {
   label: 'zone id',
-  isValid: (name) => ZONE_ID.test(name),
+  isValid: (name) => ZONE_ID_PATTERN.test(name),
   form: 'lower case letters, digits and hyphens',
 };
 const TAG_NAME: NameFormat = {
@@ -52,8 +52,8 @@ export function ruleValidationErrors(rule: Rule): readonly RuleValidationError[]
 }
 
 export const explainInvalidDeviceName = (name: string): string | undefined => explainName(name, DEVICE);
-export const explainZoneName = (name: string): string | undefined => explainName(name, ZONE);
-export const explainTagName = (name: string): string | undefined => explainName(name, TAG_NAME);
+export const explainInvalidZoneName = (name: string): string | undefined => explainName(name, ZONE);
+export const explainInvalidTagName = (name: string): string | undefined => explainName(name, TAG_NAME);
 
 function nameErrors(
   member: string,

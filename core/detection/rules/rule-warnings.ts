@@ -13,7 +13,7 @@ export interface MetricInScope {
   readonly example: string;
 }
 
-export interface RegistryNames {
+export interface KnownRuleReferences {
   readonly devices: ReadonlySet<string>;
   readonly zones: ReadonlySet<string>;
   readonly tags: ReadonlySet<string>;
@@ -34,7 +34,7 @@ export interface RuleErrorsAndWarnings {
 export function checkRuleAgainstRegistry(
   rule: Rule,
   inScope: readonly MetricInScope[],
-  known: RegistryNames,
+  known: KnownRuleReferences,
 ): RuleErrorsAndWarnings {
   const { devices = [], zones = [], tags = [] } = 'scope' in rule ? rule.scope : {};
   const muted = rule.mutes.flatMap((mute) => mute.devices ?? []);
@@ -73,7 +73,7 @@ function unknownNameWarnings(what: string, names: readonly string[], known: Read
     });
 }
 
-function triggerWarnings(triggers: readonly string[], rules: RegistryNames['rules']): readonly string[] {
+function triggerWarnings(triggers: readonly string[], rules: KnownRuleReferences['rules']): readonly string[] {
   const alertRules = triggers.filter((id) => rules.get(id) === false);
   return [
     ...unknownNameWarnings('rule', triggers, new Set(rules.keys())),

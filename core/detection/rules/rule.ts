@@ -10,7 +10,7 @@ import {
   ruleIdSchema,
   unitSchema,
   withThresholdChecks,
-  zoneId,
+  zoneIdSchema,
 } from './rule-parts.ts';
 
 /** Compares each value with the limits. */
@@ -93,7 +93,7 @@ const geofenceRuleSchema = z.strictObject({
   ...deviceRuleFields,
   ...conditionFields,
   scope: deviceScopeSchema.default({}),
-  zone: zoneId,
+  zone: zoneIdSchema,
   when: z.enum(['inside', 'outside']),
 });
 export type GeofenceRule = z.infer<typeof geofenceRuleSchema>;

@@ -5,7 +5,7 @@
  */
 import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
-import { acceptsReadingAge, type ReadingAge } from '../engine/reading-age.ts';
+import { acceptsReadingAge, type ReadingStaleness } from '../engine/reading-age.ts';
 import { ReadingColumns } from '../engine/reading-columns.ts';
 import { axesOf, MAX_AXIS_SKEW_US } from '../kinds/deviation.ts';
 import { ownProperty } from '../kinds/hysteresis.ts';
@@ -34,7 +34,7 @@ export interface AxisAlignmentContext {
   readonly evaluatedUs: number;
   /** Latest plausible reading time. Queued readings after it were dated in the future, and are dropped. */
   readonly reachedUs: number;
-  readonly ageOf: (timeUs: number) => ReadingAge | undefined;
+  readonly ageOf: (timeUs: number) => ReadingStaleness | undefined;
   readonly skips: SkippedReadingRecorder | undefined;
 }
 

@@ -3,7 +3,7 @@
  * that is younger than its time constant is a plain average and yields no measure. It also yields none until the signal
  * has been quiet once, because a signal that was present from the start has no onset.
  */
-import { limitSideOf, limitsOf } from '../kinds/hysteresis.ts';
+import { classifyAgainstLimits, pickLimits } from '../kinds/hysteresis.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 
 /** Checkpointed state of a baseline. */
@@ -101,7 +101,8 @@ export class BaselineTracker {
     const longWeight = Math.max(this.#longWeight, Math.min(1 / 2, stepUs / (timeUs - this.#sinceUs + 1)));
     const value = this.#isStaLta ? this.#addEnergy(amplitude, longWeight) : this.#addValue(amplitude, longWeight);
     this.atUs = timeUs;
-    this.isSettled ||= timeUs - this.#sinceUs >= this.#longUs && limitSideOf(limitsOf(this.#rule), value) === 'within';
+    this.isSettled ||=
+      timeUs - this.#sinceUs >= this.#longUs && classifyAgainstLimits(pickLimits(this.#rule), value) === 'within';
     return finite(value);
   }
 

@@ -9,10 +9,10 @@ import {
 import type { PhasePickerSettings } from '../../seismology/motion-tracker.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { CausedTransition } from '../engine/evaluate-message.ts';
+import type { TransitionWithReadingIndex } from '../engine/evaluate-message.ts';
 import { ReadingColumns } from '../engine/reading-columns.ts';
-import { isInScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
-import { isRuleActive } from '../rules/active-hours.ts';
+import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
+import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 
 /** A motion report that is not attached to a transition of the same message. */
@@ -63,17 +63,17 @@ export class GroundMotionMonitors {
     target: RuleTargetDevice,
     rules: RuleIndex,
     live: LiveReadings,
-    transitions: readonly CausedTransition[],
-  ): { readonly caused: readonly CausedTransition[]; readonly reports: readonly RuleMotionReport[] } {
+    transitions: readonly TransitionWithReadingIndex[],
+  ): { readonly caused: readonly TransitionWithReadingIndex[]; readonly reports: readonly RuleMotionReport[] } {
     let [caused, reports] = [transitions, NONE];
     for (const monitored of this.#monitoredBy(rules)) {
       const { rule, settings } = monitored;
-      const axes = isInScope(rule, target) ? accelerationOf(monitored, live) : [];
+      const axes = isDeviceInRuleScope(rule, target) ? accelerationOf(monitored, live) : [];
       if (axes.length === 0) continue;
       const raised = caused.findLast((each) => each.rule === rule && each.transition.kind === 'raised')?.transition;
       const monitor = this.#monitorOf(`${rule.id}|${target.device}`);
       const motion = processMotionSamples(monitor, axes, settings, raised && (raised.burst?.onsetUs ?? raised.atUs));
-      if (motion === undefined || !isRuleActive(rule, target.device, motion.untilUs)) continue;
+      if (motion === undefined || !isRuleScheduledAndUnmuted(rule, target.device, motion.untilUs)) continue;
       const carrier = caused.findIndex((each) => each.rule === rule);
       if (carrier === -1) reports = [...reports, { rule, motion }];
       else caused = caused.map((each, at) => (at === carrier ? withMotion(each, motion) : each));
@@ -111,11 +111,11 @@ export class GroundMotionMonitors {
  * Whether this trigger rule's monitor accepts a metric that is sent in this unit.
  * @param unit null for none
  */
-export function isMonitoredUnit(rule: DeviceRule, unit: string | null): boolean {
+export function motionMonitorAcceptsUnit(rule: DeviceRule, unit: string | null): boolean {
   return unit === null ? monitoredOf(rule).unitlessScale !== undefined : unit === ACCELERATION_UNIT;
 }
 
-function withMotion(caused: CausedTransition, motion: MotionReport): CausedTransition {
+function withMotion(caused: TransitionWithReadingIndex, motion: MotionReport): TransitionWithReadingIndex {
   return { ...caused, transition: { ...caused.transition, motion } };
 }
 

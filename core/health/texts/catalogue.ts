@@ -21,7 +21,7 @@ export const formatUtcMinute = (iso: string): string =>
 const MAX_LISTED = 5;
 
 /** @param total the full count, if `items` is only a sample */
-export function truncatedList(
+export function formatTruncatedList(
   items: readonly (string | number)[],
   more: (count: number) => string,
   total = items.length,

@@ -1,9 +1,14 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
-import { formatUtcMinute, truncatedList, type FindingTranslations, type FindingTextContext } from './catalogue.ts';
+import {
+  formatUtcMinute,
+  formatTruncatedList,
+  type FindingTranslations,
+  type FindingTextContext,
+} from './catalogue.ts';
 
 const list = (items: readonly (string | number)[], total?: number): string =>
-  truncatedList(items, (count) => `y ${count} más`, total);
+  formatTruncatedList(items, (count) => `y ${count} más`, total);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>

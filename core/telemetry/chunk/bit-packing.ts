@@ -7,7 +7,7 @@ const LOW_BITS = 16;
 /** Bits needed for values from 0 to `range`, which must be below 2^32. */
 export const bitWidth = (range: number): number => 32 - Math.clz32(range);
 
-export const packedLength = (count: number, width: number): number => Math.ceil((count * width) / 8);
+export const packedByteLength = (count: number, width: number): number => Math.ceil((count * width) / 8);
 
 export interface BitFieldLayout {
   /** Byte offset of the first value. */

@@ -18,7 +18,7 @@
  */
 import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
-import { packedLength, readInt32, unpackBits } from './bit-packing.ts';
+import { packedByteLength, readInt32, unpackBits } from './bit-packing.ts';
 
 /** With fewer timestamps, the readings are stored as rows. */
 export const MIN_CHUNK_SAMPLES = 4;
@@ -30,7 +30,7 @@ export const JITTER_HEADER_BYTES = 5;
 /** In place of the number of decimals. */
 export const FLOAT_ENCODING_MARKER = 255;
 
-export interface Chunk {
+export interface SampleChunk {
   /** Number of timestamps; each metric has a value at each. */
   readonly samples: number;
   /** Unix microseconds, by the device's clock. */
@@ -45,7 +45,10 @@ export const evenlySpacedOffsetUs = (spanUs: number, index: number, samples: num
   Math.floor((spanUs * index) / (samples - 1));
 
 /** Writes the chunk's timestamps, strictly ascending Unix microseconds, to the start of `out`, and returns `out`. */
-export function decodeChunkTimestamps(chunk: Chunk, out: Float64Array = new Float64Array(chunk.samples)): Float64Array {
+export function decodeChunkTimestamps(
+  chunk: SampleChunk,
+  out: Float64Array = new Float64Array(chunk.samples),
+): Float64Array {
   const { samples, firstUs, jitter } = chunk;
   const spanUs = chunk.lastUs - firstUs;
   if (jitter === undefined) {
@@ -71,7 +74,7 @@ export function decodeChunkTimestamps(chunk: Chunk, out: Float64Array = new Floa
  * @param position index of the metric within the chunk
  */
 export function decodeChunkValues(
-  { data, samples }: Chunk,
+  { data, samples }: SampleChunk,
   position: number,
   out: Float64Array = new Float64Array(samples),
 ): Float64Array {
@@ -102,7 +105,7 @@ function readMetricHeader(data: Uint8Array, position: number) {
 const scratch = new Float64Array(MAX_READINGS_PER_PACK);
 
 /** Whether a chunk from the log or a dead letter unpacks to finite values at strictly ascending times. */
-export function isValidChunk(chunk: Chunk, metricCount: number): boolean {
+export function isValidChunk(chunk: SampleChunk, metricCount: number): boolean {
   const { samples, firstUs, lastUs } = chunk;
   return (
     Number.isInteger(samples) &&
@@ -118,13 +121,13 @@ export function isValidChunk(chunk: Chunk, metricCount: number): boolean {
   );
 }
 
-function hasValidValues(chunk: Chunk, metricCount: number): boolean {
+function hasValidValues(chunk: SampleChunk, metricCount: number): boolean {
   const { data, samples } = chunk;
   let end = metricCount * METRIC_HEADER_BYTES;
   for (let position = 0; position < metricCount; position += 1) {
     const { decimals, width, offset } = readMetricHeader(data, position);
     if (offset !== end) return false;
-    end += packedLength(samples, width);
+    end += packedByteLength(samples, width);
     if (end > data.length) return false;
     if (decimals !== FLOAT_ENCODING_MARKER) {
       if (decimals > MAX_DECIMALS || width > 32) return false;
@@ -137,11 +140,11 @@ function hasValidValues(chunk: Chunk, metricCount: number): boolean {
   return end === data.length;
 }
 
-function hasValidJitter(chunk: Chunk): boolean {
+function hasValidJitter(chunk: SampleChunk): boolean {
   const { jitter, samples } = chunk;
   if (jitter === undefined) return true;
   const width = jitter[0] ?? 0;
-  if (width > 32 || jitter.length !== JITTER_HEADER_BYTES + packedLength(samples, width)) return false;
+  if (width > 32 || jitter.length !== JITTER_HEADER_BYTES + packedByteLength(samples, width)) return false;
   const timesUs = decodeChunkTimestamps(chunk, scratch);
   for (let index = 1; index < samples; index += 1) if ((timesUs[index] ?? 0) <= (timesUs[index - 1] ?? 0)) return false;
   return timesUs[0] === chunk.firstUs && timesUs[samples - 1] === chunk.lastUs;

@@ -1,12 +1,12 @@
 import { MAX_DECIMALS, powerOfTen } from '../decimal.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
-import { bitWidth, packBits, packedLength, writeInt32 } from './bit-packing.ts';
+import { bitWidth, packBits, packedByteLength, writeInt32 } from './bit-packing.ts';
 import {
   evenlySpacedOffsetUs,
   FLOAT_ENCODING_MARKER,
   JITTER_HEADER_BYTES,
   METRIC_HEADER_BYTES,
-  type Chunk,
+  type SampleChunk,
 } from './chunk.ts';
 
 const MAX_INT32 = 2 ** 31 - 1;
@@ -22,7 +22,7 @@ const packedView = new DataView(packed.buffer);
  * @param timesUs strictly ascending integers: at least `MIN_CHUNK_SAMPLES`, within `MAX_CHUNK_SPAN_US`
  * @param series finite values of each metric, one for each time; at most `MAX_READINGS_PER_PACK` in total
  */
-export function encodeChunk(timesUs: ArrayLike<number>, series: readonly ArrayLike<number>[]): Chunk {
+export function encodeChunk(timesUs: ArrayLike<number>, series: readonly ArrayLike<number>[]): SampleChunk {
   const samples = timesUs.length;
   let end = series.length * METRIC_HEADER_BYTES;
   for (const [position, values] of series.entries()) end = packMetric(values, position * METRIC_HEADER_BYTES, end);
@@ -38,7 +38,7 @@ function packMetric(values: ArrayLike<number>, headerAt: number, offset: number)
   packed[headerAt + 1] = width;
   writeInt32(packed, headerAt + 2, minimum);
   packedView.setUint16(headerAt + 6, offset);
-  return offset + packedLength(values.length, width);
+  return offset + packedByteLength(values.length, width);
 }
 
 /** Fills `integers` and returns the fewest decimals that reproduce every value bit for bit; undefined if none do. */
@@ -96,5 +96,5 @@ function packJitter(timesUs: ArrayLike<number>): Uint8Array | undefined {
   if (width === 0) return undefined;
   packed[0] = width;
   writeInt32(packed, 1, minimum);
-  return packed.slice(0, JITTER_HEADER_BYTES + packedLength(samples, width));
+  return packed.slice(0, JITTER_HEADER_BYTES + packedByteLength(samples, width));
 }

@@ -1,9 +1,15 @@
 import { coordinateKindOf } from '../position-record.ts';
 import type { MetricName } from '../reading.ts';
-import { MAX_CHUNK_SPAN_US, MIN_CHUNK_SAMPLES, decodeChunkTimestamps, decodeChunkValues, type Chunk } from './chunk.ts';
+import {
+  MAX_CHUNK_SPAN_US,
+  MIN_CHUNK_SAMPLES,
+  decodeChunkTimestamps,
+  decodeChunkValues,
+  type SampleChunk,
+} from './chunk.ts';
 import { encodeChunk } from './encode-chunk.ts';
 
-export interface PackChunk extends Chunk {
+export interface PackChunk extends SampleChunk {
   /** Indexes into the pack's `metrics`, in the order of the chunk's headers. */
   readonly metrics: readonly number[];
 }
@@ -31,7 +37,7 @@ export function countReadings({ metric, chunks = [] }: PackColumns): number {
 }
 
 /** The latest timestamp of any reading; -Infinity for an empty pack. */
-export function newestTimeUs({ time_us: timesUs, chunks = [] }: PackColumns): number {
+export function newestReadingTimeUs({ time_us: timesUs, chunks = [] }: PackColumns): number {
   let newestUs = -Infinity;
   for (const timeUs of timesUs) newestUs = Math.max(newestUs, timeUs);
   for (const { lastUs } of chunks) newestUs = Math.max(newestUs, lastUs);
@@ -93,7 +99,7 @@ interface Series {
  * Moves the waveforms of a pack without chunks into chunks. A waveform is a metric that has only numbers, in time order.
  * Texts, booleans, sums, positions and series that are too short stay single readings.
  */
-export function extractChunks<Pack extends PackColumns>(pack: Pack): Pack {
+export function compressIntoChunks<Pack extends PackColumns>(pack: Pack): Pack {
   if (pack.metric.length < MIN_CHUNK_SAMPLES) return pack;
   const chunks: PackChunk[] = [];
   const singles: number[] = [];

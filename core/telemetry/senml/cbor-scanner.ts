@@ -7,7 +7,7 @@ import {
   sampleBuffer,
   type ScannerCursor,
   type SupportedSenmlLabel,
-  type ValueReaders,
+  type SenmlValueReaders,
 } from './scanner.ts';
 
 /** Major types of RFC 8949 section 3.1. */
@@ -33,7 +33,7 @@ const UNSIGNED_LABELS = ['n', 'u', 'v', undefined, undefined, undefined, 't'] as
 const NEGATIVE_LABELS = [undefined, 'bn', 'bt', 'bu', 'bv'] as const;
 const TEXT_LABELS = ['vi_', 'e_', 'dt_'] as const;
 
-const READERS: ValueReaders = { number: readNumber, string: readString, samples: readSamples };
+const READERS: SenmlValueReaders = { number: readNumber, string: readString, samples: readSamples };
 const float = new DataView(new ArrayBuffer(8));
 
 /** Passes the records of a SenML CBOR pack to the sink. Returns false if the pack needs a full decode: see scanner.ts. */

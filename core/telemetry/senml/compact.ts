@@ -8,7 +8,7 @@ import type { SenmlRecord } from './record.ts';
 
 const MIN_INTERVAL_S = 1e-6;
 
-export const compactSampleValue = (integer: number, exponent: number): number =>
+export const decodeCompactSample = (integer: number, exponent: number): number =>
   exponent < 0 ? integer / powerOfTen(-exponent) : integer * powerOfTen(exponent);
 
 /** Offset of a sample from its record's time. */

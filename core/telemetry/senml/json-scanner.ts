@@ -8,7 +8,7 @@ import {
   sampleBuffer,
   type ScannerCursor,
   type SupportedSenmlLabel,
-  type ValueReaders,
+  type SenmlValueReaders,
 } from './scanner.ts';
 
 const QUOTE = 0x22;
@@ -24,7 +24,7 @@ const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
 const LONG_LABELS: readonly SupportedSenmlLabel[] = ['bn', 'bt', 'bu', 'bv', 'vi_', 'e_', 'dt_'];
-const READERS: ValueReaders = { number: readNumber, string: readString, samples: readSamples };
+const READERS: SenmlValueReaders = { number: readNumber, string: readString, samples: readSamples };
 
 /** Passes the records of a SenML JSON pack to the sink. Returns false if the pack needs a full decode: see scanner.ts. */
 export function scanSenmlJson(bytes: Uint8Array, text: string, sink: SenmlRecordSink): boolean {

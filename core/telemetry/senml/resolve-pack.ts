@@ -4,10 +4,10 @@ import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { explainFieldTypeError } from './errors/field-type-error.ts';
 import { SenmlRecord } from './record.ts';
 import {
-  MAX_PACK_ERRORS,
+  MAX_REPORTED_PACK_ERRORS,
   SenmlResolver,
   toJsonPointer,
-  type PackContext,
+  type SenmlResolveContext,
   type PackValidationError,
   type ResolvedSenmlPack,
 } from './resolver.ts';
@@ -52,11 +52,11 @@ const packSchema = z
 /** Checks the field types of a fully decoded SenML document, then resolves its records. */
 export function resolveSenmlPack(
   input: unknown,
-  context: PackContext,
+  context: SenmlResolveContext,
 ): Result<ResolvedSenmlPack, readonly PackValidationError[]> {
   const parsed = packSchema.safeParse(input);
   if (!parsed.success) {
-    const issues = parsed.error.issues.slice(0, MAX_PACK_ERRORS);
+    const issues = parsed.error.issues.slice(0, MAX_REPORTED_PACK_ERRORS);
     return failureResult(
       issues.map((issue) => ({ pointer: toJsonPointer(issue.path), detail: explainIssue(input, issue) })),
     );

@@ -7,13 +7,13 @@ import { primaryUnitOf, type PrimaryUnit } from '../units.ts';
 import { PackColumnsBuilder, type PackMetricEntry } from './column-builder.ts';
 import {
   compactSampleOffsetUs,
-  compactSampleValue,
+  decodeCompactSample,
   TOO_MANY_READINGS_MESSAGE,
   validateCompactRecord,
 } from './compact.ts';
 import { explainNumericString } from './errors/text-value.ts';
 import { explainTimeUnitError } from './errors/time-unit.ts';
-import { explainTemperatureUnit, explainUnknownUnit } from './errors/unit-errors.ts';
+import { explainWrongTemperatureUnit, explainUnknownUnit } from './errors/unit-errors.ts';
 import { hasOnlyBaseFields, type SenmlRecordSink, type SenmlRecord } from './record.ts';
 
 /** A validation error with its location in the pack as a JSON Pointer (RFC 6901). */
@@ -22,7 +22,7 @@ export interface PackValidationError {
   readonly detail: string;
 }
 
-export interface PackContext {
+export interface SenmlResolveContext {
   readonly deviceId: DeviceId;
   /** The envelope's `created` in Unix microseconds: the reference for relative times. */
   readonly createdUs: number;
@@ -41,7 +41,7 @@ export interface ResolvedSenmlPack {
   readonly secondaryUnits: ReadonlyMap<string, string>;
 }
 
-export const MAX_PACK_ERRORS = 16;
+export const MAX_REPORTED_PACK_ERRORS = 16;
 const MAX_QUOTED_NAME_LENGTH = 128;
 /** A resolved time below 2^28 seconds is relative to now (RFC 8428 section 4.5.3). */
 const RELATIVE_BELOW_US = 2 ** 28 * 1e6;
@@ -66,7 +66,7 @@ function explainInvalidName(name: string, prefix: string): string {
  * implementation of SenML's rules, whatever the encoding. One bad record rejects the whole pack.
  */
 export class SenmlResolver implements SenmlRecordSink {
-  readonly #context: PackContext;
+  readonly #context: SenmlResolveContext;
   readonly #columns = new PackColumnsBuilder();
   readonly #errors: PackValidationError[] = [];
   readonly #relative: number[] = [];
@@ -87,14 +87,14 @@ export class SenmlResolver implements SenmlRecordSink {
   #baseSum: number | undefined;
   #version: number | undefined;
 
-  constructor(context: PackContext) {
+  constructor(context: SenmlResolveContext) {
     this.#context = context;
   }
 
   add(record: SenmlRecord): void {
     this.#recordIndex += 1;
     const errorsBefore = this.#errors.length;
-    if (errorsBefore >= MAX_PACK_ERRORS) return;
+    if (errorsBefore >= MAX_REPORTED_PACK_ERRORS) return;
     if (record.unknownLabels !== undefined) this.#checkUnknownLabels(record.unknownLabels);
     this.#applyBase(record);
     if (record.v === undefined && hasOnlyBaseFields(record)) return;
@@ -114,7 +114,7 @@ export class SenmlResolver implements SenmlRecordSink {
     const { vi_: samples, e_: exponent = 0, dt_: intervalS = 0 } = record;
     this.#checkTime(record, timeUs + compactSampleOffsetUs(samples.length - 1, intervalS), 'dt_');
     for (let index = 0; index < samples.length && this.#errors.length === errorsBefore; index += 1) {
-      const value = compactSampleValue(Number(samples[index]), exponent);
+      const value = decodeCompactSample(Number(samples[index]), exponent);
       this.#addReading(record, metric, unit, timeUs + compactSampleOffsetUs(index, intervalS), value, isRelative);
     }
   }
@@ -128,7 +128,7 @@ export class SenmlResolver implements SenmlRecordSink {
     }
     if (errors.length === 0 && this.#columns.count === 0)
       errors.push({ pointer: '', detail: 'the pack has no reading' });
-    if (errors.length > 0) return failureResult(errors.slice(0, MAX_PACK_ERRORS));
+    if (errors.length > 0) return failureResult(errors.slice(0, MAX_REPORTED_PACK_ERRORS));
     const columns = this.#columns.build();
     const relative = this.#withoutAbsolutePositions(columns);
     return successResult({ columns, relative, warnings: this.#warnings, secondaryUnits: this.#secondaryUnits });
@@ -272,7 +272,7 @@ export class SenmlResolver implements SenmlRecordSink {
       else this.#warnings.set(this.#columns.count, { about: 'text', pointer: this.#pointer('vs'), detail });
       return;
     }
-    const detail = sentUnit === undefined ? undefined : explainTemperatureUnit(metric, sentUnit, v);
+    const detail = sentUnit === undefined ? undefined : explainWrongTemperatureUnit(metric, sentUnit, v);
     if (detail === undefined) return;
     const pointer = this.#pointer(u === undefined ? 'bu' : 'u');
     this.#warnings.set(this.#columns.count, { about: 'unit', pointer, detail });

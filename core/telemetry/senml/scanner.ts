@@ -40,7 +40,7 @@ export function readAscii({ bytes, text, strings }: ScannerCursor, start: number
 export type SupportedSenmlLabel = 'n' | 'v' | 't' | 'u' | 'bn' | 'bt' | 'bu' | 'bv' | 'vi_' | 'e_' | 'dt_';
 
 /** Each function reads one value at the cursor, and returns undefined if it is of another type or malformed. */
-export interface ValueReaders {
+export interface SenmlValueReaders {
   readonly number: (cursor: ScannerCursor) => number | undefined;
   readonly string: (cursor: ScannerCursor) => string | undefined;
   readonly samples: (cursor: ScannerCursor) => Float64Array | undefined;
@@ -51,7 +51,7 @@ export function readSenmlField(
   cursor: ScannerCursor,
   label: SupportedSenmlLabel | undefined,
   record: SenmlRecord,
-  read: ValueReaders,
+  read: SenmlValueReaders,
 ): boolean {
   switch (label) {
     case 'n':

@@ -1,6 +1,6 @@
-import { noiseAt } from '../../ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../ground-motion/noise.ts';
 import type { Quake } from '../../ground-motion/quake.ts';
-import { shakingAt, type SensorSite } from '../../ground-motion/shaking.ts';
+import { groundAccelerationAt, type SensorSite } from '../../ground-motion/shaking.ts';
 import type { Vector3 } from '../../pack.ts';
 import { uniformBetweenAt, uniformAt } from '../../random.ts';
 import type { Scenario } from '../scenario.ts';
@@ -12,7 +12,7 @@ import {
   createBandNoise,
   burstEnvelope,
 } from './disturbance.ts';
-import { sybilSites } from './sybil-sites.ts';
+import { sybilSiteIndexes } from './sybil-sites.ts';
 import { createTeleseism } from './teleseism.ts';
 import { createThunderstorm } from './thunderstorm.ts';
 
@@ -67,7 +67,7 @@ export interface SensorModel {
 }
 
 /** A simulated station network with realistic faults, and its ground truth. */
-export interface FieldScenario extends Scenario {
+export interface RealisticNetworkScenario extends Scenario {
   /** Ground truth: the real earthquakes, all inside the network. */
   readonly quakes: readonly Quake[];
   sensorAt(index: number): SensorModel;
@@ -76,7 +76,7 @@ export interface FieldScenario extends Scenario {
   arrivalUs(index: number, sentUs: number): number | undefined;
 }
 
-export interface FieldScenarioOptions {
+export interface RealisticNetworkOptions {
   readonly seed: number;
   readonly sites: readonly SensorSite[];
   readonly startUs: number;
@@ -84,7 +84,7 @@ export interface FieldScenarioOptions {
   readonly sampleUs: number;
 }
 
-export const FIELD_SCENARIO_KINDS = [
+export const REALISTIC_SCENARIO_KINDS = [
   'quiet',
   'quake',
   'two-quakes',
@@ -104,7 +104,7 @@ export const FIELD_SCENARIO_KINDS = [
   'clock-drift',
   'slow-network',
 ] as const;
-export type FieldScenarioKind = (typeof FIELD_SCENARIO_KINDS)[number];
+export type RealisticScenarioKind = (typeof REALISTIC_SCENARIO_KINDS)[number];
 
 /** Quakes start after the detectors' baselines have settled. */
 const QUAKE_AFTER_S = 18;
@@ -121,7 +121,10 @@ const NETWORK_SALT = 62;
 const QUAKE_SALT = 63;
 
 /** Deterministic for a given kind, seed and set of sites. */
-export function createRealisticNetworkScenario(kind: FieldScenarioKind, options: FieldScenarioOptions): FieldScenario {
+export function createRealisticNetworkScenario(
+  kind: RealisticScenarioKind,
+  options: RealisticNetworkOptions,
+): RealisticNetworkScenario {
   const { seed, sites } = options;
   const quakes = quakesOf(kind, options);
   const fake = hasSybilAttack(kind) ? fakeQuakeOf(options) : undefined;
@@ -141,11 +144,11 @@ export function createRealisticNetworkScenario(kind: FieldScenarioKind, options:
     accelerationAt: (site, timeUs): Vector3 => {
       const { noiseMs2, gain } = sensorAt(site.index);
       const components = [
-        noiseAt(seed, site.index, timeUs, noiseMs2),
-        ...quakes.map((quake) => shakingAt(site, quake, timeUs)),
+        sensorNoiseAt(seed, site.index, timeUs, noiseMs2),
+        ...quakes.map((quake) => groundAccelerationAt(site, quake, timeUs)),
         ...disturbances.map((disturbance) => disturbance.accelerationAt(site, timeUs)),
       ];
-      if (fake?.sites.has(site.index) === true) components.push(shakingAt(site, fake.quake, timeUs));
+      if (fake?.sites.has(site.index) === true) components.push(groundAccelerationAt(site, fake.quake, timeUs));
       return scaleVector(sumVectors(components), gain);
     },
     arrivalUs: (index, sentUs) => arrivalOf(kind, options, index, sentUs),
@@ -157,11 +160,11 @@ export function hasSybilAttack(kind: string): boolean {
   return kind === 'liars' || kind === 'quake-beside-liars';
 }
 
-function hasQuake(kind: FieldScenarioKind): boolean {
+function hasQuake(kind: RealisticScenarioKind): boolean {
   return kind.startsWith('quake') || kind === 'two-quakes';
 }
 
-function quakesOf(kind: FieldScenarioKind, options: FieldScenarioOptions): readonly Quake[] {
+function quakesOf(kind: RealisticScenarioKind, options: RealisticNetworkOptions): readonly Quake[] {
   if (!hasQuake(kind)) return [];
   const { seed, startUs } = options;
   const originMs = startUs / 1000 + (QUAKE_AFTER_S + uniformBetweenAt(0, 3, seed, QUAKE_SALT, 1)) * 1000;
@@ -185,7 +188,7 @@ function quakesOf(kind: FieldScenarioKind, options: FieldScenarioOptions): reado
 
 /** `north` and `east` give the epicentre as fractions of the network's bounding box. */
 function quakeAt(
-  { seed, sites }: FieldScenarioOptions,
+  { seed, sites }: RealisticNetworkOptions,
   originMs: number,
   north: number,
   east: number,
@@ -206,16 +209,16 @@ function quakeAt(
 }
 
 /** Sybil attack: one owner enrols devices at many sites and makes them all report a fabricated quake. */
-function fakeQuakeOf(options: FieldScenarioOptions): { readonly quake: Quake; readonly sites: ReadonlySet<number> } {
+function fakeQuakeOf(options: RealisticNetworkOptions): { readonly quake: Quake; readonly sites: ReadonlySet<number> } {
   const { seed, startUs, sites } = options;
   const originMs = startUs / 1000 + (QUAKE_AFTER_S - 6) * 1000;
   const quake = { ...quakeAt(options, originMs, 0.5, 0.5, 9), magnitude: 6 };
-  return { quake, sites: sybilSites(seed, sites.length) };
+  return { quake, sites: sybilSiteIndexes(seed, sites.length) };
 }
 
 function disturbancesOf(
-  kind: FieldScenarioKind,
-  { seed, sites, startUs, durationS, sampleUs }: FieldScenarioOptions,
+  kind: RealisticScenarioKind,
+  { seed, sites, startUs, durationS, sampleUs }: RealisticNetworkOptions,
 ): readonly Disturbance[] {
   switch (kind) {
     case 'thunderstorm':
@@ -233,7 +236,7 @@ function disturbancesOf(
   }
 }
 
-function sensorOf(kind: FieldScenarioKind, seed: number, index: number): SensorModel {
+function sensorOf(kind: RealisticScenarioKind, seed: number, index: number): SensorModel {
   const errorUs =
     kind === 'quake-with-bad-clocks' ? BAD_CLOCK_ERROR_US : kind === 'clock-drift' ? DRIFT_ERROR_US : CLOCK_ERROR_US;
   return {
@@ -245,8 +248,8 @@ function sensorOf(kind: FieldScenarioKind, seed: number, index: number): SensorM
 }
 
 function arrivalOf(
-  kind: FieldScenarioKind,
-  { seed, startUs }: FieldScenarioOptions,
+  kind: RealisticScenarioKind,
+  { seed, startUs }: RealisticNetworkOptions,
   index: number,
   sentUs: number,
 ): number | undefined {

@@ -24,10 +24,14 @@ const MOTIONS = {
   'carried-phone': createCarrying,
 } satisfies Record<string, (draw: Draw, lengthS: number, seed: number) => AccelerationFunction>;
 
-export type LocalMotionKind = keyof typeof MOTIONS;
+export type LocalDisturbanceKind = keyof typeof MOTIONS;
 
 /** @param lengthS duration of the motion; a tipped sensor stays tipped afterwards */
-export function createLocalMotion(kind: LocalMotionKind, seed: number, lengthS: number): AccelerationFunction {
+export function createDisturbanceMotion(
+  kind: LocalDisturbanceKind,
+  seed: number,
+  lengthS: number,
+): AccelerationFunction {
   const motion = MOTIONS[kind]((low, high, ...keys) => uniformBetweenAt(low, high, seed, ...keys), lengthS, seed);
   return (elapsedS) => (elapsedS < 0 || (elapsedS > lengthS && kind !== 'tipped') ? ZERO_VECTOR : motion(elapsedS));
 }

@@ -1,5 +1,5 @@
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { noiseAt } from '../../ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../ground-motion/noise.ts';
 import type { SensorSite } from '../../ground-motion/shaking.ts';
 import type { Vector3 } from '../../pack.ts';
 import { uniformBetweenAt } from '../../random.ts';
@@ -66,7 +66,7 @@ export function createThunderstorm({
   return {
     accelerationAt: (site, timeUs) =>
       sumVectors([
-        noiseAt(seed + RAIN_SALT, site.index, timeUs, RAIN_MS2),
+        sensorNoiseAt(seed + RAIN_SALT, site.index, timeUs, RAIN_MS2),
         ...all.map((strike) => strikeAcceleration(strike, site, timeUs, sampleUs)),
       ]),
   };

@@ -12,6 +12,6 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
   alerts: alertsDashboard,
 };
 
-export function formatDashboard(dashboard: Dashboard): string {
+export function formatDashboardJson(dashboard: Dashboard): string {
   return `${JSON.stringify(dashboard, null, 2)}\n`;
 }

@@ -15,7 +15,7 @@ export interface DashboardRow {
 
 type PanelOfLine = Panel & { readonly width?: number };
 
-export interface DashboardSource {
+export interface DashboardDefinition {
   readonly uid: string;
   readonly title: string;
   readonly description: string;
@@ -37,7 +37,7 @@ export function createDashboard({
   from,
   refresh,
   rows,
-}: DashboardSource): Dashboard {
+}: DashboardDefinition): Dashboard {
   const panels: (Panel | RowPanel)[] = [];
   let y = 0;
   const nextId = (): number => panels.length + 1;

@@ -180,7 +180,7 @@ function statOptions(): Record<string, unknown> {
   };
 }
 
-export function tablePanel({ sql, ...text }: SqlPanel): Panel {
+export function sqlTablePanel({ sql, ...text }: SqlPanel): Panel {
   return {
     ...text,
     type: 'table',

@@ -10,16 +10,16 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
+import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { waitForRegistryVersion } from '../load/until-projected.ts';
+import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import { AlertLoad, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
+import { AlertLoadGenerator, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 /** Each device sends one pack of ten readings per second. */
@@ -41,8 +41,8 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
   const own = join(folder, 'alert-latency');
   await mkdir(own);
   const fleet = createBenchFleet(DEVICES);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  const cluster = await openBenchCluster({ guard, durable });
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
+  const cluster = await openBenchPostgres({ guard, durable });
   let isClusterUp = true;
   const endCluster = async (): Promise<void> => {
     if (isClusterUp) await cluster[Symbol.asyncDispose]();
@@ -59,7 +59,7 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
       guard,
     });
     await worker.untilReady();
-    await untilProjected(redis.client, version, stop);
+    await waitForRegistryVersion(redis.client, version, stop);
     await using ingest = await startBenchIngest(redis.url, own, guard);
     await subscriber.subscribe(redisChannels.alerts);
     progress(`warming up for ${WARM_UP_S} s`);
@@ -82,7 +82,7 @@ async function register(databaseUrl: string, fleet: readonly FleetDevice[]): Pro
   const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
     const store = new Registry(database);
-    await store.registerDevices(parseManifest(formatManifest(fleet)));
+    await store.registerDevices(parseManifest(formatFleetManifest(fleet)));
     const rule = ruleSchema.parse({
       kind: 'threshold',
       id: 'loud',
@@ -107,7 +107,7 @@ async function measure(
   subscriber: Redis,
   stop: AbortSignal,
 ): Promise<LatencyRun> {
-  const load = new AlertLoad({ port, devices, seconds, stop });
+  const load = new AlertLoadGenerator({ port, devices, seconds, stop });
   const latencyUs = createHistogram();
   const receivedCounts = new Map<string, number>();
   const onMessage = (_channel: string, message: string): void => {

@@ -4,8 +4,8 @@ import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signatu
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { BENCH_METRIC, BENCH_UNIT } from '../load/bench-fleet.ts';
-import { LoadConnection } from '../load/load-connection.ts';
-import { encodeRequest } from '../load/sign-requests.ts';
+import { HttpLoadConnection } from '../load/load-connection.ts';
+import { encodeHttpRequest } from '../load/sign-requests.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
 export const READINGS_PER_PACK = 10;
@@ -33,7 +33,7 @@ export interface AlertTriggeringPack {
 interface Sender {
   readonly device: FleetDevice;
   readonly signer: HttpSignatureSigner;
-  readonly connection: LoadConnection;
+  readonly connection: HttpLoadConnection;
   readonly firstNonce: number;
   /** Due time of the first pack, on the `performance.now()` clock. */
   readonly startMs: number;
@@ -42,7 +42,7 @@ interface Sender {
 }
 
 /** Load of one pack per second per device; every fifth pack raises or clears the device's alert. */
-export class AlertLoad {
+export class AlertLoadGenerator {
   /** Alert-changing packs by device id, in send order. */
   readonly causes = new Map<string, AlertTriggeringPack[]>();
   /** Latency from send to acknowledgement, which includes the write to disk. */
@@ -85,7 +85,7 @@ export class AlertLoad {
   #sender(device: FleetDevice, index: number, startMs: number): Sender {
     const offsetMs = (index * 1000) / this.#options.devices.length;
     const target = { port: this.#options.port, localAddress: localAddressOf(index) };
-    const connection = new LoadConnection(target, {
+    const connection = new HttpLoadConnection(target, {
       next: () => this.#next(sender),
       replied: ({ status }, sentAtMs, nowMs) => {
         this.acknowledgedUs.recordValue(Math.max(1, Math.round((nowMs - sentAtMs) * 1000)));
@@ -129,6 +129,6 @@ export class AlertLoad {
       if (causes === undefined) this.causes.set(device.id, [cause]);
       else causes.push(cause);
     }
-    return encodeRequest(signed, `127.0.0.1:${this.#options.port}`);
+    return encodeHttpRequest(signed, `127.0.0.1:${this.#options.port}`);
   }
 }

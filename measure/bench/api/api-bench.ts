@@ -5,10 +5,10 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { startBenchApi } from '../bench-api-process.ts';
-import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { runConcurrentRequests, type RequestStatistics } from './concurrent-requests.ts';
-import { measureEmbeddedDemo, type EmbeddedMeasurement } from './embedded-demo.ts';
+import { measureEmbeddedDemo, type EmbeddedDemoResult } from './embedded-demo.ts';
 import { seedReadingHistory } from './seeded-history.ts';
 
 const DEVICES = 1000;
@@ -32,8 +32,8 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
   const { guard, folder, stop, progress, durable } = context;
   const own = join(folder, 'api');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using cluster = await openBenchPostgres({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'api') };
   const database = connectBenchDatabase(stores.databaseUrl);
   try {
@@ -84,7 +84,7 @@ interface Measured {
   readonly day: RequestStatistics;
   readonly crowd: RequestStatistics;
   readonly readings: number;
-  readonly embedded: EmbeddedMeasurement;
+  readonly embedded: EmbeddedDemoResult;
 }
 
 const msAt = (latencyUs: Histogram, part: number): number => latencyUs.getValueAtPercentile(part) / 1000;

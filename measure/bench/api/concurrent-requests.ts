@@ -7,7 +7,7 @@ export interface ApiTarget {
   readonly token: string;
 }
 
-export interface RequestPlan {
+export interface ConcurrentRequestOptions {
   /** Number of clients; each sends its requests back to back. */
   readonly clients: number;
   readonly requestsEach: number;
@@ -24,7 +24,7 @@ export interface RequestStatistics {
 /** Closed-loop load: concurrent clients, each on its own connection. */
 export async function runConcurrentRequests(
   target: ApiTarget,
-  { clients, requestsEach, paths }: RequestPlan,
+  { clients, requestsEach, paths }: ConcurrentRequestOptions,
 ): Promise<RequestStatistics> {
   const agent = new Agent({ keepAlive: true, maxSockets: clients });
   const latencyUs = createHistogram();

@@ -7,7 +7,7 @@ import { sessionSchema } from '../../../contracts/api/sessions.ts';
 import { SERVICE_PORTS } from '../../../contracts/services.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
-import { readMetrics } from '../../../runtime/terminal/read-metrics.ts';
+import { scrapeMetricsText } from '../../../runtime/terminal/read-metrics.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import type { BenchContext } from '../bench.ts';
@@ -31,7 +31,7 @@ interface Lags {
   readonly alert_s: number;
 }
 
-export interface EmbeddedMeasurement {
+export interface EmbeddedDemoResult {
   readonly calm: Lags;
   readonly busy: Lags;
   /** Share of the API's database queries that took at most 100 ms. */
@@ -49,7 +49,7 @@ export async function measureEmbeddedDemo({
   guard,
   stop,
   progress,
-}: BenchContext): Promise<EmbeddedMeasurement> {
+}: BenchContext): Promise<EmbeddedDemoResult> {
   const own = join(folder, 'demo');
   await mkdir(own);
   const ports = new Map<string, string>();
@@ -160,7 +160,7 @@ async function watchLags(adminPort: number, forMs: number): Promise<Omit<Lags, '
   const endsAtMs = performance.now() + forMs;
   const worst = { storing_s: 0, detecting_s: 0 };
   while (performance.now() < endsAtMs) {
-    const text = await readMetrics(adminPort).catch(() => '');
+    const text = await scrapeMetricsText(adminPort).catch(() => '');
     const storing = samplesOf(text, 'stream_lag_seconds').filter(([labels]) => labels.includes('stream="readings"'));
     worst.storing_s = Math.max(worst.storing_s, ...storing.map(([, value]) => value));
     worst.detecting_s = Math.max(worst.detecting_s, ...samplesOf(text, 'detect_lag_seconds').map(([, value]) => value));
@@ -186,7 +186,7 @@ async function untilNoAlert(target: ApiTarget, stop: AbortSignal): Promise<void>
 }
 
 async function alertTimes(adminPort: number): Promise<{ readonly sum: number; readonly count: number }> {
-  const text = await readMetrics(adminPort);
+  const text = await scrapeMetricsText(adminPort);
   const [sum, count] = ['sum', 'count'].map((part) => samplesOf(text, `alert_decision_seconds_${part}`)[0]?.[1] ?? 0);
   return { sum: sum ?? 0, count: count ?? 0 };
 }
@@ -194,7 +194,7 @@ async function alertTimes(adminPort: number): Promise<{ readonly sum: number; re
 const countSchema = z.number().nonnegative();
 
 async function countQueries(adminPort: number): Promise<{ readonly all: number; readonly quick: number }> {
-  const text = await readMetrics(adminPort);
+  const text = await scrapeMetricsText(adminPort);
   const quick = samplesOf(text, 'api_database_seconds_bucket').find(([labels]) => labels.includes('le="0.1"'));
   const all = samplesOf(text, 'api_database_seconds_count')[0];
   return { quick: countSchema.parse(quick?.[1]), all: countSchema.parse(all?.[1]) };

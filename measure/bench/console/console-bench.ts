@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import type { Page } from 'puppeteer-core';
-import { formatLastSeen } from '../../../contracts/redis/ingest-counts.ts';
+import { serialiseLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
@@ -13,11 +13,11 @@ import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { openRedis, type Redis as ServiceRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { makeWelcomeLink } from '../../../runtime/terminal/welcome-link.ts';
+import { createFirstAdminSignInUrl } from '../../../runtime/terminal/welcome-link.ts';
 import { openConsoleBrowser } from '../../../tests/support/console-browser.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 
 const FENCE = { lease: 'operator', token: 0 } as const;
@@ -46,7 +46,7 @@ async function registerConsoleFleet(database: Pool, redis: Redis, count: number)
   );
   await database.query('ANALYZE devices');
   const atUs = Date.now() * 1000;
-  const contact = formatLastSeen({ atUs, newestUs: atUs, periodUs: PERIOD_US, packs: 10, readings: 300 });
+  const contact = serialiseLastSeen({ atUs, newestUs: atUs, periodUs: PERIOD_US, packs: 10, readings: 300 });
   const online = devices.filter((_, device) => device % OFFLINE_EVERY !== 0).flatMap(({ id }) => [id, contact]);
   await redis.hset(redisKeys.contacts(0), online);
 }
@@ -107,8 +107,8 @@ const TIMES = 3;
 async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'console');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
+  await using cluster = await openBenchPostgres({ guard, durable });
   const people = { keyRing: KeyRing.createKey('bench'), tokensFolder: join(own, 'tokens'), hasOwnDatabase: true };
   await loadOrCreateSigningKeys(people.tokensFolder, false);
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'console'), people };
@@ -127,7 +127,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
 
   const origin = `http://127.0.0.1:${port}`;
   await using browser = await openConsoleBrowser(origin, 'full');
-  const page = await browser.open(await makeWelcomeLink(stores, origin));
+  const page = await browser.open(await createFirstAdminSignInUrl(stores, origin));
   await untilUseful(page);
   const paints: number[] = [];
   for (let time = 0; time < TIMES; time += 1) {

@@ -1,13 +1,13 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import {
   createRealisticNetworkScenario,
-  type FieldScenarioKind,
+  type RealisticScenarioKind,
 } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { fieldSites } from './field-network.ts';
-import { SHIPPED_RULES } from './replay-recording.ts';
-import { fourthStationArrival, runFieldScenario, SAMPLE_US } from './run-field-scenario.ts';
+import { createSensorGrid } from './field-network.ts';
+import { EARTHQUAKE_RULES_PATH } from './replay-recording.ts';
+import { fourthStationArrival, runDetectionOnScenario, SAMPLE_INTERVAL_US } from './run-field-scenario.ts';
 import { quantileOf, scoreAlerts } from './score-alerts.ts';
 
 /** Arbitrary start time. */
@@ -19,7 +19,7 @@ const MATCH_WINDOW = { withinS: 30, withinM: 30_000 };
 const TARGETS = { medianS: 1, p95S: 3, errorKm: 10 };
 
 /** Number of runs per scenario kind, each with its own seed and network. */
-const PLAN: readonly (readonly [FieldScenarioKind, number])[] = [
+const PLAN: readonly (readonly [RealisticScenarioKind, number])[] = [
   ['quake', 8],
   ['two-quakes', 3],
   ['quake-in-storm', 2],
@@ -50,7 +50,11 @@ interface Outcome {
   readonly errorKm: readonly number[];
 }
 
-async function runDetection({ progress, stop, rules: path = SHIPPED_RULES }: BenchContext): Promise<BenchReport> {
+async function runDetection({
+  progress,
+  stop,
+  rules: path = EARTHQUAKE_RULES_PATH,
+}: BenchContext): Promise<BenchReport> {
   const rules = readRules(path);
   const outcomes: Outcome[] = [];
   for (const [kind, count] of PLAN) {
@@ -66,11 +70,11 @@ async function runDetection({ progress, stop, rules: path = SHIPPED_RULES }: Ben
   return report(outcomes);
 }
 
-function measure(kind: FieldScenarioKind, seed: number, rules: readonly Rule[]): Outcome {
-  const sites = fieldSites(seed);
-  const options = { seed, sites, startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_US };
+function measure(kind: RealisticScenarioKind, seed: number, rules: readonly Rule[]): Outcome {
+  const sites = createSensorGrid(seed);
+  const options = { seed, sites, startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_INTERVAL_US };
   const scenario = createRealisticNetworkScenario(kind, options);
-  const transitions = runFieldScenario(scenario, sites, rules, START_US, DURATION_S);
+  const transitions = runDetectionOnScenario(scenario, sites, rules, START_US, DURATION_S);
   const truth = scenario.quakes.map((quake) => ({ ...quake, originUs: quake.originMs * 1000 }));
   const score = scoreAlerts(truth, transitions, MATCH_WINDOW);
   const judged = score.quakes.flatMap(({ alert }, index) => {

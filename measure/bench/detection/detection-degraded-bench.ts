@@ -4,14 +4,14 @@ import type { ReplayDevice } from '../../../core/detection/engine/detection-repl
 import { distanceM } from '../../../core/geo/position.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
-import { placesFor } from './places.ts';
-import { loadRecording, replayRecording, SHIPPED_RULES, type Recording } from './replay-recording.ts';
+import { readRecordedDataset, type RecordedQuake } from './network-folder.ts';
+import { placesOrDefault } from './places.ts';
+import { loadRecording, replayRecording, EARTHQUAKE_RULES_PATH, type Recording } from './replay-recording.ts';
 import { roundOrNull, withoutNulls, formatValue, sum, type ReportValue } from './report-values.ts';
 import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
 import {
-  devicesOf,
-  restartedAt,
+  recordedDeviceIds,
+  withoutDataBefore,
   withKnock,
   withNoise,
   withoutDevice,
@@ -56,7 +56,7 @@ function listDegradedConditions(main: LoadedQuake, others: readonly LoadedQuake[
     };
   };
   return [
-    ...devicesOf(recording).map((device) => ({
+    ...recordedDeviceIds(recording).map((device) => ({
       name: `without ${device}`,
       quake,
       build: () => withoutDevice(recording, device),
@@ -71,13 +71,13 @@ function listDegradedConditions(main: LoadedQuake, others: readonly LoadedQuake[
       const kind = distanceM(other.quake, quake) <= FORESHOCK.withinM ? 'foreshock' : 'distant earthquake';
       return OTHER_QUAKE_EARLIER_S.map((earlierS) => preceded(`${kind} (${other.quake.recording})`, other, earlierS));
     }),
-    { name: 'restarted at the origin time', quake, build: () => restartedAt(recording, quake.originUs / 1e6) },
+    { name: 'restarted at the origin time', quake, build: () => withoutDataBefore(recording, quake.originUs / 1e6) },
   ];
 }
 
 /** Faults injected into the devices nearest the epicentre, which have most weight, before and during the shaking. */
 function listSensorFaults({ quake, recording }: LoadedQuake, devices: readonly ReplayDevice[]): DegradedCase[] {
-  const sending = new Set(devicesOf(recording));
+  const sending = new Set(recordedDeviceIds(recording));
   const byDistance = devices
     .flatMap(({ device, position }) =>
       position !== undefined && sending.has(device) ? [{ device, awayM: distanceM(quake, position) }] : [],
@@ -114,8 +114,8 @@ type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readon
 async function runDetectionDegraded(context: BenchContext): Promise<BenchReport> {
   const { data, only = '', places, progress, stop } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  const { devices, quakes } = readNetworkFolder(data);
-  const rules = readRules(context.rules ?? SHIPPED_RULES);
+  const { devices, quakes } = readRecordedDataset(data);
+  const rules = readRules(context.rules ?? EARTHQUAKE_RULES_PATH);
   const loaded: LoadedQuake[] = [];
   for (const quake of quakes) loaded.push({ quake, recording: await loadRecording(quake) });
 
@@ -124,7 +124,12 @@ async function runDetectionDegraded(context: BenchContext): Promise<BenchReport>
     // Yield between replays so that a stop signal is handled.
     await setImmediate();
     stop.throwIfAborted();
-    const score = scoreRecording(quake, replayRecording(build(), devices, rules), devices, placesFor(quake, places));
+    const score = scoreRecording(
+      quake,
+      replayRecording(build(), devices, rules),
+      devices,
+      placesOrDefault(quake, places),
+    );
     progress(`${quake.recording} ${name}: ${formatRecordingScore(score)}`);
     return resultOf(name, score);
   };

@@ -16,12 +16,18 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { runProcess, startProcess } from '../../../runtime/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { waitForRegistryVersion } from '../load/until-projected.ts';
+import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import { readNetworkFolder, type RecordedQuake } from './network-folder.ts';
-import { MATCH_WINDOW, loadRecording, replayRecording, SHIPPED_RULES, thirdTriggerUs } from './replay-recording.ts';
+import { readRecordedDataset, type RecordedQuake } from './network-folder.ts';
+import {
+  MATCH_WINDOW,
+  loadRecording,
+  replayRecording,
+  EARTHQUAKE_RULES_PATH,
+  thirdDeviceTriggerUs,
+} from './replay-recording.ts';
 
 /** Maximum alert delay after the third device triggers. */
 const TARGET_S = 2;
@@ -43,10 +49,10 @@ type Summary = z.infer<typeof summarySchema>;
 async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   const { data, guard, folder, progress, stop, durable } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  const network = readNetworkFolder(data);
-  const rules = readRules(context.rules ?? SHIPPED_RULES);
+  const network = readRecordedDataset(data);
+  const rules = readRules(context.rules ?? EARTHQUAKE_RULES_PATH);
   const { quake, leadS } = await soonest(network.quakes);
-  const thirdUs = thirdTriggerUs(replayRecording(await loadRecording(quake), network.devices, rules), quake);
+  const thirdUs = thirdDeviceTriggerUs(replayRecording(await loadRecording(quake), network.devices, rules), quake);
   if (thirdUs === undefined) throw new CommandFailure(`${quake.recording}: fewer than three devices triggered`);
 
   const own = join(folder, 'detection-live');
@@ -71,8 +77,8 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
     },
     guard,
   );
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
+  await using cluster = await openBenchPostgres({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'live') };
   const database = connectBenchDatabase(stores.databaseUrl);
   const store = new Registry(database);
@@ -82,7 +88,11 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   const port = await findFreePort();
   await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
   await using broadcaster = await startBenchService({ name: 'broadcaster', stores, folder: own, guard, port });
-  await Promise.all([worker.untilReady(), broadcaster.untilReady(), untilProjected(redis.client, version, stop)]);
+  await Promise.all([
+    worker.untilReady(),
+    broadcaster.untilReady(),
+    waitForRegistryVersion(redis.client, version, stop),
+  ]);
   await using ingest = await startBenchIngest(redis.url, own, guard);
   const received: ReceivedAlert[] = [];
   await using client = new AlertListener(`ws://127.0.0.1:${port}/ws/alerts`, (frame) => {

@@ -4,10 +4,10 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { roundOrNull } from './report-values.ts';
-import { readJson, readNetworkFolder } from './network-folder.ts';
-import { placesFor } from './places.ts';
-import { reportRecordings, type ScoreWithBaseline } from './recordings-report.ts';
-import { loadRecording, replayRecording, SHIPPED_RULES } from './replay-recording.ts';
+import { readJson, readRecordedDataset } from './network-folder.ts';
+import { placesOrDefault } from './places.ts';
+import { buildRecordingsReport, type ScoreWithBaseline } from './recordings-report.ts';
+import { loadRecording, replayRecording, EARTHQUAKE_RULES_PATH } from './replay-recording.ts';
 import { scoreRecording, formatRecordingScore } from './score-recording.ts';
 
 const SPARSE_RULES = 'deploy/rules/earthquake-sparse.json';
@@ -19,15 +19,20 @@ const baselineSchema = z.object({
 async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
   const { data, rules: file, places, progress, stop } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  const { devices, quakes } = readNetworkFolder(data);
-  const rules = readRules(file ?? SHIPPED_RULES);
+  const { devices, quakes } = readRecordedDataset(data);
+  const rules = readRules(file ?? EARTHQUAKE_RULES_PATH);
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
   const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
   const scores: ScoreWithBaseline[] = [];
   for (const quake of quakes) {
     stop.throwIfAborted();
     const recording = await loadRecording(quake);
-    const score = scoreRecording(quake, replayRecording(recording, devices, rules), devices, placesFor(quake, places));
+    const score = scoreRecording(
+      quake,
+      replayRecording(recording, devices, rules),
+      devices,
+      placesOrDefault(quake, places),
+    );
     const reference =
       baseline === undefined && score.detected
         ? scoreRecording(quake, replayRecording(recording, devices, referenceRules), devices)
@@ -36,7 +41,7 @@ async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
     scores.push({ ...score, delay_s_against_sparse_rules: delayS });
     progress(`${quake.recording}: ${formatRecordingScore(score)}`);
   }
-  return reportRecordings(scores);
+  return buildRecordingsReport(scores);
 }
 
 /** The reference for the delay is a fixed quorum of onsets. */

@@ -8,7 +8,7 @@ const KM_PER_LAT = 111.2;
 const SOUTH_WEST = { lat: 47, lon: 19 };
 
 /** Sixty devices over 50 x 50 km, about seven kilometres apart. */
-export function fieldSites(seed: number): readonly SensorSite[] {
+export function createSensorGrid(seed: number): readonly SensorSite[] {
   const kmPerLon = KM_PER_LAT * Math.cos((SOUTH_WEST.lat * Math.PI) / 180);
   const step = SIDE_KM / (ACROSS - 1);
   return Array.from({ length: DEVICES }, (_, index) => {

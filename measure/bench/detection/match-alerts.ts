@@ -18,7 +18,7 @@ export interface MatchedAlert {
   readonly versions: AlertHistory;
 }
 
-export interface AlertMatching {
+export interface AlertMatchResult {
   readonly matched: ReadonlyMap<CataloguedQuake, MatchedAlert>;
   /** Alerts for no catalogued earthquake, and second alerts for one. */
   readonly phantoms: readonly AlertHistory[];
@@ -37,11 +37,11 @@ const MISFIT_UNIT = { timeS: 5, distanceM: 30_000 };
 const MISFIT_WITHOUT_ORIGIN = 3;
 
 /** Pairs alerts with earthquakes one to one, the best fit in origin time and place first. */
-export function matchAlerts(
+export function matchAlertsToQuakes(
   quakes: readonly CataloguedQuake[],
   transitions: readonly ReplayTransition[],
   devices: readonly ReplayDevice[],
-): AlertMatching {
+): AlertMatchResult {
   const positions = new Map(devices.map(({ device, position }) => [device, position]));
   const histories = alertHistories(transitions);
   const pairs = histories.flatMap((history) =>

@@ -32,7 +32,7 @@ const observedSiteSchema = z.object({
   first_both_s: z.record(z.string(), z.number().nullable()),
   scored: z.boolean().default(true),
 });
-export type ObservedSite = z.infer<typeof observedSiteSchema>;
+export type SiteIntensityObservation = z.infer<typeof observedSiteSchema>;
 
 const observedSchema = z.object({
   recordings: z.array(z.object({ recording: z.string(), devices: z.array(observedSiteSchema) })),
@@ -55,10 +55,10 @@ export interface RecordedQuake extends CataloguedQuake {
   readonly aftershocks: readonly CataloguedQuake[];
   /** Further real earthquakes in the recording. An alert for one of them is not false. */
   readonly others: readonly CataloguedQuake[];
-  readonly observed: readonly ObservedSite[] | undefined;
+  readonly observed: readonly SiteIntensityObservation[] | undefined;
 }
 
-export interface NetworkFolder {
+export interface RecordedDataset {
   readonly devices: readonly ReplayDevice[];
   readonly quakes: readonly RecordedQuake[];
 }
@@ -67,7 +67,7 @@ export interface NetworkFolder {
  * Reads one network's recordings: `devices.json`, `events.json` (ground truth) and a `<recording>.jsonl.gz` per event.
  * Optional: `observed.json` with the intensity at each device, and `<recording>.aftershocks.json`.
  */
-export function readNetworkFolder(folder: string): NetworkFolder {
+export function readRecordedDataset(folder: string): RecordedDataset {
   const devices = readJson(join(folder, 'devices.json'), devicesSchema);
   const events = readJson(join(folder, 'events.json'), eventsSchema);
   const observed = readOptionalJson(join(folder, 'observed.json'), observedSchema)?.recordings;

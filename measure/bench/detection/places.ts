@@ -12,13 +12,13 @@ export type NamedPlace = z.infer<typeof namedPlaceSchema>;
 const MEXICO_CITY: NamedPlace = { name: 'Mexico City', lat: 19.33, lon: -99.18 };
 const DEFAULT_PLACE_WITHIN_M = 1_000_000;
 
-export function collectPlace(text: string, earlier: readonly NamedPlace[] = []): readonly NamedPlace[] {
+export function collectPlaceOption(text: string, earlier: readonly NamedPlace[] = []): readonly NamedPlace[] {
   const [, name, lat, lon] = /^(.+)=\s*([-+\d.]+)\s*,\s*([-+\d.]+)\s*$/.exec(text) ?? [];
   const place = namedPlaceSchema.safeParse({ name, lat: Number(lat), lon: Number(lon) });
   if (!place.success) throw new InvalidArgumentError('Give a name, latitude and longitude: "Puebla=19.04,-98.2".');
   return [...earlier, place.data];
 }
 
-export function placesFor(epicentre: Position, given: readonly NamedPlace[] | undefined): readonly NamedPlace[] {
+export function placesOrDefault(epicentre: Position, given: readonly NamedPlace[] | undefined): readonly NamedPlace[] {
   return given ?? (distanceM(epicentre, MEXICO_CITY) <= DEFAULT_PLACE_WITHIN_M ? [MEXICO_CITY] : []);
 }

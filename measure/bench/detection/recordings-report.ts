@@ -19,7 +19,7 @@ export interface ScoreWithBaseline extends RecordingScore {
 
 type Totals = ReturnType<typeof totalsOf>;
 
-export function reportRecordings(scores: readonly ScoreWithBaseline[]): BenchReport {
+export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): BenchReport {
   const totals = totalsOf(scores);
   return { fields: { ...totals, per_recording: scores }, lines: linesOf(totals), problems: problemsOf(totals, scores) };
 }

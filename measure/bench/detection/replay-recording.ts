@@ -11,7 +11,7 @@ import type { RecordedQuake } from './network-folder.ts';
 
 /** An alert matches a quake only within this time and distance of its origin. */
 export const MATCH_WINDOW = { withinS: 60, withinM: 200_000 };
-export const SHIPPED_RULES = 'deploy/rules/earthquake.json';
+export const EARTHQUAKE_RULES_PATH = 'deploy/rules/earthquake.json';
 const DEVICES_NEEDED = 3;
 
 /** The messages of all devices, in order of arrival. */
@@ -52,7 +52,7 @@ export function replayRecording(
 }
 
 /** Trigger time of the third device, by its own clock; undefined if fewer than three triggered. */
-export function thirdTriggerUs(
+export function thirdDeviceTriggerUs(
   transitions: readonly ReplayTransition[],
   { originUs }: RecordedQuake,
 ): number | undefined {

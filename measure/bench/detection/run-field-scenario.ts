@@ -4,19 +4,22 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
 import {
-  arrivalMs,
+  waveArrivalMs,
   P_SPEED_KM_S,
   peakAccelerationMs2,
   type SensorSite,
 } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
-import type { FieldScenario } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
+import type { RealisticNetworkScenario } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 
-export const SAMPLE_US = 20_000;
+export const SAMPLE_INTERVAL_US = 20_000;
 const PACK_US = 500_000;
 const FOURTH = 3;
 
-export type FieldModel = Pick<FieldScenario, 'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'>;
+export type SensorNetworkModel = Pick<
+  RealisticNetworkScenario,
+  'accelerationAt' | 'arrivalUs' | 'ownerAt' | 'sensorAt'
+>;
 
 interface SentPack {
   readonly site: SensorSite;
@@ -25,8 +28,8 @@ interface SentPack {
   readonly arrivedUs: number;
 }
 
-export function runFieldScenario(
-  scenario: FieldModel,
+export function runDetectionOnScenario(
+  scenario: SensorNetworkModel,
   sites: readonly SensorSite[],
   rules: readonly Rule[],
   startUs: number,
@@ -57,7 +60,7 @@ const nameOf = (index: number): string => `dev-${index}`;
 /** One device's packs; devices are staggered over the pack interval. */
 function packsOf(
   site: SensorSite,
-  scenario: FieldModel,
+  scenario: SensorNetworkModel,
   sites: number,
   startUs: number,
   durationS: number,
@@ -72,11 +75,11 @@ function packsOf(
   });
 }
 
-function readingsOf(site: SensorSite, sentUs: number, scenario: FieldModel): readonly NumericReading[] {
+function readingsOf(site: SensorSite, sentUs: number, scenario: SensorNetworkModel): readonly NumericReading[] {
   const { clockErrorUs } = scenario.sensorAt(site.index);
   const device = nameOf(site.index);
   const readings: NumericReading[] = [];
-  const { sampleUs = SAMPLE_US } = site;
+  const { sampleUs = SAMPLE_INTERVAL_US } = site;
   for (let trueUs = sentUs - PACK_US + sampleUs; trueUs <= sentUs; trueUs += sampleUs) {
     const acceleration = scenario.accelerationAt(site, trueUs);
     for (const [axis, metric] of ACCELERATION_METRICS.entries()) {
@@ -100,7 +103,7 @@ export function fourthStationArrival(
   sites: readonly SensorSite[],
 ): FourthStationArrival | undefined {
   const arrivalAt = (site: SensorSite, one: Quake): number =>
-    arrivalMs(hypocentralDistanceKm(site.position, one), one, P_SPEED_KM_S) * 1000;
+    waveArrivalMs(hypocentralDistanceKm(site.position, one), one, P_SPEED_KM_S) * 1000;
   const fourth = sites
     .map((site) => ({ site, arrivalUs: arrivalAt(site, quake) }))
     .filter(({ site, arrivalUs }) => quakes.every((other) => other === quake || arrivalAt(site, other) > arrivalUs))

@@ -2,11 +2,16 @@ import type { ReplayDevice, ReplayTransition } from '../../../core/detection/eng
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { roundOrNull, meanAbsolute, secondsAfter, formatValue, type ReportValue } from './report-values.ts';
-import { matchAlerts, type AlertHistory, type AlertVersion, type MatchedAlert } from './match-alerts.ts';
+import { matchAlertsToQuakes, type AlertHistory, type AlertVersion, type MatchedAlert } from './match-alerts.ts';
 import type { CataloguedQuake, RecordedQuake } from './network-folder.ts';
 import type { NamedPlace } from './places.ts';
-import { thirdTriggerUs } from './replay-recording.ts';
-import { describePlace, describeVersions, finalIntensityErrors, scoreSites } from './score-shaking.ts';
+import { thirdDeviceTriggerUs } from './replay-recording.ts';
+import {
+  scorePlaceWarning,
+  toAlertVersionSummaries,
+  finalIntensityErrors,
+  scoreSiteWarnings,
+} from './score-shaking.ts';
 
 const AFTERSHOCK_ORIGIN_WITHIN_S = 5;
 
@@ -19,10 +24,10 @@ export function scoreRecording(
   places: readonly NamedPlace[] = [],
 ) {
   const catalogue = [...(quake.expectsSilence ? [] : [quake]), ...quake.others, ...quake.aftershocks];
-  const { matched, phantoms } = matchAlerts(catalogue, transitions, devices);
+  const { matched, phantoms } = matchAlertsToQuakes(catalogue, transitions, devices);
   const { history = [], versions = [] } = matched.get(quake) ?? {};
   const uncancelled = versions.filter(({ kind }) => kind !== 'cancelled');
-  const described = describeVersions(quake, history, devices);
+  const described = toAlertVersionSummaries(quake, history, devices);
   const { observed } = quake;
   return {
     recording: quake.recording,
@@ -33,16 +38,16 @@ export function scoreRecording(
     phantoms: phantoms.map((phantom) => describePhantom(quake, phantom)),
     alert_s_after_origin: secondsAfter(quake.originUs, versions[0]?.publishedUs),
     cleared_s_after_origin: secondsAfter(quake.originUs, versions.find(({ kind }) => kind === 'cleared')?.publishedUs),
-    third_trigger_s_after_origin: secondsAfter(quake.originUs, thirdTriggerUs(transitions, quake)),
+    third_trigger_s_after_origin: secondsAfter(quake.originUs, thirdDeviceTriggerUs(transitions, quake)),
     severity_first: versions[0]?.severity ?? null,
     severity_highest: severitySchema.options.find((one) => versions.some(({ severity }) => severity === one)) ?? null,
     ...scoreEpicentre(quake, uncancelled),
     ...scoreMagnitude(quake, uncancelled),
     aftershocks: quake.aftershocks.length,
     aftershocks_found: quake.aftershocks.filter((one) => hasOriginTimeOf(one, matched.get(one))).length,
-    sites: observed === undefined ? null : scoreSites(observed, described),
+    sites: observed === undefined ? null : scoreSiteWarnings(observed, described),
     intensity_error_final: observed === undefined ? null : meanAbsolute(finalIntensityErrors(observed, described)),
-    places: places.map((place) => describePlace(quake, uncancelled, place)),
+    places: places.map((place) => scorePlaceWarning(quake, uncancelled, place)),
     versions: described,
   };
 }

@@ -6,7 +6,7 @@ import { MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../../../core/seismology/i
 import { expectedFootprints, intensityAt, shakingAt } from '../../../core/seismology/shaking.ts';
 import { roundOrNull, secondsAfter, type ReportValue } from './report-values.ts';
 import type { AlertHistory, AlertVersion } from './match-alerts.ts';
-import type { CataloguedQuake, ObservedSite } from './network-folder.ts';
+import type { CataloguedQuake, SiteIntensityObservation } from './network-folder.ts';
 import type { NamedPlace } from './places.ts';
 
 const S_WAVE_M_S = 3700;
@@ -22,7 +22,7 @@ export interface AlertVersionSummary {
   readonly intensity: Readonly<Record<string, number>>;
 }
 
-export function describeVersions(
+export function toAlertVersionSummaries(
   quake: CataloguedQuake,
   history: AlertHistory,
   devices: readonly ReplayDevice[],
@@ -47,7 +47,10 @@ function predictedAt({ evidence: { shaking } }: AlertVersion, position: Position
   return intensityAt(expectedFootprints({ source: shaking.source, sites }), position);
 }
 
-export function scoreSites(observed: readonly ObservedSite[], versions: readonly AlertVersionSummary[]) {
+export function scoreSiteWarnings(
+  observed: readonly SiteIntensityObservation[],
+  versions: readonly AlertVersionSummary[],
+) {
   const sites = observed.map(({ device, mmi_both: intensity, first_both_s: reachedS }) => ({
     device,
     intensity,
@@ -68,7 +71,7 @@ export function scoreSites(observed: readonly ObservedSite[], versions: readonly
 
 /** Expected minus observed intensity in the last version, only where shaking was felt: quiet sites flatter the result. */
 export function finalIntensityErrors(
-  observed: readonly ObservedSite[],
+  observed: readonly SiteIntensityObservation[],
   versions: readonly AlertVersionSummary[],
 ): ReportValue[] {
   const expected = versions.at(-1)?.intensity;
@@ -77,7 +80,7 @@ export function finalIntensityErrors(
     .map(({ device, mmi_both: intensity }) => roundOrNull((expected?.[device] ?? NaN) - intensity, 2));
 }
 
-export function describePlace(quake: CataloguedQuake, versions: AlertHistory, place: NamedPlace) {
+export function scorePlaceWarning(quake: CataloguedQuake, versions: AlertHistory, place: NamedPlace) {
   const warning = versions.filter(
     ({ evidence }) => (shakingAt(evidence, place)?.warnedIntensity ?? 0) >= MIN_WARNING_INTENSITY,
   );

@@ -21,13 +21,13 @@ export function withoutDevice(recording: Recording, device: string): Recording {
 }
 
 /** Drops all data before `timeS`, as after a restart, so that no baseline is warm. */
-export function restartedAt(recording: Recording, timeS: number): Recording {
+export function withoutDataBefore(recording: Recording, timeS: number): Recording {
   return recording.filter(({ cloud_t: arrivedS, x, sr }) => arrivedS - x.length / sr >= timeS);
 }
 
 export function withNoise(recording: Recording, rmsGal: number, seed: number): Recording {
   let sample = 0;
-  return mapSamples(recording, devicesOf(recording), (gal) => gal + rmsGal * gaussianAt(seed, (sample += 1)));
+  return mapSamples(recording, recordedDeviceIds(recording), (gal) => gal + rmsGal * gaussianAt(seed, (sample += 1)));
 }
 
 /** The device sends gal and declares m/s2. */
@@ -60,15 +60,15 @@ export function withRecordingAdded(base: Recording, added: Recording, shiftS: nu
     [...traces.keys()],
     (gal, timeS, axis, device) => gal + gain * (traces.get(device)?.(timeS - shiftS, axis) ?? 0),
   );
-  const inBase = new Set(devicesOf(base));
+  const inBase = new Set(recordedDeviceIds(base));
   const onlyAdded = added
     .filter(({ device_id: device }) => !inBase.has(device))
     .map((second) => ({ ...second, device_t: second.device_t + shiftS, cloud_t: second.cloud_t + shiftS }));
-  const scaled = mapSamples(onlyAdded, devicesOf(onlyAdded), (gal) => gal * gain);
+  const scaled = mapSamples(onlyAdded, recordedDeviceIds(onlyAdded), (gal) => gal * gain);
   return scaled.length === 0 ? summed : [...summed, ...scaled].sort((a, b) => a.cloud_t - b.cloud_t);
 }
 
-export function devicesOf(recording: Recording): string[] {
+export function recordedDeviceIds(recording: Recording): string[] {
   return [...byDevice(recording).keys()].sort();
 }
 

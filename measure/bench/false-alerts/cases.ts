@@ -1,9 +1,9 @@
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
-import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
 import { createThunderstorm } from '../../../firmware-sim/scenarios/field/thunderstorm.ts';
-import { SAMPLE_US } from '../detection/run-field-scenario.ts';
-import { createNetwork, NETWORK_KINDS, type NetworkKind } from './networks.ts';
-import { disturbanceOf, START_US, WARM_UP_S, type DisturbanceScenario } from './run-disturbed.ts';
+import { SAMPLE_INTERVAL_US } from '../detection/run-field-scenario.ts';
+import { createSitesWithPair, SENSOR_LAYOUTS, type SensorLayout } from './networks.ts';
+import { createLocalDisturbance, SIMULATION_START_US, WARM_UP_S, type DisturbanceScenario } from './run-disturbed.ts';
 
 export interface FalseAlertCase extends DisturbanceScenario {
   readonly name: string;
@@ -11,33 +11,33 @@ export interface FalseAlertCase extends DisturbanceScenario {
 
 /** Distances between the two disturbed sites: next door, in the same town, and far apart. */
 const APART_KM = [0.3, 5, 60];
-const SUSTAINED: readonly LocalMotionKind[] = ['train', 'pile-driver', 'carried-phone'];
+const SUSTAINED: readonly LocalDisturbanceKind[] = ['train', 'pile-driver', 'carried-phone'];
 const SUSTAINED_S = 40;
 const BRIEF_S = 15;
 const STRIKES = 4;
 
 export function listFalseAlertCases(): readonly FalseAlertCase[] {
-  return NETWORK_KINDS.flatMap((network, number) => [
+  return SENSOR_LAYOUTS.flatMap((network, number) => [
     ...APART_KM.flatMap((apartKm, step) => twoSiteCases(network, apartKm, 100 * number + 10 * step)),
     ...faultCases(network, 1000 + 10 * number),
   ]);
 }
 
-function twoSiteCases(network: NetworkKind, apartKm: number, seed: number): readonly FalseAlertCase[] {
-  const sites = createNetwork(network, apartKm);
+function twoSiteCases(network: SensorLayout, apartKm: number, seed: number): readonly FalseAlertCase[] {
+  const sites = createSitesWithPair(network, apartKm);
   const create = (what: string, lengthS: number, disturbances: readonly Disturbance[]): FalseAlertCase => ({
     name: `${what} at two sites ${apartKm} km apart, ${network} network`,
     ...{ sites, durationS: WARM_UP_S + lengthS + 5, disturbances },
   });
-  const atBoth = (kind: LocalMotionKind, lengthS: number): FalseAlertCase =>
+  const atBoth = (kind: LocalDisturbanceKind, lengthS: number): FalseAlertCase =>
     create(
       kind,
       lengthS,
-      [0, 1].map((index) => disturbanceOf({ kind, index, atS: WARM_UP_S, lengthS, seed: seed + index })),
+      [0, 1].map((index) => createLocalDisturbance({ kind, index, atS: WARM_UP_S, lengthS, seed: seed + index })),
     );
   const storm = createThunderstorm({
-    ...{ seed, startUs: START_US + WARM_UP_S * 1e6, durationS: BRIEF_S, strikes: STRIKES },
-    ...{ sites: sites.slice(0, 2), sampleUs: SAMPLE_US },
+    ...{ seed, startUs: SIMULATION_START_US + WARM_UP_S * 1e6, durationS: BRIEF_S, strikes: STRIKES },
+    ...{ sites: sites.slice(0, 2), sampleUs: SAMPLE_INTERVAL_US },
   });
   return [
     atBoth('knock', BRIEF_S),
@@ -46,10 +46,10 @@ function twoSiteCases(network: NetworkKind, apartKm: number, seed: number): read
   ];
 }
 
-function faultCases(network: NetworkKind, seed: number): readonly FalseAlertCase[] {
-  const base = { sites: createNetwork(network, 5), durationS: WARM_UP_S + 2 * BRIEF_S };
-  const at = (kind: LocalMotionKind, index: number): Disturbance =>
-    disturbanceOf({ kind, index, atS: WARM_UP_S, lengthS: 2 * BRIEF_S, seed: seed + index });
+function faultCases(network: SensorLayout, seed: number): readonly FalseAlertCase[] {
+  const base = { sites: createSitesWithPair(network, 5), durationS: WARM_UP_S + 2 * BRIEF_S };
+  const at = (kind: LocalDisturbanceKind, index: number): Disturbance =>
+    createLocalDisturbance({ kind, index, atS: WARM_UP_S, lengthS: 2 * BRIEF_S, seed: seed + index });
   const runs: Readonly<Record<string, Pick<DisturbanceScenario, 'disturbances' | 'gal'>>> = {
     'one sensor tipped over': { disturbances: [at('tipped', 0)] },
     'two sensors tipped over': { disturbances: [at('tipped', 0), at('tipped', 1)] },

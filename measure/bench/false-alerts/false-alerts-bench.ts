@@ -1,22 +1,22 @@
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
-import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { SHIPPED_RULES } from '../detection/replay-recording.ts';
+import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { listFalseAlertCases } from './cases.ts';
-import { jitteredGrid, sitesAt, createNetwork, positionAt } from './networks.ts';
+import { jitteredGrid, offsetsToSites, createSitesWithPair, offsetToPosition } from './networks.ts';
 import {
-  countAlerts,
+  countRaisedTransitions,
   runWithDisturbances,
-  disturbanceOf,
-  START_US,
+  createLocalDisturbance,
+  SIMULATION_START_US,
   WARM_UP_S,
   type DisturbanceScenario,
 } from './run-disturbed.ts';
-import { DISTURBANCE_RATES, simulateDay, type SimulatedDayResult } from './simulated-day.ts';
+import { DISTURBANCE_RATES, simulateDailyFalseAlerts, type SimulatedDayResult } from './simulated-day.ts';
 
 interface MagnitudeShift {
   readonly name: string;
@@ -31,18 +31,18 @@ const DURATION_S = WARM_UP_S + 45;
 
 /** One earthquake, estimated with and without a fault at the sensors next to it. */
 function measureMagnitudeShifts(network: 'dense' | 'sparse', rules: readonly Rule[]): readonly MagnitudeShift[] {
-  const sites = createNetwork(network, 5);
-  const originMs = START_US / 1000 + WARM_UP_S * 1000;
-  const quake = { originMs, ...positionAt([16, 2]), depthKm: 12, magnitude: MAGNITUDE, seed: 1 };
-  const ground: Disturbance = { accelerationAt: (site, timeUs) => shakingAt(site, quake, timeUs) };
+  const sites = createSitesWithPair(network, 5);
+  const originMs = SIMULATION_START_US / 1000 + WARM_UP_S * 1000;
+  const quake = { originMs, ...offsetToPosition([16, 2]), depthKm: 12, magnitude: MAGNITUDE, seed: 1 };
+  const ground: Disturbance = { accelerationAt: (site, timeUs) => groundAccelerationAt(site, quake, timeUs) };
   const estimate = ({ disturbances, ...fault }: Pick<DisturbanceScenario, 'disturbances' | 'gal'>) => {
     const run = { sites, durationS: DURATION_S, disturbances: [ground, ...disturbances], ...fault };
     const versions = runWithDisturbances(run, rules);
     const magnitudes = versions.flatMap(({ evidence }) => evidence.shaking?.magnitude ?? []);
-    return { alerts: countAlerts(versions), magnitude: magnitudes.at(-1) ?? null };
+    return { alerts: countRaisedTransitions(versions), magnitude: magnitudes.at(-1) ?? null };
   };
-  const at = (kind: LocalMotionKind, index: number): Disturbance =>
-    disturbanceOf({ kind, index, atS: WARM_UP_S + 4, lengthS: 5, seed: index });
+  const at = (kind: LocalDisturbanceKind, index: number): Disturbance =>
+    createLocalDisturbance({ kind, index, atS: WARM_UP_S + 4, lengthS: 5, seed: index });
   const undisturbed = estimate({ disturbances: [] }).magnitude;
   return Object.entries({
     'two sensors knocked': { disturbances: [at('knock', 0), at('knock', 1)] },
@@ -68,7 +68,7 @@ interface CaseResult {
 async function runFalseAlerts({
   progress,
   stop,
-  rules: path = SHIPPED_RULES,
+  rules: path = EARTHQUAKE_RULES_PATH,
   only = '',
 }: BenchContext): Promise<BenchReport> {
   const rules = readRules(path);
@@ -80,7 +80,7 @@ async function runFalseAlerts({
   const cases: CaseResult[] = [];
   for (const run of listFalseAlertCases().filter(({ name }) => name.includes(only))) {
     await checkStop();
-    const alerts = countAlerts(runWithDisturbances(run, rules));
+    const alerts = countRaisedTransitions(runWithDisturbances(run, rules));
     cases.push({ name: run.name, alerts });
     progress(`${run.name.padEnd(70)} ${alerts === 0 ? 'no alert' : `${alerts} FALSE ALERTS`}`);
   }
@@ -94,7 +94,7 @@ async function runFalseAlerts({
     const name = `a day of ${offsets.length} sensors`;
     if (!name.includes(only)) continue;
     progress(`Simulating ${name}...`);
-    days.push(await simulateDay(sitesAt(offsets), budget, rules, checkStop));
+    days.push(await simulateDailyFalseAlerts(offsetsToSites(offsets), budget, rules, checkStop));
   }
   if (cases.length + shifts.length + days.length === 0) {
     throw new CommandFailure(`No case has "${only}" in its name. Try "train", "sparse", "magnitude" or "day".`);

@@ -7,12 +7,12 @@ const KM_PER_LON = KM_PER_LAT * Math.cos((SOUTH_WEST.lat * Math.PI) / 180);
 
 export type OffsetKm = readonly [east: number, north: number];
 
-export function positionAt([east, north]: OffsetKm): SensorSite['position'] {
+export function offsetToPosition([east, north]: OffsetKm): SensorSite['position'] {
   return { lat: SOUTH_WEST.lat + north / KM_PER_LAT, lon: SOUTH_WEST.lon + east / KM_PER_LON };
 }
 
-export function sitesAt(offsets: readonly OffsetKm[]): readonly SensorSite[] {
-  return offsets.map((offset, index) => ({ index, position: positionAt(offset) }));
+export function offsetsToSites(offsets: readonly OffsetKm[]): readonly SensorSite[] {
+  return offsets.map((offset, index) => ({ index, position: offsetToPosition(offset) }));
 }
 
 /** A grid whose points are displaced by up to `jitter` steps. */
@@ -30,10 +30,10 @@ const BACKGROUNDS = {
   'two-sensor': [],
 } satisfies Record<string, readonly OffsetKm[]>;
 
-export type NetworkKind = keyof typeof BACKGROUNDS;
-export const NETWORK_KINDS: readonly NetworkKind[] = ['dense', 'sparse', 'two-sensor'];
+export type SensorLayout = keyof typeof BACKGROUNDS;
+export const SENSOR_LAYOUTS: readonly SensorLayout[] = ['dense', 'sparse', 'two-sensor'];
 
 /** Sites 0 and 1, which are the ones to disturb, are `apartKm` from each other. */
-export function createNetwork(kind: NetworkKind, apartKm: number): readonly SensorSite[] {
-  return sitesAt([[4, 10], [4 + apartKm, 10], ...BACKGROUNDS[kind]]);
+export function createSitesWithPair(kind: SensorLayout, apartKm: number): readonly SensorSite[] {
+  return offsetsToSites([[4, 10], [4 + apartKm, 10], ...BACKGROUNDS[kind]]);
 }

@@ -1,6 +1,6 @@
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector3 } from '../../../firmware-sim/pack.ts';
 import { uniformBetweenAt, hash32 } from '../../../firmware-sim/random.ts';
@@ -11,13 +11,17 @@ import {
   type Disturbance,
 } from '../../../firmware-sim/scenarios/field/disturbance.ts';
 import {
-  createLocalMotion,
+  createDisturbanceMotion,
   GRAVITY_MS2,
-  type LocalMotionKind,
+  type LocalDisturbanceKind,
 } from '../../../firmware-sim/scenarios/field/local-motions.ts';
-import { runFieldScenario, SAMPLE_US, type FieldModel } from '../detection/run-field-scenario.ts';
+import {
+  runDetectionOnScenario,
+  SAMPLE_INTERVAL_US,
+  type SensorNetworkModel,
+} from '../detection/run-field-scenario.ts';
 
-export const START_US = 1_700_000_000e6;
+export const SIMULATION_START_US = 1_700_000_000e6;
 /** Quiet time before a disturbance, for baselines to settle. */
 export const WARM_UP_S = 25;
 
@@ -37,8 +41,8 @@ export interface DisturbanceScenario {
   readonly gal?: { readonly index: number; readonly fromS: number };
 }
 
-export interface LocalDisturbance {
-  readonly kind: LocalMotionKind;
+export interface LocalDisturbanceOptions {
+  readonly kind: LocalDisturbanceKind;
   readonly index: number;
   /** Seconds since the start of the run. */
   readonly atS: number;
@@ -46,10 +50,11 @@ export interface LocalDisturbance {
   readonly seed: number;
 }
 
-export function disturbanceOf({ kind, index, atS, lengthS, seed }: LocalDisturbance): Disturbance {
-  const motion = createLocalMotion(kind, seed, lengthS);
+export function createLocalDisturbance({ kind, index, atS, lengthS, seed }: LocalDisturbanceOptions): Disturbance {
+  const motion = createDisturbanceMotion(kind, seed, lengthS);
   return {
-    accelerationAt: (site, timeUs) => (site.index === index ? motion((timeUs - START_US) / 1e6 - atS) : ZERO_VECTOR),
+    accelerationAt: (site, timeUs) =>
+      site.index === index ? motion((timeUs - SIMULATION_START_US) / 1e6 - atS) : ZERO_VECTOR,
   };
 }
 
@@ -61,9 +66,9 @@ export function runWithDisturbances(
   rules: readonly Rule[],
 ): readonly QuorumTransition[] {
   const noise = (noiseTable ??= Array.from({ length: NOISE_SAMPLES }, (_, index) =>
-    sumVectors([noiseAt(1, 0, index, NOISE_MS2), [0, 0, GRAVITY_MS2]]),
+    sumVectors([sensorNoiseAt(1, 0, index, NOISE_MS2), [0, 0, GRAVITY_MS2]]),
   ));
-  const field: FieldModel = {
+  const field: SensorNetworkModel = {
     ownerAt: (index) => `owner-${index}`,
     sensorAt: (index) => ({
       clockErrorUs: Math.round(uniformBetweenAt(-1e5, 1e5, index)),
@@ -72,8 +77,8 @@ export function runWithDisturbances(
     }),
     arrivalUs: (index, sentUs) => sentUs + uniformBetweenAt(30_000, 120_000, index, sentUs),
     accelerationAt: (site, timeUs) => {
-      const elapsedUs = timeUs - START_US;
-      let sum = noise[(hash32(site.index) + Math.floor(elapsedUs / SAMPLE_US)) % NOISE_SAMPLES] ?? ZERO_VECTOR;
+      const elapsedUs = timeUs - SIMULATION_START_US;
+      let sum = noise[(hash32(site.index) + Math.floor(elapsedUs / SAMPLE_INTERVAL_US)) % NOISE_SAMPLES] ?? ZERO_VECTOR;
       for (const disturbance of disturbances) {
         const added = disturbance.accelerationAt(site, timeUs);
         if (added !== ZERO_VECTOR) sum = sumVectors([sum, added]);
@@ -81,11 +86,11 @@ export function runWithDisturbances(
       return site.index === gal?.index && elapsedUs >= gal.fromS * 1e6 ? scaleVector(sum, GAL_PER_MS2) : sum;
     },
   };
-  return runFieldScenario(field, sites, rules, START_US, durationS).flatMap((decided) =>
+  return runDetectionOnScenario(field, sites, rules, SIMULATION_START_US, durationS).flatMap((decided) =>
     decided.of === 'quorum' ? [decided.transition] : [],
   );
 }
 
-export function countAlerts(versions: readonly QuorumTransition[]): number {
+export function countRaisedTransitions(versions: readonly QuorumTransition[]): number {
   return versions.filter(({ kind }) => kind === 'raised').length;
 }

@@ -2,11 +2,17 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';
-import type { LocalMotionKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
-import { countAlerts, disturbanceOf, runWithDisturbances, WARM_UP_S, type LocalDisturbance } from './run-disturbed.ts';
+import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import {
+  countRaisedTransitions,
+  createLocalDisturbance,
+  runWithDisturbances,
+  WARM_UP_S,
+  type LocalDisturbanceOptions,
+} from './run-disturbed.ts';
 
 interface Rate {
-  readonly kind: LocalMotionKind;
+  readonly kind: LocalDisturbanceKind;
   /** Share of the sensors exposed to this disturbance; the count is rounded up. */
   readonly share: number;
   /** Mean events per day at each exposed sensor (Poisson process). */
@@ -35,8 +41,8 @@ const NEIGHBOURS = 30;
 
 /** `later` begins while `earlier` disturbs another site. */
 interface Coincidence {
-  readonly earlier: LocalDisturbance;
-  readonly later: LocalDisturbance;
+  readonly earlier: LocalDisturbanceOptions;
+  readonly later: LocalDisturbanceOptions;
   readonly apartM: number;
 }
 
@@ -54,7 +60,7 @@ export interface SimulatedDayResult {
  * Generates a day of disturbances and simulates the periods in which two sites are disturbed at once. If there are more
  * than `budget`, half the budget goes to the closest pairs and half to an even sample of the rest.
  */
-export async function simulateDay(
+export async function simulateDailyFalseAlerts(
   sites: readonly SensorSite[],
   budget: number,
   rules: readonly Rule[],
@@ -79,8 +85,8 @@ export async function simulateDay(
 }
 
 /** Generates a day of random disturbances, sorted by start time. */
-function drawDay(sensors: number): readonly LocalDisturbance[] {
-  const events: LocalDisturbance[] = [];
+function drawDay(sensors: number): readonly LocalDisturbanceOptions[] {
+  const events: LocalDisturbanceOptions[] = [];
   for (const [number, { kind, share, perDay, lengthS }] of DISTURBANCE_RATES.entries()) {
     const exposed = Array.from({ length: sensors }, (_, index) => index)
       .sort((a, b) => hash32(number, a) - hash32(number, b))
@@ -96,8 +102,8 @@ function drawDay(sensors: number): readonly LocalDisturbance[] {
 }
 
 /** Pairs each disturbance with the nearest other site that is disturbed when it starts. */
-function findCoincidences(sites: readonly SensorSite[], events: readonly LocalDisturbance[]): Coincidence[] {
-  let ongoing: LocalDisturbance[] = [];
+function findCoincidences(sites: readonly SensorSite[], events: readonly LocalDisturbanceOptions[]): Coincidence[] {
+  let ongoing: LocalDisturbanceOptions[] = [];
   return events.flatMap((later) => {
     ongoing = ongoing.filter(({ atS, lengthS }) => atS + lengthS + LINGER_S > later.atS);
     const nearest = ongoing
@@ -113,10 +119,10 @@ function findCoincidences(sites: readonly SensorSite[], events: readonly LocalDi
 function simulate(
   { earlier, later }: Coincidence,
   sites: readonly SensorSite[],
-  events: readonly LocalDisturbance[],
+  events: readonly LocalDisturbanceOptions[],
   rules: readonly Rule[],
 ): number {
-  const around = ({ index }: LocalDisturbance): readonly SensorSite[] =>
+  const around = ({ index }: LocalDisturbanceOptions): readonly SensorSite[] =>
     sites.toSorted((a, b) => apartM(a, sites[index]) - apartM(b, sites[index])).slice(0, NEIGHBOURS);
   const present = [...new Set([...around(earlier), ...around(later)])];
   // Includes the earlier onset if it is recent enough to be associated with the later one.
@@ -128,9 +134,9 @@ function simulate(
   const run = {
     sites: present,
     durationS: toS - fromS,
-    disturbances: felt.map((event) => disturbanceOf({ ...event, atS: event.atS - fromS })),
+    disturbances: felt.map((event) => createLocalDisturbance({ ...event, atS: event.atS - fromS })),
   };
-  return countAlerts(runWithDisturbances(run, rules));
+  return countRaisedTransitions(runWithDisturbances(run, rules));
 }
 
 function apartM(a: SensorSite | undefined, b: SensorSite | undefined): number {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { readCpuMs, readKernelMs } from '../process-cost.ts';
+import { readCpuMs, readKernelCpuMs } from '../process-cost.ts';
 import type { AlertGenerator } from './alert-source.ts';
 import type { SubscriberThread } from './subscriber-thread.ts';
 
@@ -36,7 +36,7 @@ export async function measureFanOut(
   stop: AbortSignal,
 ): Promise<FanOutResult> {
   await subscribers.take();
-  const [cpuBeforeMs, kernelBeforeMs] = [readCpuMs(pid), readKernelMs(pid)];
+  const [cpuBeforeMs, kernelBeforeMs] = [readCpuMs(pid), readKernelCpuMs(pid)];
   const raisedTimes: number[] = [];
   const startedMs = performance.now();
   for (let group = 0; group < groups; group += 1) {
@@ -50,7 +50,7 @@ export async function measureFanOut(
   while ((await subscribers.delivered()) < expected && performance.now() < deadline);
   const { delivered, alerts } = await subscribers.take();
   const cpuMs = readCpuMs(pid) - cpuBeforeMs;
-  const kernelShare = (readKernelMs(pid) - kernelBeforeMs) / cpuMs;
+  const kernelShare = (readKernelCpuMs(pid) - kernelBeforeMs) / cpuMs;
   const withinMs = raisedTimes.map((askedAtMs, index) => (alerts[index]?.lastAtMs ?? Infinity) - askedAtMs);
   return {
     ...{ delivered, expected, kernelShare },

@@ -8,7 +8,7 @@ import { withoutTelltaleSettings } from '../../../runtime/settings/environment.t
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
@@ -58,7 +58,7 @@ async function measure(server: Server, source: AlertGenerator, stop: AbortSignal
 async function runFanOut({ guard, folder, stop, progress, durable }: BenchContext): Promise<BenchReport> {
   const own = join(folder, 'fan-out');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();

@@ -1,12 +1,12 @@
 import { Redis } from 'ioredis';
 import { WebSocket, WebSocketServer } from 'ws';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
-import { requireSetting } from '../require-setting.ts';
+import { requireEnv } from '../require-setting.ts';
 
 /** Baseline for the fan-out bench: a plain send loop using the ws package. */
-const subscriber = new Redis(requireSetting('REDIS_URL'));
+const subscriber = new Redis(requireEnv('REDIS_URL'));
 const server = new WebSocketServer({
-  port: Number(requireSetting('PORT')),
+  port: Number(requireEnv('PORT')),
   host: '127.0.0.1',
   perMessageDeflate: false,
   backlog: 1024,

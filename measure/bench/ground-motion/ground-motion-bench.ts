@@ -1,11 +1,11 @@
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
-import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { AccelerationSample } from '../../../firmware-sim/pack.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { readNetworkFolder, type RecordedQuake } from '../detection/network-folder.ts';
+import { readRecordedDataset, type RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording } from '../detection/replay-recording.ts';
 import { quantileOf } from '../detection/score-alerts.ts';
 
@@ -63,7 +63,7 @@ const MIN_PEAK_MS2 = 0.005;
 
 async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchReport> {
   if (data === undefined) throw new CommandFailure('This bench needs recordings: add --data <folder>.');
-  const { devices, quakes } = readNetworkFolder(data);
+  const { devices, quakes } = readRecordedDataset(data);
   const results = [];
   for (const quake of quakes.filter(({ expectsSilence }) => !expectsSilence)) {
     stop.throwIfAborted();
@@ -107,7 +107,7 @@ async function compare(recorded: RecordedQuake, devices: readonly ReplayDevice[]
     const site = { index, position, sampleUs: sampleS * 1e6 };
     const synthetic = Array.from({ length: Math.ceil((toUs - originUs) / site.sampleUs) }, (_, number) => {
       const timeUs = originUs + number * site.sampleUs;
-      return { timeUs, acceleration: shakingAt(site, quake, timeUs) };
+      return { timeUs, acceleration: groundAccelerationAt(site, quake, timeUs) };
     });
     const real = measurePeaks(
       seconds.flatMap((second) => clock.samplesOf(second)),

@@ -16,6 +16,6 @@ export interface CurvePoint {
 }
 
 /** Ratio of the unit cost at the largest scale to the lowest unit cost. */
-export function costRatioOf({ points }: ScalingCurve): number {
+export function costGrowthFactor({ points }: ScalingCurve): number {
   return (points.at(-1)?.cost ?? NaN) / Math.min(...points.map(({ cost }) => cost));
 }

@@ -24,7 +24,7 @@ const STYLE = `
     .cost { font-weight: 600; fill: var(--text); paint-order: stroke; stroke: var(--card); stroke-width: 4px }`;
 
 /** Draws log-log small multiples, in which a constant unit cost is a horizontal line. */
-export function drawChart(curves: readonly ScalingCurve[]): string {
+export function renderScalingChartSvg(curves: readonly ScalingCurve[]): string {
   const cells = [...curves.map(drawPlot), drawLegend()];
   const height = Math.ceil(cells.length / COLUMNS) * CELL.height + 8;
   const plots = cells.map((lines, index) => {
@@ -54,8 +54,8 @@ function drawPlot({ costOf, by, unit, points }: ScalingCurve): readonly string[]
     const [atX, atY] = [left + step * DECADE.x, top + height - step * DECADE.y];
     return [
       `<path class="grid" d="M${left} ${round(atY)}h${width}M${round(atX)} ${top}v${height}"/>`,
-      `<text x="${left - 8}" y="${round(atY + 4)}" text-anchor="end">${formatCount(10 ** (minY + step))}</text>`,
-      `<text x="${round(atX)}" y="${top + height + 18}" text-anchor="middle">${formatCount(10 ** (minX + step))}</text>`,
+      `<text x="${left - 8}" y="${round(atY + 4)}" text-anchor="end">${formatPowerOfTen(10 ** (minY + step))}</text>`,
+      `<text x="${round(atX)}" y="${top + height + 18}" text-anchor="middle">${formatPowerOfTen(10 ** (minX + step))}</text>`,
     ];
   });
   const places = points.map(({ count, cost }) => ({ x: round(x(count)), y: round(y(cost)), cost }));
@@ -96,7 +96,7 @@ const UNITS = [
 ] as const;
 
 /** Formats a power of ten, such as "10 million". */
-export function formatCount(count: number): string {
+export function formatPowerOfTen(count: number): string {
   const [size, name] = UNITS.find(([each]) => count >= each) ?? [1, ''];
   return `${Number((count / size).toPrecision(1)).toLocaleString('en')}${name}`;
 }

@@ -13,8 +13,8 @@ import { createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
 import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import type { ScalingCurve, CurvePoint } from './curve.ts';
 
@@ -35,8 +35,8 @@ export async function measureHistoryScaling(maxRows: number, context: BenchConte
   const { folder, guard, stop, progress, durable } = context;
   const own = join(folder, 'history');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  await using cluster = await openBenchCluster({ guard, durable }, { autovacuum: 'off' });
+  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using cluster = await openBenchPostgres({ guard, durable }, { autovacuum: 'off' });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'history') };
   const database = openPostgresPool(
     { url: stores.databaseUrl, name: 'bench', maxConnections: 1, statementTimeoutMs: 600_000 },

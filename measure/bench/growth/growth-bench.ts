@@ -15,17 +15,17 @@ import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { registerFleet } from '../load/register-fleet.ts';
-import { untilProjected } from '../load/until-projected.ts';
+import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { median } from '../median.ts';
-import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import { measureRules } from '../rules/measure-rules.ts';
+import { measureRuleEvaluation } from '../rules/measure-rules.ts';
 import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
-import { COMPONENTS } from '../unit-cost/part-times.ts';
-import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
-import { costRatioOf, type ScalingCurve, type CurvePoint } from './curve.ts';
-import { formatCost, formatCount } from './draw-chart.ts';
+import { PIPELINE_COMPONENTS } from '../unit-cost/part-times.ts';
+import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
+import { costGrowthFactor, type ScalingCurve, type CurvePoint } from './curve.ts';
+import { formatCost, formatPowerOfTen } from './draw-chart.ts';
 import { measureHistoryScaling } from './grow-history.ts';
 import { writeGrowthDocs } from './write-growth-docs.ts';
 
@@ -48,7 +48,7 @@ async function measureSubscriberScaling({
 }: BenchContext): Promise<ScalingCurve> {
   const own = join(folder, 'subscribers');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
   try {
     const port = await findFreePort();
@@ -115,8 +115,8 @@ const RULE = ruleSchema.parse({
 async function measureDeviceScaling({ folder, guard, stop, progress, durable }: BenchContext): Promise<ScalingCurve> {
   const own = join(folder, 'devices');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
+  await using cluster = await openBenchPostgres({ guard, durable });
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'devices') };
   const database = connectBenchDatabase(stores.databaseUrl);
   try {
@@ -126,7 +126,7 @@ async function measureDeviceScaling({ folder, guard, stop, progress, durable }: 
     await using ingest = await startBenchIngest(redis.url, own, guard);
     const pids = {
       ingest: ingest.pid,
-      redis: await readRedisInfo(redis.client, 'process_id'),
+      redis: await readRedisInfoField(redis.client, 'process_id'),
       worker: worker.pid,
       postgres: await findPostmasterPid(database),
     };
@@ -137,7 +137,7 @@ async function measureDeviceScaling({ folder, guard, stop, progress, durable }: 
     for (const { count, perS, messages } of FLEETS) {
       progress(`${count} devices`);
       const added = all.slice(known, count);
-      await untilProjected(redis.client, await register(database, added, stop), stop);
+      await waitForRegistryVersion(redis.client, await register(database, added, stop), stop);
       await rounds.measureEndToEnd({
         ...FIRST,
         devices: added,
@@ -149,8 +149,8 @@ async function measureDeviceScaling({ folder, guard, stop, progress, durable }: 
       const devices = added.filter((_, index) => index % every === 0);
       const packs = Math.floor(messages / devices.length);
       const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
-      progress(COMPONENTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
-      points.push({ count, cost: COMPONENTS.reduce((sum, part) => sum + usPerPack[part], 0) });
+      progress(PIPELINE_COMPONENTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
+      points.push({ count, cost: PIPELINE_COMPONENTS.reduce((sum, part) => sum + usPerPack[part], 0) });
     }
     const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;
     return { ...common, points, problems: rounds.problems };
@@ -175,11 +175,11 @@ const ROUNDS = 3;
 
 function measureRuleScaling({ stop }: BenchContext): ScalingCurve {
   const costs = new Map(RULES.map((rules): [number, number[]] => [rules, []]));
-  for (const rules of RULES) measureRules(rules);
+  for (const rules of RULES) measureRuleEvaluation(rules);
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const [rules, found] of costs) {
       stop.throwIfAborted();
-      found.push(measureRules(rules).perReadingUs);
+      found.push(measureRuleEvaluation(rules).perReadingUs);
     }
   }
   return {
@@ -212,11 +212,11 @@ async function runGrowthBench(context: BenchContext): Promise<BenchReport> {
       ]),
     ),
     lines: curves.map(({ costOf, by, unit, points }) => {
-      const costs = points.map(({ count, cost }) => `${formatCost(cost)} ${unit} with ${formatCount(count)}`);
+      const costs = points.map(({ count, cost }) => `${formatCost(cost)} ${unit} with ${formatPowerOfTen(count)}`);
       return `${costOf}: ${costs.join(', ')} ${by}`;
     }),
     problems: curves.flatMap((curve) => {
-      const growth = costRatioOf(curve);
+      const growth = costGrowthFactor(curve);
       const isLevel = growth <= MAX_COST_RATIO;
       return [...curve.problems, ...(isLevel ? [] : [`${curve.costOf} costs ${growth.toFixed(2)} times as much`])];
     }),

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { projectFilePath } from '../../../runtime/settings/compiled.ts';
 import type { ScalingCurve } from './curve.ts';
-import { drawChart, formatCost, formatCount } from './draw-chart.ts';
+import { renderScalingChartSvg, formatCost, formatPowerOfTen } from './draw-chart.ts';
 
 const PAGE = 'docs/benchmarks.md';
 const CHART = 'docs/images/growth.svg';
@@ -9,7 +9,7 @@ const BEGIN = '<!-- Written by "npm run bench -- growth". -->';
 const END = '<!-- Until here. -->';
 
 export function writeGrowthDocs(curves: readonly ScalingCurve[]): void {
-  writeFileSync(projectFilePath(CHART), drawChart(curves));
+  writeFileSync(projectFilePath(CHART), renderScalingChartSvg(curves));
   const page = projectFilePath(PAGE);
   writeFileSync(page, withGrowthTable(readFileSync(page, 'utf8'), curves));
 }
@@ -23,7 +23,7 @@ export function withGrowthTable(page: string, curves: readonly ScalingCurve[]): 
 
 function tableOf(curves: readonly ScalingCurve[]): string {
   const rows = curves.map(({ costOf, by, unit, points }) => {
-    const costs = points.map(({ count, cost }) => `${formatCost(cost)} (${formatCount(count)})`);
+    const costs = points.map(({ count, cost }) => `${formatCost(cost)} (${formatPowerOfTen(count)})`);
     return `| ${costOf} | ${unit} | ${by} | ${costs.join(', ')} |`;
   });
   return ['| cost of | in | by | figures |', '| --- | --- | --- | --- |', ...rows].join('\n');

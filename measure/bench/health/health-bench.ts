@@ -8,10 +8,10 @@ import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchDatabase, openBenchCluster, connectBenchDatabase } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs } from '../process-cost.ts';
-import { createInstallation, DEVICE_COUNT, refreshLiveState, RULE_COUNT } from './large-installation.ts';
+import { seedLargeInstallation, DEVICE_COUNT, seedRuntimeState, RULE_COUNT } from './large-installation.ts';
 
 const CHECKS = 15;
 const MAX_PERCENT = 2;
@@ -36,20 +36,24 @@ async function readCostMs({ database, redis }: Stores): Promise<number> {
 async function runHealthBench(context: BenchContext): Promise<BenchReport> {
   const folder = join(context.folder, 'redis');
   await mkdir(folder);
-  await using server = await openPrivateRedis(folder, context.durable === true ? 'always' : 'everysec', context.guard);
-  await using cluster = await openBenchCluster(context);
+  await using server = await openTemporaryRedis(
+    folder,
+    context.durable === true ? 'always' : 'everysec',
+    context.guard,
+  );
+  await using cluster = await openBenchPostgres(context);
   const url = await createBenchDatabase(cluster, 'health');
   const database = connectBenchDatabase(url);
   const stores = { database, redis: server.client };
   try {
-    await createInstallation(stores);
+    await seedLargeInstallation(stores);
     const monitor = new HealthMonitor(stores);
     let working = 0;
     const measure = async (checks: number, isChanging: boolean): Promise<number> => {
       let costMs = 0;
       for (let check = 0; check < checks; check += 1) {
         context.stop.throwIfAborted();
-        await refreshLiveState(stores.redis);
+        await seedRuntimeState(stores.redis);
         if (isChanging) await stores.redis.incr(redisKeys.registryVersion);
         const beforeMs = await readCostMs(stores);
         const { rules } = toHealthResponse(await monitor.invalidate().report(), 'en');

@@ -1,4 +1,4 @@
-import { formatLastSeen } from '../../../contracts/redis/ingest-counts.ts';
+import { serialiseLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { notificationRouteSchema } from '../../../contracts/operations/routes.ts';
 import type { ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -54,7 +54,7 @@ function createRules(): readonly Readonly<Record<string, unknown>>[] {
 }
 
 /** Writes the health check's inputs: the registry projection, clock offsets, and an account and a route per zone. */
-export async function createInstallation({ database, redis }: Stores): Promise<void> {
+export async function seedLargeInstallation({ database, redis }: Stores): Promise<void> {
   const write = (key: string, records: readonly Readonly<Record<string, unknown>>[]) =>
     redis.hset(key, new Map(records.map((record) => [String(record['id']), JSON.stringify(record)])));
   const zones = range(ZONES).map((zone) => {
@@ -87,12 +87,12 @@ export async function createInstallation({ database, redis }: Stores): Promise<v
 }
 
 /** Refreshes the state that running services maintain. About 1 % of devices are offline, spread over all zones. */
-export async function refreshLiveState(redis: Redis): Promise<void> {
+export async function seedRuntimeState(redis: Redis): Promise<void> {
   const nowMs = Date.now();
   const shards = range(DEFAULT_SHARD_COUNT).map(() => new Map<string, string>());
   for (const index of range(DEVICE_COUNT)) {
     const atUs = (index % OFFLINE_EVERY === 0 ? nowMs - 3_600_000 : nowMs) * 1000;
-    const contact = formatLastSeen({ atUs, newestUs: atUs, periodUs: 10e6, packs: 1000, readings: 100_000 });
+    const contact = serialiseLastSeen({ atUs, newestUs: atUs, periodUs: 10e6, packs: 1000, readings: 100_000 });
     shards[shardOf(`d${index}`, shards.length)]?.set(`d${index}`, contact);
   }
   await Promise.all(shards.map((contacts, shard) => redis.hset(redisKeys.contacts(shard), contacts)));

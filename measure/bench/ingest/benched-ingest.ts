@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type { Histogram } from 'hdr-histogram-js';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import type { BenchContext } from '../bench.ts';
-import { openPrivateRedis, type Fsync, type PrivateRedis } from '../private-redis.ts';
+import { openTemporaryRedis, type AppendFsyncPolicy, type TemporaryRedis } from '../private-redis.ts';
 import { ClosedLoopLoad } from '../load/closed-loop.ts';
-import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
+import { initShardStreams, countStreamEntries, writeFleetProjection } from '../load/prepare-log.ts';
 import { startBenchIngest, type BenchIngestProcess } from '../load/bench-ingest-process.ts';
-import { signRequests } from '../load/sign-requests.ts';
-import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
+import { createSignedRequests } from '../load/sign-requests.ts';
+import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import {
-  costSince,
+  cpuCostPerMessageBetween,
   medianCost,
   readIngestCpuMs,
   type IngestPids,
@@ -18,7 +18,7 @@ import {
 } from './cpu-cost-per-message.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
-export interface LoadPlan {
+export interface IngestLoadOptions {
   readonly devices: readonly FleetDevice[];
   readonly shardCount: number;
   readonly connections: number;
@@ -47,9 +47,9 @@ export interface IngestMeasurement {
 }
 
 export class IngestUnderTest implements AsyncDisposable {
-  readonly #plan: LoadPlan;
+  readonly #plan: IngestLoadOptions;
   readonly #stop: AbortSignal;
-  readonly #redis: PrivateRedis;
+  readonly #redis: TemporaryRedis;
   readonly #ingest: BenchIngestProcess;
   readonly #latencyUs: Histogram = createHistogram();
   readonly #failures = new Map<string, number>();
@@ -60,9 +60,9 @@ export class IngestUnderTest implements AsyncDisposable {
   #measuredMs = 0;
 
   private constructor(
-    plan: LoadPlan,
+    plan: IngestLoadOptions,
     stop: AbortSignal,
-    redis: PrivateRedis,
+    redis: TemporaryRedis,
     redisPid: number,
     ingest: BenchIngestProcess,
   ) {
@@ -73,14 +73,18 @@ export class IngestUnderTest implements AsyncDisposable {
     this.#pids = { ingest: ingest.pid, redis: redisPid };
   }
 
-  static async open(fsync: Fsync, plan: LoadPlan, { folder, guard, stop }: BenchContext): Promise<IngestUnderTest> {
+  static async open(
+    fsync: AppendFsyncPolicy,
+    plan: IngestLoadOptions,
+    { folder, guard, stop }: BenchContext,
+  ): Promise<IngestUnderTest> {
     const own = join(folder, fsync);
     await mkdir(own);
-    const redis = await openPrivateRedis(join(own, 'redis'), fsync, guard);
+    const redis = await openTemporaryRedis(join(own, 'redis'), fsync, guard);
     try {
       await initShardStreams(redis.client, plan.shardCount);
-      await projectFleet(redis.client, plan.devices);
-      const redisPid = await readRedisInfo(redis.client, 'process_id');
+      await writeFleetProjection(redis.client, plan.devices);
+      const redisPid = await readRedisInfoField(redis.client, 'process_id');
       return new IngestUnderTest(plan, stop, redis, redisPid, await startBenchIngest(redis.url, own, guard));
     } catch (error) {
       await redis[Symbol.asyncDispose]();
@@ -91,7 +95,7 @@ export class IngestUnderTest implements AsyncDisposable {
   /** Pre-signs one window's requests. They carry the current time, so they must be sent soon. */
   sign({ warmUpMs, windowMs, maxPerS }: LoadWindow): Promise<Buffer[][]> {
     const { devices, connections } = this.#plan;
-    return signRequests(devices, {
+    return createSignedRequests(devices, {
       connections,
       requests: Math.ceil((maxPerS * (warmUpMs + windowMs)) / 1000 / connections),
       host: `127.0.0.1:${this.#ingest.port}`,
@@ -103,7 +107,7 @@ export class IngestUnderTest implements AsyncDisposable {
     const stop = this.#stop;
     const before = readIngestCpuMs(this.#pids);
     const result = await new ClosedLoopLoad({ port: this.#ingest.port, requests, warmUpMs, windowMs, stop }).run();
-    this.#costs.push(costSince(before, readIngestCpuMs(this.#pids), result.accepted));
+    this.#costs.push(cpuCostPerMessageBetween(before, readIngestCpuMs(this.#pids), result.accepted));
     this.#latencyUs.add(result.latencyUs);
     this.#accepted += result.accepted;
     this.#measuredMs += windowMs;
@@ -116,7 +120,7 @@ export class IngestUnderTest implements AsyncDisposable {
   async measurement(): Promise<IngestMeasurement> {
     return {
       accepted: this.#accepted,
-      entries: await countEntries(this.#redis.client, this.#plan.shardCount),
+      entries: await countStreamEntries(this.#redis.client, this.#plan.shardCount),
       acceptedPerS: (this.#latencyUs.totalCount * 1000) / this.#measuredMs,
       windowsPerS: this.#windowsPerS,
       p50Ms: this.#latencyUs.getValueAtPercentile(50) / 1000,

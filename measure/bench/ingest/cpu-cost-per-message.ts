@@ -1,5 +1,5 @@
 import { median } from '../median.ts';
-import { readCpuMs, readEventLoopMs } from '../process-cost.ts';
+import { readCpuMs, readMainThreadCpuMs } from '../process-cost.ts';
 
 const PARTS = ['event_loop', 'verification', 'redis', 'load'] as const;
 
@@ -16,7 +16,7 @@ export interface IngestPids {
  * collection.
  */
 export function readIngestCpuMs({ ingest, redis }: IngestPids): CpuCostPerMessage {
-  const loopMs = readEventLoopMs(ingest);
+  const loopMs = readMainThreadCpuMs(ingest);
   const { user, system } = process.cpuUsage();
   return {
     event_loop: loopMs,
@@ -26,7 +26,11 @@ export function readIngestCpuMs({ ingest, redis }: IngestPids): CpuCostPerMessag
   };
 }
 
-export function costSince(before: CpuCostPerMessage, after: CpuCostPerMessage, messages: number): CpuCostPerMessage {
+export function cpuCostPerMessageBetween(
+  before: CpuCostPerMessage,
+  after: CpuCostPerMessage,
+  messages: number,
+): CpuCostPerMessage {
   return eachPart((part) => ((after[part] - before[part]) * 1000) / messages);
 }
 

@@ -3,8 +3,8 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { loadBenchIngestConfig } from '../load/bench-ingest-process.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
-import { IngestUnderTest, type LoadPlan } from './benched-ingest.ts';
-import { reportIngest } from './ingest-report.ts';
+import { IngestUnderTest, type IngestLoadOptions } from './benched-ingest.ts';
+import { buildIngestBenchReport } from './ingest-report.ts';
 import { SignatureVerifyBenchmark } from './signature-verify-benchmark.ts';
 
 const CONNECTIONS = 64;
@@ -32,7 +32,7 @@ async function runIngestBench(context: BenchContext): Promise<BenchReport> {
   if (first === undefined) throw new Error('a fleet without a device');
   const verifyRate = new SignatureVerifyBenchmark(first, Date.now());
   verifyRate.sample(VERIFY_SAMPLE_MS);
-  const plan: LoadPlan = { devices, shardCount: config.shardCount, connections: CONNECTIONS };
+  const plan: IngestLoadOptions = { devices, shardCount: config.shardCount, connections: CONNECTIONS };
   await using everysec = await IngestUnderTest.open('everysec', plan, context);
   await using always = await IngestUnderTest.open('always', plan, context);
   for (let round = 1; round <= ROUNDS; round += 1) {
@@ -51,7 +51,7 @@ async function runIngestBench(context: BenchContext): Promise<BenchReport> {
       await benched.load(requests, window);
     }
   }
-  return reportIngest({
+  return buildIngestBenchReport({
     always: await always.measurement(),
     everysec: await everysec.measurement(),
     verifyPerS: verifyRate.perS,

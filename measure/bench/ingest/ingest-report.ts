@@ -17,7 +17,13 @@ export interface IngestResults {
  */
 const TARGETS = { always: 0.5, everysec: 0.6 } as const;
 
-export function reportIngest({ always, everysec, verifyPerS, signatureUs, cores }: IngestResults): BenchReport {
+export function buildIngestBenchReport({
+  always,
+  everysec,
+  verifyPerS,
+  signatureUs,
+  cores,
+}: IngestResults): BenchReport {
   const { cost } = always;
   // Theoretical ratio if all cores were fully used by this bench.
   const possible = (cores * signatureUs) / totalMessageCost(cost);

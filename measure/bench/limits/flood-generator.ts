@@ -1,4 +1,4 @@
-import { LoadConnection } from '../load/load-connection.ts';
+import { HttpLoadConnection } from '../load/load-connection.ts';
 import { readThreadCpuMs } from '../process-cost.ts';
 
 export interface FloodResult {
@@ -26,7 +26,7 @@ export interface FloodOptions {
 export class FloodGenerator {
   readonly #options: FloodOptions;
   readonly #statuses = new Map<number, number>();
-  readonly #connections = new Set<LoadConnection>();
+  readonly #connections = new Set<HttpLoadConnection>();
   readonly #startedMs = performance.now();
   readonly #startCpuMs = readThreadCpuMs();
   #stopped = false;
@@ -51,7 +51,7 @@ export class FloodGenerator {
   async #connect(sender: FloodSender): Promise<void> {
     const requests = sender.requests.map((bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
     let sent = 0;
-    const connection = new LoadConnection(
+    const connection = new HttpLoadConnection(
       { port: this.#options.port, localAddress: sender.localAddress },
       {
         next: () => requests[sent++ % requests.length],

@@ -9,14 +9,14 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
 import { createBenchFleet } from '../load/bench-fleet.ts';
 import { ClosedLoopLoad } from '../load/closed-loop.ts';
-import { PacedLoad } from '../load/paced-load.ts';
-import { initShardStreams, projectFleet } from '../load/prepare-log.ts';
+import { OpenLoopLoad } from '../load/paced-load.ts';
+import { initShardStreams, writeFleetProjection } from '../load/prepare-log.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { signRequests } from '../load/sign-requests.ts';
+import { createSignedRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
-import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
+import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import type { FloodOptions, FloodResult, FloodSender } from './flood-generator.ts';
 
 const DEVICES = 1000;
@@ -69,14 +69,14 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   if (compromised === undefined) throw new Error('a fleet without a device');
   const own = join(folder, 'limits');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
   await initShardStreams(redis.client, config.shardCount);
-  await projectFleet(redis.client, [compromised, ...devices]);
+  await writeFleetProjection(redis.client, [compromised, ...devices]);
   await using ingest = await startBenchIngest(redis.url, own, guard);
   const { port } = ingest;
   const host = `127.0.0.1:${port}`;
   const sign = (total: number): Promise<Buffer[][]> =>
-    signRequests(devices, { connections: CONNECTIONS, requests: Math.ceil(total / CONNECTIONS), host, stop });
+    createSignedRequests(devices, { connections: CONNECTIONS, requests: Math.ceil(total / CONNECTIONS), host, stop });
 
   progress('measuring the capacity without a flood');
   const verifyRate = new SignatureVerifyBenchmark(compromised, Date.now());
@@ -90,13 +90,18 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   const perS = Math.round(capacityPerS / 2);
   progress(`${perS} legitimate requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`);
   const requests = await sign(perS * DURATION_S);
-  const [valid = []] = await signRequests([compromised], { connections: 1, requests: FLOOD_CONNECTIONS, host, stop });
-  const pids = [ingest.pid, await readRedisInfo(redis.client, 'process_id'), process.pid];
+  const [valid = []] = await createSignedRequests([compromised], {
+    connections: 1,
+    requests: FLOOD_CONNECTIONS,
+    host,
+    stop,
+  });
+  const pids = [ingest.pid, await readRedisInfoField(redis.client, 'process_id'), process.pid];
   const readCpu = (): number[] => [readMachineCpuMs(), ...pids.map(readCpuMs)];
   await using flood = await startFlood({ port, senders: valid.map(createFloodSender) });
   const [startMs, cpuBefore] = [performance.now(), readCpu()];
   // Ingest is warm already, so the start of the flood counts towards the latency.
-  const load = await new PacedLoad({ port, requests, perS, warmUpMs: 0, stop }).run();
+  const load = await new OpenLoopLoad({ port, requests, perS, warmUpMs: 0, stop }).run();
   const [machine = 0, ingestCores = 0, redisCores = 0, generatorCores = 0] = readCpu().map(
     (ms, index) => (ms - (cpuBefore[index] ?? 0)) / (performance.now() - startMs),
   );

@@ -1,4 +1,4 @@
-import { createDevice } from '../../../firmware-sim/fleet/create-device.ts';
+import { createFleetDevice } from '../../../firmware-sim/fleet/create-device.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 
 export const BENCH_METRIC = 'acc_z';
@@ -6,7 +6,7 @@ export const BENCH_UNIT = 'm/s2';
 
 export function createBenchFleet(devices: number): FleetDevice[] {
   return Array.from({ length: devices }, (_, index) =>
-    createDevice({
+    createFleetDevice({
       id: `bench-${String(index).padStart(4, '0')}`,
       site: `site-${index}`,
       owner: 'bench',

@@ -1,7 +1,7 @@
 import { loadIngestConfig, type IngestConfig } from '../../../services/ingest/config.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { startBenchService } from '../bench-service-process.ts';
 
 export interface BenchIngestProcess extends AsyncDisposable {
@@ -18,7 +18,7 @@ export function loadBenchIngestConfig(): IngestConfig {
 export async function startBenchIngest(
   redisUrl: string,
   folder: string,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
   { mqttUrl, tree }: { readonly mqttUrl?: string; readonly tree?: string | undefined } = {},
 ): Promise<BenchIngestProcess> {
   const port = await findFreePort();

@@ -1,8 +1,8 @@
 import type { Histogram } from 'hdr-histogram-js';
 import { canBindLocalAddress, localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { parseReply } from '../../../firmware-sim/transport/parse-reply.ts';
+import { parseTelemetryReply } from '../../../firmware-sim/transport/parse-reply.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import { LoadConnection } from './load-connection.ts';
+import { HttpLoadConnection } from './load-connection.ts';
 import type { HttpReply } from './reply-reader.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
@@ -15,7 +15,7 @@ export interface ClosedLoopOptions {
   readonly stop: AbortSignal;
 }
 
-export interface LoadResult {
+export interface ClosedLoopResult {
   /** Accepted requests, including those outside the measurement window. */
   readonly accepted: number;
   readonly acceptedPerS: number;
@@ -31,7 +31,7 @@ const LAST_REPLY_DEADLINE_MS = 10_000;
 /** Keeps one request in flight per connection throughout the warm-up and the window. */
 export class ClosedLoopLoad {
   readonly #options: ClosedLoopOptions;
-  readonly #connections: readonly LoadConnection[];
+  readonly #connections: readonly HttpLoadConnection[];
   readonly #latencyUs: Histogram = createHistogram();
   readonly #failures = new Map<string, number>();
   #windowFromMs = 0;
@@ -47,7 +47,7 @@ export class ClosedLoopLoad {
     const bound = canBindLocalAddress(new URL('http://127.0.0.1'), process.platform);
     this.#connections = options.requests.map((requests, index) => {
       const target = { port: options.port, localAddress: bound ? localAddressOf(index) : undefined };
-      return new LoadConnection(target, {
+      return new HttpLoadConnection(target, {
         next: this.#take(requests),
         replied: (reply, sentAtMs, nowMs) => this.#count(reply, sentAtMs, nowMs),
         broken: (reason) => this.#fail(reason),
@@ -59,7 +59,7 @@ export class ClosedLoopLoad {
     });
   }
 
-  async run(): Promise<LoadResult> {
+  async run(): Promise<ClosedLoopResult> {
     const { warmUpMs, windowMs, stop } = this.#options;
     await Promise.all(this.#connections.map((connection) => connection.open()));
     const finished = new Promise<void>((resolve) => (this.#finish = resolve));
@@ -102,7 +102,7 @@ export class ClosedLoopLoad {
 
   #count(reply: HttpReply, sentAtMs: number, nowMs: number): void {
     if (reply.status !== 202) {
-      const delivery = parseReply({ ...reply, retryAfter: undefined });
+      const delivery = parseTelemetryReply({ ...reply, retryAfter: undefined });
       this.#fail('code' in delivery ? delivery.code : `status ${reply.status}`);
       return;
     }

@@ -1,4 +1,4 @@
-import { ADMITTED_PACK_FIELD, formatReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { parseMetricName, type Reading } from '../../../core/telemetry/reading.ts';
@@ -31,7 +31,7 @@ export async function fillStreams(redis: Redis, plan: StreamFillPlan): Promise<v
       const receivedUs = startUs + (entry + 1) * readingsPerEntry * SECOND_US;
       const origin = { device, key: 'bench', nonce: receivedUs, createdUs: receivedUs, receivedUs };
       const shard = shardOf(device, shardCount);
-      pipeline.xadd(redisKeys.readings(shard), '*', ADMITTED_PACK_FIELD, formatReadingsAsPack(origin, readings));
+      pipeline.xadd(redisKeys.readings(shard), '*', ADMITTED_PACK_FIELD, serialiseReadingsAsPack(origin, readings));
       if (pipeline.length < ENTRIES_PER_PIPELINE) continue;
       await pipeline.exec();
       pipeline = redis.pipeline();

@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
-import { ReplyReader, type HttpReply } from './reply-reader.ts';
+import { HttpResponseParser, type HttpReply } from './reply-reader.ts';
 
-export interface ConnectionEvents {
+export interface LoadConnectionCallbacks {
   /** Returns the next request; `later` idles until `resume`, and undefined closes the connection. */
   readonly next: () => Buffer | 'later' | undefined;
   readonly replied: (reply: HttpReply, sentAtMs: number, nowMs: number) => void;
@@ -21,15 +21,15 @@ export interface LoadTarget {
 }
 
 /** Low-overhead keep-alive HTTP connection with one request in flight. */
-export class LoadConnection {
+export class HttpLoadConnection {
   readonly #socket: Socket;
-  readonly #events: ConnectionEvents;
-  readonly #reader = new ReplyReader();
+  readonly #events: LoadConnectionCallbacks;
+  readonly #reader = new HttpResponseParser();
   #sentAtMs = 0;
   #waiting = false;
   #ended = false;
 
-  constructor({ port, localAddress }: LoadTarget, events: ConnectionEvents) {
+  constructor({ port, localAddress }: LoadTarget, events: LoadConnectionCallbacks) {
     this.#events = events;
     this.#socket = connect({
       host: '127.0.0.1',

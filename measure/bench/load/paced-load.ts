@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { LoadConnection } from './load-connection.ts';
+import { HttpLoadConnection } from './load-connection.ts';
 import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 
-export interface PacedLoadOptions {
+export interface OpenLoopOptions {
   readonly port: number;
   /** Requests per connection, in send order. */
   readonly requests: readonly (readonly Buffer[])[];
@@ -14,7 +14,7 @@ export interface PacedLoadOptions {
   readonly stop: AbortSignal;
 }
 
-export interface PacedLoadResult {
+export interface OpenLoopResult {
   /** Number of scheduled requests, with or without a response. */
   readonly due: number;
   readonly accepted: number;
@@ -24,7 +24,7 @@ export interface PacedLoadResult {
 }
 
 interface Pacing {
-  readonly connection: LoadConnection;
+  readonly connection: HttpLoadConnection;
   /** `performance.now()` at which each request is due. */
   readonly dueAt: (index: number) => number;
   sent: number;
@@ -34,17 +34,17 @@ const TICK_MS = 1;
 const LAST_REPLY_MS = 2000;
 
 /** Open-loop load: each request has a scheduled time, and any delay counts towards its latency. */
-export class PacedLoad {
-  readonly #options: PacedLoadOptions;
+export class OpenLoopLoad {
+  readonly #options: OpenLoopOptions;
   readonly #latencyUs = createHistogram();
   readonly #rejected = new Map<number, number>();
   #accepted = 0;
 
-  constructor(options: PacedLoadOptions) {
+  constructor(options: OpenLoopOptions) {
     this.#options = options;
   }
 
-  async run(): Promise<PacedLoadResult> {
+  async run(): Promise<OpenLoopResult> {
     const { requests, stop } = this.#options;
     const startMs = performance.now();
     const pacings = requests.map((own, index) => this.#pace(own, index, startMs));
@@ -74,7 +74,7 @@ export class PacedLoad {
     const everyMs = (1000 * this.#options.requests.length) / this.#options.perS;
     const dueAt = (sent: number) => startMs + everyMs * (sent + index / this.#options.requests.length);
     const target = { port: this.#options.port, localAddress: localAddressOf(index) };
-    const connection = new LoadConnection(target, {
+    const connection = new HttpLoadConnection(target, {
       next: () => {
         const request = requests[pacing.sent];
         if (request === undefined || performance.now() < dueAt(pacing.sent)) return 'later';

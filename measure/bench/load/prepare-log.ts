@@ -2,7 +2,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript } from '../../../platform/redis/script.ts';
 import { consumerGroups, redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ApiKeyRecord, DeviceRecordJson } from '../../../contracts/redis/registry.ts';
-import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { serialiseShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { apiKeyRegistration, keyRegistration } from '../../../tests/support/registrations.ts';
 import { ProjectionWriter, type HashFieldUpdate } from '../../../services/worker/project/projection-writer.ts';
@@ -14,7 +14,7 @@ const REGISTRY_VERSION = '1';
 
 /** Initialises every shard's stream and epoch, as a worker does before ingest can admit packs. */
 export async function initShardStreams(redis: Redis, shardCount: number): Promise<void> {
-  const epoch = formatShardEpoch({ createdMs: Date.now(), rejectAtOrBeforeMs: 0 });
+  const epoch = serialiseShardEpoch({ createdMs: Date.now(), rejectAtOrBeforeMs: 0 });
   for (let shard = 0; shard < shardCount; shard += 1) {
     await redis.xgroup('CREATE', redisKeys.readings(shard), consumerGroups.persist, '0', 'MKSTREAM');
     await redis.setnx(redisKeys.epoch(shard), epoch);
@@ -22,7 +22,7 @@ export async function initShardStreams(redis: Redis, shardCount: number): Promis
 }
 
 /** Writes the fleet into the registry projection, using the worker's Lua script. */
-export async function projectFleet(redis: Redis, devices: readonly FleetDevice[]): Promise<void> {
+export async function writeFleetProjection(redis: Redis, devices: readonly FleetDevice[]): Promise<void> {
   const folder = new URL('../../../services/worker/project/', import.meta.url);
   const script = defineLuaScript(redis, 'ttProject', 'project.lua', folder.href);
   const write = new ProjectionWriter(script, redisChannels.registryChanged, 'bench', '');
@@ -57,7 +57,7 @@ function deviceRecord({ id, site, owner, lat, lon, key }: FleetDevice): DeviceRe
   };
 }
 
-export async function countEntries(redis: Redis, shardCount: number): Promise<number> {
+export async function countStreamEntries(redis: Redis, shardCount: number): Promise<number> {
   let entries = 0;
   for (let shard = 0; shard < shardCount; shard += 1) entries += await redis.xlen(redisKeys.readings(shard));
   return entries;

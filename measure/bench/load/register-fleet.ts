@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
+import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 
 const BATCH_SIZE = 1000;
@@ -15,7 +15,7 @@ export async function registerFleet(
   stop: AbortSignal,
 ): Promise<string> {
   const store = new Registry(database);
-  const registrations = parseManifest(formatManifest(devices));
+  const registrations = parseManifest(formatFleetManifest(devices));
   for (let from = 0; from < registrations.length; from += BATCH_SIZE) {
     await store.registerDevices(registrations.slice(from, from + BATCH_SIZE));
     stop.throwIfAborted();

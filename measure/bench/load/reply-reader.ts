@@ -10,7 +10,7 @@ const CONTENT_LENGTH = /\r\ncontent-length: *(\d+)\r\n/i;
 const RETRY_AFTER = /\r\nretry-after: *(\d+)\r\n/i;
 
 /** Parses the responses on a connection with one request in flight. */
-export class ReplyReader {
+export class HttpResponseParser {
   #text = '';
 
   /** Returns undefined until the response is complete. Throws on malformed or surplus bytes. */

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
-import type { Envelope } from '../../../firmware-sim/envelope/envelope.ts';
+import type { SignedEnvelope } from '../../../firmware-sim/envelope/envelope.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { BENCH_METRIC, BENCH_UNIT } from './bench-fleet.ts';
@@ -26,7 +26,10 @@ interface Signing {
 }
 
 /** Pre-signs all requests, per connection in send order. Each device uses one connection, so that its nonces ascend. */
-export async function signRequests(devices: readonly FleetDevice[], options: SigningOptions): Promise<Buffer[][]> {
+export async function createSignedRequests(
+  devices: readonly FleetDevice[],
+  options: SigningOptions,
+): Promise<Buffer[][]> {
   const signing = devices.map((device): Signing => ({ id: device.id, signer: new HttpSignatureSigner(device) }));
   const createdS = Math.floor(Date.now() / 1000);
   const byConnection: Buffer[][] = [];
@@ -51,14 +54,16 @@ function signForConnection(devices: readonly Signing[], createdS: number, option
     });
     for (const { id, signer } of devices) {
       const pack = { deviceId: id, unit: BENCH_UNIT, metrics: [BENCH_METRIC], readings };
-      requests.push(encodeRequest(signer.sign(pack, createdS, firstNonceAfterBoot(createdS) + round), options.host));
+      requests.push(
+        encodeHttpRequest(signer.sign(pack, createdS, firstNonceAfterBoot(createdS) + round), options.host),
+      );
     }
   }
   return requests;
 }
 
 /** Serialises an envelope as a raw HTTP/1.1 request. */
-export function encodeRequest({ headers, content }: Envelope, host: string): Buffer {
+export function encodeHttpRequest({ headers, content }: SignedEnvelope, host: string): Buffer {
   const fields = Object.entries({ Host: host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
   const head = `${TELEMETRY_HTTP_METHOD} ${TELEMETRY_PATH} HTTP/1.1\r\n${fields.join('')}\r\n`;
   return Buffer.concat([Buffer.from(head, 'latin1'), content]);

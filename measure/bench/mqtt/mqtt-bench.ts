@@ -11,14 +11,14 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { startCpuMeter, formatCpuCost, type CpuCostByComponent } from '../cost-by-part.ts';
 import { readIngestCpuMs } from '../ingest/cpu-cost-per-message.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
-import { ClosedLoopLoad, type LoadResult } from '../load/closed-loop.ts';
-import { initShardStreams, countEntries, projectFleet } from '../load/prepare-log.ts';
+import { ClosedLoopLoad, type ClosedLoopResult } from '../load/closed-loop.ts';
+import { initShardStreams, countStreamEntries, writeFleetProjection } from '../load/prepare-log.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { signRequests } from '../load/sign-requests.ts';
+import { createSignedRequests } from '../load/sign-requests.ts';
 import { WARM_UP_MS } from '../load/warm-up.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs } from '../process-cost.ts';
-import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
+import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import { encodePublish, MqttLoadConnection } from './load-connection.ts';
 
 interface MqttEnvelope {
@@ -172,9 +172,9 @@ async function loadHttp(
   port: number,
   readMs: () => Readonly<Record<string, number>>,
   { progress, stop }: Pick<BenchContext, 'progress' | 'stop'>,
-): Promise<LoadResult & { readonly cost: CpuCostByComponent }> {
+): Promise<ClosedLoopResult & { readonly cost: CpuCostByComponent }> {
   progress('signing requests for HTTP');
-  const requests = await signRequests(devices, {
+  const requests = await createSignedRequests(devices, {
     connections: HTTP_CONNECTIONS,
     requests: Math.ceil((MAX_PER_S.http * (WARM_UP_MS + WINDOW_MS)) / 1000 / HTTP_CONNECTIONS),
     host: `127.0.0.1:${port}`,
@@ -191,9 +191,9 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
   const devices = createBenchFleet(DEVICES);
   const own = join(folder, 'mqtt');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
   await initShardStreams(redis.client, config.shardCount);
-  await projectFleet(redis.client, devices);
+  await writeFleetProjection(redis.client, devices);
   const broker = await startMosquitto({ port: await findFreePort(), folder: join(own, 'mosquitto') }, guard);
   await using _broker = {
     [Symbol.asyncDispose]: async () => {
@@ -202,10 +202,10 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
   };
   await using ingest = await startBenchIngest(redis.url, own, guard, { mqttUrl: broker.url });
   const seconds = (WARM_UP_MS + WINDOW_MS) / 1000;
-  const pids = { ingest: ingest.pid, redis: await readRedisInfo(redis.client, 'process_id') };
+  const pids = { ingest: ingest.pid, redis: await readRedisInfoField(redis.client, 'process_id') };
 
   const http = await loadHttp(devices, ingest.port, () => readIngestCpuMs(pids), { progress, stop });
-  const entriesOfHttp = await countEntries(redis.client, config.shardCount);
+  const entriesOfHttp = await countStreamEntries(redis.client, config.shardCount);
 
   progress('signing packs for MQTT');
   const envelopes = await signForMqtt(devices, Math.ceil((MAX_PER_S.mqtt * seconds) / CLIENTS));
@@ -215,7 +215,7 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
     ...{ url: broker.url, envelopes, maxInFlight: MAX_IN_FLIGHT, warmUpMs: WARM_UP_MS, windowMs: WINDOW_MS, stop },
   }).run();
   const cost = costOf(mqtt.accepted);
-  const entries = (await countEntries(redis.client, config.shardCount)) - entriesOfHttp;
+  const entries = (await countStreamEntries(redis.client, config.shardCount)) - entriesOfHttp;
 
   const ratio = mqtt.acceptedPerS / http.acceptedPerS;
   return {

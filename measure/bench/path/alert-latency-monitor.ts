@@ -4,7 +4,7 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
-import type { Acknowledgement } from './sensor-load.ts';
+import type { PackAckTiming } from './sensor-load.ts';
 
 interface Alert {
   /** Time the alert was received, in Unix milliseconds. */
@@ -43,7 +43,7 @@ export class AlertLatencyMonitor implements Disposable {
   async latenciesMs(
     redis: Redis,
     sinceMs: number,
-    acknowledgementsOf: (device: string) => readonly Acknowledgement[],
+    acknowledgementsOf: (device: string) => readonly PackAckTiming[],
   ): Promise<readonly number[]> {
     const triggers = await readTriggers(redis, sinceMs);
     return this.#alerts

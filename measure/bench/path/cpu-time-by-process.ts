@@ -6,14 +6,14 @@ export type ProcessName = (typeof PROCESSES)[number];
 /** CPU time by process. */
 export type CpuTimeByProcess = Readonly<Record<ProcessName, number>>;
 
-export interface MachineTimes {
+export interface CpuTimeSnapshot {
   readonly byProcess: CpuTimeByProcess;
   /** CPU time of the entire machine, including other programs. */
   readonly all: number;
 }
 
 /** Cumulative CPU times in milliseconds; PostgreSQL includes its backends. */
-export function readCpuTimeByProcess(pids: Readonly<Record<Exclude<ProcessName, 'load'>, number>>): MachineTimes {
+export function readCpuTimeByProcess(pids: Readonly<Record<Exclude<ProcessName, 'load'>, number>>): CpuTimeSnapshot {
   const byProcess = {
     load: readCpuMs(process.pid),
     ingest: readCpuMs(pids.ingest),
@@ -24,7 +24,7 @@ export function readCpuTimeByProcess(pids: Readonly<Record<Exclude<ProcessName, 
   return { byProcess, all: readMachineCpuMs() };
 }
 
-export function mapProcesses(compute: (name: ProcessName) => number): CpuTimeByProcess {
+export function buildCpuTimeByProcess(compute: (name: ProcessName) => number): CpuTimeByProcess {
   const [load, ingest, redis, worker, postgres] = PROCESSES.map(compute) as [number, number, number, number, number];
   return { load, ingest, redis, worker, postgres };
 }

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { DetectionLagReader } from '../../../services/ingest/overload/detection-lags.ts';
-import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
+import { StreamBacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
 
 export interface LagSample {
   readonly atMs: number;
@@ -17,14 +17,14 @@ const INTERVAL_MS = 250;
 /** Samples detection and storage lag, taking the worst shard. */
 export class LagMonitor {
   readonly #detection: DetectionLagReader;
-  readonly #backlogs: BacklogMonitor;
+  readonly #backlogs: StreamBacklogMonitor;
   readonly #lags: LagSample[] = [];
 
   constructor(redis: Redis) {
     const shards = Array.from({ length: DEFAULT_SHARD_COUNT }, (_, shard) => shard);
     this.#detection = new DetectionLagReader(redis, DEFAULT_SHARD_COUNT);
     // Pretend to hold every shard's lease.
-    this.#backlogs = new BacklogMonitor(redis, { tokenOf: () => 1 }, shards);
+    this.#backlogs = new StreamBacklogMonitor(redis, { tokenOf: () => 1 }, shards);
   }
 
   /** @param sinceMs time on the `performance.now()` clock */

@@ -1,6 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LagSample, LagMonitor } from './lag-monitor.ts';
-import { mapProcesses, PROCESSES, type MachineTimes, type CpuTimeByProcess } from './cpu-time-by-process.ts';
+import {
+  buildCpuTimeByProcess,
+  PROCESSES,
+  type CpuTimeSnapshot,
+  type CpuTimeByProcess,
+} from './cpu-time-by-process.ts';
 import type { SensorLoad } from './sensor-load.ts';
 
 /** The pipeline stage that falls behind first as load increases. */
@@ -25,7 +30,7 @@ export interface LoadStepContext {
   readonly load: SensorLoad;
   readonly lags: LagMonitor;
   /** Cumulative CPU times, in milliseconds. */
-  readonly times: () => MachineTimes;
+  readonly times: () => CpuTimeSnapshot;
   readonly stop: AbortSignal;
 }
 
@@ -50,14 +55,14 @@ export async function runLoadStep(
   await delay(seconds * 1000, undefined, { signal: stop });
   const after = times();
   const tookMs = performance.now() - sinceMs;
-  const usedMs = mapProcesses((name) => after.byProcess[name] - before.byProcess[name]);
+  const usedMs = buildCpuTimeByProcess((name) => after.byProcess[name] - before.byProcess[name]);
   const ownMs = PROCESSES.reduce((sum, name) => sum + usedMs[name], 0);
   const readings = load.accepted - accepted;
   const seen = lags.since(sinceMs);
   return {
     networks,
     readingsPerS: (readings * 1000) / tookMs,
-    usPerReading: mapProcesses((name) => (usedMs[name] * 1000) / readings),
+    usPerReading: buildCpuTimeByProcess((name) => (usedMs[name] * 1000) / readings),
     coresElsewhere: Math.max(0, after.all - before.all - ownMs) / tookMs,
     detectLagS: Math.max(...seen.map(({ detectS }) => detectS)),
     storeLagS: Math.max(...seen.map(({ storeS }) => storeS)),

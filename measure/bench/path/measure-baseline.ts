@@ -8,7 +8,7 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import type { BenchContext } from '../bench.ts';
-import { openBenchCluster } from '../private-database.ts';
+import { openBenchPostgres } from '../private-database.ts';
 import { SensorLoad } from './sensor-load.ts';
 import { MAX_NETWORKS, type PlacedSensor } from './sensor-networks.ts';
 import { uncompressedPoint } from '../../../firmware-sim/fleet/manifest.ts';
@@ -25,7 +25,7 @@ export async function measureNaiveBaseline(
   sensors: readonly PlacedSensor[],
   { folder, guard, stop, durable }: BenchContext,
 ): Promise<number> {
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using cluster = await openBenchPostgres({ guard, durable });
   const databaseUrl = cluster.url('postgres');
   const database = new pg.Client({ connectionString: databaseUrl });
   await database.connect();

@@ -1,9 +1,9 @@
 import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
-import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
-import { shakingAt, type SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { groundAccelerationAt, type SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { createAccelerationPack, type AccelerationSample, type Vector3 } from '../../../firmware-sim/pack.ts';
-import { offsetKmOf, offsetPosition, SITES_PER_NETWORK } from './sensor-networks.ts';
+import { siteOffsetKm, offsetPosition, SITES_PER_NETWORK } from './sensor-networks.ts';
 
 export const SAMPLES_PER_PACK = 31;
 export const READINGS_PER_PACK = 3 * SAMPLES_PER_PACK;
@@ -30,7 +30,7 @@ const BEFORE_REST = '[{"bn":":","bt":0';
  * One-second accelerometer packs. All networks and their earthquakes are identical, so everything except the device id
  * and base time is encoded once.
  */
-export class MotionPacks {
+export class AccelerometerPayloads {
   readonly #calm: readonly Buffer[];
   /** Encoded packs by site and by seconds since the earthquake. */
   readonly #shaking: readonly (readonly Buffer[])[];
@@ -38,10 +38,10 @@ export class MotionPacks {
   constructor() {
     this.#calm = Array.from({ length: CALM_PACKS }, (_, index) => encodeRest(index, 0, () => [0, 0, 0]));
     this.#shaking = Array.from({ length: SITES_PER_NETWORK }, (_, index) => {
-      const site: SensorSite = { index, position: offsetPosition(MIDDLE, offsetKmOf(index)), sampleUs: offsetUs(1) };
+      const site: SensorSite = { index, position: offsetPosition(MIDDLE, siteOffsetKm(index)), sampleUs: offsetUs(1) };
       return Array.from({ length: SHAKING_DURATION_S }, (__, second) =>
         encodeRest(index, second, (sinceS) =>
-          shakingAt(site, QUAKE, ORIGIN_MS * 1000 + 1e6 * (sinceS + index / SITES_PER_NETWORK)),
+          groundAccelerationAt(site, QUAKE, ORIGIN_MS * 1000 + 1e6 * (sinceS + index / SITES_PER_NETWORK)),
         ),
       );
     });
@@ -68,7 +68,7 @@ function encodeRest(noise: number, second: number, motionAt: (sinceS: number) =>
   const samples = Array.from({ length: SAMPLES_PER_PACK }, (_, index): AccelerationSample => {
     const timeUs = offsetUs(index);
     const sinceS = second + (timeUs - offsetUs(SAMPLES_PER_PACK - 1)) / 1e6;
-    const [nx, ny, nz] = noiseAt(SEED, noise, second * 1e6 + timeUs);
+    const [nx, ny, nz] = sensorNoiseAt(SEED, noise, second * 1e6 + timeUs);
     const [x, y, z] = motionAt(sinceS);
     return { timeUs, acceleration: [quantise(nx + x), quantise(ny + y), quantise(nz + z)] };
   });

@@ -5,13 +5,13 @@ import pg from 'pg';
 import { z } from 'zod';
 import { SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { signatureBase, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
-import { requireSetting } from '../require-setting.ts';
+import { requireEnv } from '../require-setting.ts';
 
 /**
  * Naive baseline for the path bench. It verifies each signature and inserts each reading, with no replay protection,
  * rate limits, rules or rollups.
  */
-const database = new pg.Pool({ connectionString: requireSetting('DATABASE_URL') });
+const database = new pg.Pool({ connectionString: requireEnv('DATABASE_URL') });
 await database.query(`CREATE TABLE readings
   (device text, metric text, time timestamptz, value double precision, PRIMARY KEY (device, metric, time))`);
 
@@ -52,4 +52,4 @@ app.post(TELEMETRY_PATH, async (request, reply) => {
   }
   return await reply.code(202).send({ accepted: others.length + 1 });
 });
-await app.listen({ host: '127.0.0.1', port: Number(requireSetting('PORT')) });
+await app.listen({ host: '127.0.0.1', port: Number(requireEnv('PORT')) });

@@ -6,7 +6,7 @@ import { AlertLatencyMonitor } from './alert-latency-monitor.ts';
 import { findMaxThroughput, type RampPlan } from './find-limit.ts';
 import { LagMonitor } from './lag-monitor.ts';
 import { measureNaiveBaseline } from './measure-baseline.ts';
-import { reportEndToEnd, type OverloadResult } from './path-report.ts';
+import { buildEndToEndReport, type OverloadResult } from './path-report.ts';
 import { withEndToEndStack, type EndToEndStack } from './end-to-end-stack.ts';
 import { SensorLoad } from './sensor-load.ts';
 import { MAX_NETWORKS, placeSensors } from './sensor-networks.ts';
@@ -44,7 +44,7 @@ async function runPathBench(context: BenchContext): Promise<BenchReport> {
     }
   });
   progress('the same load against the naive baseline');
-  return reportEndToEnd({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, { ...context, folder }) });
+  return buildEndToEndReport({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, { ...context, folder }) });
 }
 
 /** Overloads the platform while earthquakes occur, then checks that every acknowledged reading was stored. */
@@ -73,7 +73,7 @@ async function overloadFor(
   return { stretch, latenciesMs, lost: load.accepted - stored, rejected: load.rejected };
 }
 
-export const pathBench: Bench = {
+export const endToEndBench: Bench = {
   name: 'path',
   description: 'maximum end-to-end throughput, behaviour at twice that load, and a naive baseline',
   run: runPathBench,

@@ -1,6 +1,6 @@
 import type { BenchReport } from '../bench.ts';
 import type { MaxThroughput } from './find-limit.ts';
-import { mapProcesses, PROCESSES } from './cpu-time-by-process.ts';
+import { buildCpuTimeByProcess, PROCESSES } from './cpu-time-by-process.ts';
 import type { LoadStepResult } from './load-step.ts';
 
 export interface OverloadResult {
@@ -23,10 +23,10 @@ export interface EndToEndResults extends MaxThroughput {
   readonly obviousPerS: number;
 }
 
-export function reportEndToEnd({ held, firstLimit, overload, obviousPerS }: EndToEndResults): BenchReport {
+export function buildEndToEndReport({ held, firstLimit, overload, obviousPerS }: EndToEndResults): BenchReport {
   const { stretch, latenciesMs, lost, rejected } = overload;
   const p99Ms = percentile(latenciesMs, 0.99);
-  const us = mapProcesses((name) => round(held.usPerReading[name], 1));
+  const us = buildCpuTimeByProcess((name) => round(held.usPerReading[name], 1));
   return {
     fields: {
       readings_per_s: Math.round(held.readingsPerS),

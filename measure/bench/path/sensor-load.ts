@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { MotionPacks, READINGS_PER_PACK } from './motion-packs.ts';
+import { AccelerometerPayloads, READINGS_PER_PACK } from './motion-packs.ts';
 import { LoadSensor } from './sensor.ts';
 import { SITES_PER_NETWORK, type PlacedSensor } from './sensor-networks.ts';
 
@@ -13,7 +13,7 @@ const QUAKE_INTERVAL_S = 2;
 const SETTLED_WITHIN_MS = 15_000;
 
 /** Send and acknowledgement times of a pack, in Unix milliseconds. */
-export interface Acknowledgement {
+export interface PackAckTiming {
   readonly sentAtMs: number;
   readonly atMs: number;
 }
@@ -22,12 +22,12 @@ export interface Acknowledgement {
 export class SensorLoad {
   readonly #sensors: readonly LoadSensor[];
   readonly #slots: readonly (readonly LoadSensor[])[];
-  readonly #packs = new MotionPacks();
+  readonly #packs = new AccelerometerPayloads();
   readonly #startMs = Math.ceil(Date.now() / 1000) * 1000;
   /** Earthquake start times (seconds into the run) by network. */
   readonly #quakes = new Map<number, number[]>();
   /** Acknowledgements by device id. */
-  readonly #acknowledged = new Map<string, Acknowledgement[]>();
+  readonly #acknowledged = new Map<string, PackAckTiming[]>();
   readonly #rejected = new Map<number, number>();
   #accepted = 0;
   #networks = 0;
@@ -88,7 +88,7 @@ export class SensorLoad {
     return latestMs;
   }
 
-  acknowledgementsOf(device: string): readonly Acknowledgement[] {
+  acknowledgementsOf(device: string): readonly PackAckTiming[] {
     return this.#acknowledged.get(device) ?? [];
   }
 

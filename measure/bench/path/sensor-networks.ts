@@ -1,4 +1,4 @@
-import { createDevice } from '../../../firmware-sim/fleet/create-device.ts';
+import { createFleetDevice } from '../../../firmware-sim/fleet/create-device.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 
 /** A network is a cluster of accelerometers far from all other clusters. */
@@ -24,7 +24,7 @@ const GOLDEN = 0.618_034;
 const KM_PER_DEGREE = 111.2;
 
 /** A site's offset from its network's centre in km, on a golden-angle spiral. */
-export function offsetKmOf(site: number): readonly [north: number, east: number] {
+export function siteOffsetKm(site: number): readonly [north: number, east: number] {
   const turn = 2 * Math.PI * GOLDEN * site;
   const radius = 4 + 1.6 * site;
   return [radius * Math.cos(turn), radius * Math.sin(turn)];
@@ -51,9 +51,9 @@ export function placeSensors(networks: number): readonly PlacedSensor[] {
     const network = Math.floor(index / SITES_PER_NETWORK);
     const site = index % SITES_PER_NETWORK;
     const id = `net-${network}-${site}`;
-    const place = offsetPosition(centreOf(network), offsetKmOf(site));
+    const place = offsetPosition(centreOf(network), siteOffsetKm(site));
     return {
-      device: createDevice({ id, site: id, owner: id, ...place }),
+      device: createFleetDevice({ id, site: id, owner: id, ...place }),
       network,
       site,
       phaseS: networkSendOffset(network) + site / SITES_PER_NETWORK,

@@ -1,14 +1,14 @@
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
-import { LoadConnection, type LoadTarget } from '../load/load-connection.ts';
+import { HttpLoadConnection, type LoadTarget } from '../load/load-connection.ts';
 import type { HttpReply } from '../load/reply-reader.ts';
-import { encodeRequest } from '../load/sign-requests.ts';
+import { encodeHttpRequest } from '../load/sign-requests.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
 
 type BytesOf = (sensor: PlacedSensor, second: number) => Buffer;
 
 /** For one second of the run, `contentOf` returns the pack body to sign, or `requestOf` a pre-signed request. */
-export type SensorEvents = ({ readonly contentOf: BytesOf } | { readonly requestOf: BytesOf }) & {
+export type LoadSensorCallbacks = ({ readonly contentOf: BytesOf } | { readonly requestOf: BytesOf }) & {
   readonly acknowledged: (sensor: PlacedSensor, sentAtMs: number) => void;
   /** The pack will be retried; status 0 is a broken connection. */
   readonly rejected: (status: number) => void;
@@ -25,18 +25,18 @@ const MAX_IDLE_MS = 6000;
 export class LoadSensor {
   readonly placed: PlacedSensor;
   readonly #target: LoadTarget;
-  readonly #events: SensorEvents;
+  readonly #events: LoadSensorCallbacks;
   readonly #signer: HttpSignatureSigner;
   readonly #waiting: number[] = [];
   /** The in-flight request. It may already have been admitted, so it is resent unchanged. */
   #inFlight: Buffer | undefined;
-  #connection: LoadConnection | undefined;
+  #connection: HttpLoadConnection | undefined;
   #nonce = 0;
   #notBeforeMs = 0;
   #idleSinceMs = Infinity;
   #isEnded = false;
 
-  constructor(placed: PlacedSensor, target: LoadTarget, events: SensorEvents) {
+  constructor(placed: PlacedSensor, target: LoadTarget, events: LoadSensorCallbacks) {
     this.placed = placed;
     this.#target = target;
     this.#events = events;
@@ -73,7 +73,7 @@ export class LoadSensor {
       this.#connection.resume();
       return;
     }
-    const connection = new LoadConnection(this.#target, {
+    const connection = new HttpLoadConnection(this.#target, {
       next: () => this.#next(),
       replied: (reply, sentAtMs) => this.#onReply(reply, sentAtMs),
       broken: () => this.#events.rejected(0),
@@ -104,7 +104,7 @@ export class LoadSensor {
   #sign(content: Buffer): Buffer {
     const nowS = Math.floor(Date.now() / 1000);
     this.#nonce = Math.max(this.#nonce + 1, firstNonceAfterBoot(nowS));
-    return encodeRequest(this.#signer.signContent(content, nowS, this.#nonce), `127.0.0.1:${this.#target.port}`);
+    return encodeHttpRequest(this.#signer.signContent(content, nowS, this.#nonce), `127.0.0.1:${this.#target.port}`);
   }
 
   #onReply({ status, retryAfterS = 1 }: HttpReply, sentAtMs: number): void {

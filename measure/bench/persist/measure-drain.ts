@@ -2,7 +2,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
-import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { TemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../bench.ts';
 import { startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
@@ -11,10 +11,10 @@ import { fillStreams, type StreamFillPlan } from '../load/fill-streams.ts';
 import { initShardStreams } from '../load/prepare-log.ts';
 import { median } from '../median.ts';
 import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import { readCpuMs, readEventLoopMs, readProcessTreeCpuMs } from '../process-cost.ts';
-import { readRedisInfo } from '../unit-cost/stored-bytes.ts';
+import { readCpuMs, readMainThreadCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
+import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 
 export interface DrainMeasurement {
   readonly rows: number;
@@ -46,14 +46,14 @@ export async function measureDrain(
   const own = await mkdtemp(join(folder, `${name}-`));
   const databaseUrl = await createBenchDatabase(cluster, name);
   const rows = plan.devices * plan.entriesPerDevice * plan.readingsPerEntry;
-  await using redis = await openPrivateRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
+  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
   await initShardStreams(redis.client, plan.shardCount);
   progress(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
   await fillStreams(redis.client, plan);
   stop.throwIfAborted();
   const pool = new pg.Pool({ connectionString: databaseUrl });
   const postgresPid = await findPostmasterPid(pool).finally(() => pool.end());
-  const redisPid = await readRedisInfo(redis.client, 'process_id');
+  const redisPid = await readRedisInfoField(redis.client, 'process_id');
   let drain: Drain;
   {
     await using worker = await startBenchService({
@@ -64,8 +64,8 @@ export async function measureDrain(
     });
     drain = await timeDrain(rows, worker.adminPort, stop, () => ({
       postgres: readProcessTreeCpuMs(postgresPid),
-      storing: readCpuMs(worker.pid) - readEventLoopMs(worker.pid),
-      rules: readEventLoopMs(worker.pid),
+      storing: readCpuMs(worker.pid) - readMainThreadCpuMs(worker.pid),
+      rules: readMainThreadCpuMs(worker.pid),
       redis: readCpuMs(redisPid),
       bench: readCpuMs(process.pid),
     }));
@@ -91,7 +91,7 @@ async function timeDrain(
   while (performance.now() < deadlineMs) {
     stop.throwIfAborted();
     await delay(pauseMs);
-    const stored = sumMetric(await readMetrics(adminPort).catch(() => ''), 'persist_rows_total');
+    const stored = sumMetric(await scrapeMetricsText(adminPort).catch(() => ''), 'persist_rows_total');
     const atMs = performance.now();
     if (first === undefined && stored > 0) first = { rows: stored, atMs, costOf: startCpuMeter(readMs) };
     if (first === undefined || stored === first.rows) continue;

@@ -1,6 +1,6 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { openBenchCluster } from '../private-database.ts';
+import { openBenchPostgres } from '../private-database.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
@@ -10,7 +10,7 @@ const TARGET_RATIO = 0.3;
 const ROUNDS = 3;
 
 async function runPersistBench(context: BenchContext): Promise<BenchReport> {
-  await using cluster = await openBenchCluster(context);
+  await using cluster = await openBenchPostgres(context);
   const drain = async (readingsPerEntry: number, entriesPerDevice: number): Promise<DrainMeasurement[]> => {
     const plan = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT, readingsPerEntry, entriesPerDevice };
     const drains: DrainMeasurement[] = [];

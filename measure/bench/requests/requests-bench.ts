@@ -12,7 +12,7 @@ import { dropPartition, listPartitions } from '../../../platform/postgres/partit
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { insertRequestLogEntries } from '../../../platform/postgres/request-store.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -84,7 +84,7 @@ const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
 };
 
 async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<BenchReport> {
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using cluster = await openBenchPostgres({ guard, durable });
   const url = await createBenchDatabase(cluster, 'requests');
   const database = openPostgresPool({ url, name: 'bench', maxConnections: 3 }, createLogger('bench', 'silent'));
   try {

@@ -36,7 +36,7 @@ function targetsOf(rules: number): readonly RuleTargetDevice[] {
 }
 
 /** Measures evaluation time per reading in microseconds, with two of the `rules` applying to each device. */
-export function measureRules(rules: number): { readonly perReadingUs: number; readonly transitions: number } {
+export function measureRuleEvaluation(rules: number): { readonly perReadingUs: number; readonly transitions: number } {
   const index = new RuleIndex(rulesOf(rules));
   const targets = targetsOf(rules);
   const states = new DeviceRuleEngine();

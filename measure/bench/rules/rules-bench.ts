@@ -1,6 +1,6 @@
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { median } from '../median.ts';
-import { DEVICE_COUNT, measureRules } from './measure-rules.ts';
+import { DEVICE_COUNT, measureRuleEvaluation } from './measure-rules.ts';
 
 const FEW = 10;
 const MANY = 1000;
@@ -13,7 +13,7 @@ function runRulesBench({ stop, progress }: BenchContext): Promise<BenchReport> {
   let problem: string | undefined;
   for (let round = 0; round < ROUNDS; round += 1) {
     stop.throwIfAborted();
-    const [withFew, withMany] = [measureRules(FEW), measureRules(MANY)];
+    const [withFew, withMany] = [measureRuleEvaluation(FEW), measureRuleEvaluation(MANY)];
     if (withFew.transitions === 0 || withFew.transitions !== withMany.transitions) {
       problem = `${FEW} rules found ${withFew.transitions} transitions, and ${MANY} found ${withMany.transitions}`;
     }

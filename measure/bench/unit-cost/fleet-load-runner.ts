@@ -3,13 +3,18 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { BenchIngestProcess } from '../load/bench-ingest-process.ts';
-import { PacedLoad } from '../load/paced-load.ts';
-import { signRequests } from '../load/sign-requests.ts';
+import { OpenLoopLoad } from '../load/paced-load.ts';
+import { createSignedRequests } from '../load/sign-requests.ts';
 import type { BenchServiceProcess } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { mapComponents, readCpuTimeByComponent, type ComponentPids, type CpuTimeByComponent } from './part-times.ts';
+import {
+  buildCpuTimeByComponent,
+  readCpuTimeByComponent,
+  type ComponentPids,
+  type CpuTimeByComponent,
+} from './part-times.ts';
 
 const CONNECTIONS = 100;
 const IDLE_MS = 10_000;
@@ -18,7 +23,7 @@ const STORED_WITHIN_MS = 120_000;
 const SETTLE_MS = 3000;
 const IDLE_SOCKETS = 2000;
 
-export interface RoundPlan {
+export interface LoadRoundOptions {
   readonly devices: readonly FleetDevice[];
   readonly packs: number;
   readonly readings: number;
@@ -28,7 +33,7 @@ export interface RoundPlan {
   readonly ageS?: number;
 }
 
-export interface RoundCost {
+export interface LoadRoundResult {
   readonly accepted: number;
   readonly readings: number;
   /** CPU time per pack in microseconds, excluding idle CPU use. */
@@ -46,7 +51,7 @@ interface Parts {
 export class FleetLoadRunner {
   readonly problems: string[] = [];
   readonly #parts: Parts;
-  #idle: CpuTimeByComponent = mapComponents(() => 0);
+  #idle: CpuTimeByComponent = buildCpuTimeByComponent(() => 0);
   /** Total readings acknowledged so far. */
   #acknowledged = 0;
 
@@ -60,12 +65,12 @@ export class FleetLoadRunner {
     const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
     await delay(IDLE_MS, undefined, { signal: stop });
     const [after, tookS] = [readCpuTimeByComponent(pids), (performance.now() - beganMs) / 1000];
-    this.#idle = mapComponents((part) => (after[part] - before[part]) / tookS);
+    this.#idle = buildCpuTimeByComponent((part) => (after[part] - before[part]) / tookS);
     return this.#idle;
   }
 
   /** Measures a round until all of it is stored and evaluated. */
-  async measureEndToEnd(plan: RoundPlan): Promise<RoundCost> {
+  async measureEndToEnd(plan: LoadRoundOptions): Promise<LoadRoundResult> {
     return await this.#measure(plan, async (requests) => {
       const accepted = await this.#send(requests, plan);
       await this.#untilStored();
@@ -74,12 +79,12 @@ export class FleetLoadRunner {
   }
 
   /** Measures ingest and Redis only; accepted packs stay in the streams. */
-  async measureAdmission(plan: RoundPlan): Promise<RoundCost> {
+  async measureAdmission(plan: LoadRoundOptions): Promise<LoadRoundResult> {
     return await this.#measure(plan, (requests) => this.#send(requests, plan));
   }
 
   /** Resumes the worker and measures it draining the packs of these rounds. */
-  async measureStorage(rounds: readonly RoundCost[]): Promise<CpuTimeByComponent> {
+  async measureStorage(rounds: readonly LoadRoundResult[]): Promise<CpuTimeByComponent> {
     const accepted = rounds.reduce((sum, round) => sum + round.accepted, 0);
     const [before, beganMs] = [readCpuTimeByComponent(this.#parts.pids), performance.now()];
     this.resumeWorker();
@@ -113,9 +118,9 @@ export class FleetLoadRunner {
     }
   }
 
-  async #measure(plan: RoundPlan, run: (requests: Buffer[][]) => Promise<number>): Promise<RoundCost> {
+  async #measure(plan: LoadRoundOptions, run: (requests: Buffer[][]) => Promise<number>): Promise<LoadRoundResult> {
     const { devices, packs, readings, spacingMs = 1, ageS = 0 } = plan;
-    const requests = await signRequests(devices, {
+    const requests = await createSignedRequests(devices, {
       connections: CONNECTIONS,
       requests: (devices.length * packs) / CONNECTIONS,
       host: `127.0.0.1:${this.#parts.ingest.port}`,
@@ -127,9 +132,15 @@ export class FleetLoadRunner {
     return { accepted, readings: plan.readings, usPerPack: this.#perPack(before, accepted, beganMs) };
   }
 
-  async #send(requests: Buffer[][], { perS, readings }: RoundPlan): Promise<number> {
+  async #send(requests: Buffer[][], { perS, readings }: LoadRoundOptions): Promise<number> {
     const { ingest, stop } = this.#parts;
-    const { accepted, rejected } = await new PacedLoad({ port: ingest.port, requests, perS, warmUpMs: 0, stop }).run();
+    const { accepted, rejected } = await new OpenLoopLoad({
+      port: ingest.port,
+      requests,
+      perS,
+      warmUpMs: 0,
+      stop,
+    }).run();
     // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
     for (const [status, count] of rejected) if (status !== 0) this.problems.push(`${count} packs got status ${status}`);
     this.#acknowledged += accepted * readings;
@@ -138,14 +149,16 @@ export class FleetLoadRunner {
 
   #perPack(before: CpuTimeByComponent, accepted: number, beganMs: number): CpuTimeByComponent {
     const [after, tookS] = [readCpuTimeByComponent(this.#parts.pids), (performance.now() - beganMs) / 1000];
-    return mapComponents((part) => ((after[part] - before[part] - this.#idle[part] * tookS) * 1000) / accepted);
+    return buildCpuTimeByComponent(
+      (part) => ((after[part] - before[part] - this.#idle[part] * tookS) * 1000) / accepted,
+    );
   }
 
   async #untilStored(): Promise<void> {
     const { worker, stop } = this.#parts;
     const deadlineMs = performance.now() + STORED_WITHIN_MS;
     for (;;) {
-      const metrics = await readMetrics(worker.adminPort).catch(() => '');
+      const metrics = await scrapeMetricsText(worker.adminPort).catch(() => '');
       const stored = sumMetric(metrics, 'persist_rows_total');
       // The lag is summed over shards; a shard that has caught up lags less than one second.
       if (stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards) break;

@@ -1,10 +1,10 @@
-import { readCpuMs, readEventLoopMs, readProcessTreeCpuMs } from '../process-cost.ts';
+import { readCpuMs, readMainThreadCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 
-export const COMPONENTS = ['ingest_event_loop', 'ingest_verification', 'redis', 'worker', 'postgres'] as const;
-export type Component = (typeof COMPONENTS)[number];
+export const PIPELINE_COMPONENTS = ['ingest_event_loop', 'ingest_verification', 'redis', 'worker', 'postgres'] as const;
+export type PipelineComponent = (typeof PIPELINE_COMPONENTS)[number];
 
 /** CPU time by platform component, in milliseconds. */
-export type CpuTimeByComponent = Readonly<Record<Component, number>>;
+export type CpuTimeByComponent = Readonly<Record<PipelineComponent, number>>;
 
 export interface ComponentPids {
   readonly ingest: number;
@@ -18,7 +18,7 @@ export interface ComponentPids {
  * Cumulative CPU times. `ingest_verification` is all of ingest's time off the event loop, including garbage collection.
  */
 export function readCpuTimeByComponent(pids: ComponentPids): CpuTimeByComponent {
-  const loopMs = readEventLoopMs(pids.ingest);
+  const loopMs = readMainThreadCpuMs(pids.ingest);
   return {
     ingest_event_loop: loopMs,
     ingest_verification: readCpuMs(pids.ingest) - loopMs,
@@ -28,8 +28,8 @@ export function readCpuTimeByComponent(pids: ComponentPids): CpuTimeByComponent 
   };
 }
 
-export function mapComponents(compute: (part: Component) => number): CpuTimeByComponent {
-  const [loop, verification, redis, worker, postgres] = COMPONENTS.map(compute) as [
+export function buildCpuTimeByComponent(compute: (part: PipelineComponent) => number): CpuTimeByComponent {
+  const [loop, verification, redis, worker, postgres] = PIPELINE_COMPONENTS.map(compute) as [
     number,
     number,
     number,

@@ -4,7 +4,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 const SCAN_COUNT = 1000;
 
 /** Redis memory in bytes by key type, such as `replay` for `tt:{12}:replay:<thumbprint>`. */
-export async function readRedisBytes(redis: Redis): Promise<ReadonlyMap<string, number>> {
+export async function readRedisBytesByKeyType(redis: Redis): Promise<ReadonlyMap<string, number>> {
   const bytes = new Map<string, number>();
   let cursor = '0';
   do {
@@ -22,7 +22,7 @@ export async function readRedisBytes(redis: Redis): Promise<ReadonlyMap<string, 
   return bytes;
 }
 
-export async function readRedisInfo(redis: Redis, name: string): Promise<number> {
+export async function readRedisInfoField(redis: Redis, name: string): Promise<number> {
   const value = new RegExp(`^${name}:(\\d+)`, 'm').exec(await redis.info('everything'))?.[1];
   if (value === undefined) throw new Error(`Redis INFO has no field ${name}`);
   return Number(value);
@@ -64,7 +64,7 @@ export async function readDatabaseBytes(database: Pool): Promise<DatabaseBytes> 
   };
 }
 
-export async function countMinuteRows(database: Pool): Promise<number> {
+export async function countMinuteRollups(database: Pool): Promise<number> {
   const { rows } = await database.query<{ rows: string }>('SELECT count(*)::text AS rows FROM readings_minute');
   return Number(rows[0]?.rows);
 }

@@ -14,21 +14,21 @@ import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { registerFleet } from '../load/register-fleet.ts';
-import { untilProjected } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchCluster } from '../private-database.ts';
+import { waitForRegistryVersion } from '../load/until-projected.ts';
+import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
-import { openPrivateRedis } from '../private-redis.ts';
+import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { FleetLoadRunner, type RoundCost } from './fleet-load-runner.ts';
+import { FleetLoadRunner, type LoadRoundResult } from './fleet-load-runner.ts';
 import type { ComponentPids } from './part-times.ts';
-import { countMinuteRows, readDatabaseBytes, readRedisBytes, readRedisInfo } from './stored-bytes.ts';
+import { countMinuteRollups, readDatabaseBytes, readRedisBytesByKeyType, readRedisInfoField } from './stored-bytes.ts';
 import {
-  BUSY_PACKS_PER_S,
+  HIGH_LOAD_PACKS_PER_S,
   DEVICE_COUNT,
-  QUIET_PACKS_PER_S,
+  LOW_LOAD_PACKS_PER_S,
   READINGS_PER_PACK,
-  reportUnitCost,
+  buildUnitCostReport,
   type UnitCosts,
 } from './unit-cost-report.ts';
 
@@ -46,10 +46,10 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
   const { guard, folder, stop, progress, durable } = context;
   const own = join(folder, 'unit-cost');
   await mkdir(own);
-  await using redis = await openPrivateRedis(join(own, 'redis'), 'always', guard);
+  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
   // An AOF rewrite would hide how many bytes are appended.
   await redis.client.config('SET', 'auto-aof-rewrite-percentage', 0);
-  await using cluster = await openBenchCluster({ guard, durable });
+  await using cluster = await openBenchPostgres({ guard, durable });
   const databaseUrl = await createBenchDatabase(cluster, 'unitcost');
   const log = createLogger('bench', 'silent');
   const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
@@ -61,12 +61,12 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     const stores = { redisUrl: redis.url, databaseUrl };
     await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
     await worker.untilReady();
-    await untilProjected(redis.client, version, stop);
+    await waitForRegistryVersion(redis.client, version, stop);
     const registered = await readSizes(redis.client, database);
     await using ingest = await startBenchIngest(redis.url, own, guard);
     const pids: ComponentPids = {
       ingest: ingest.pid,
-      redis: await readRedisInfo(redis.client, 'process_id'),
+      redis: await readRedisInfoField(redis.client, 'process_id'),
       worker: worker.pid,
       postgres: await findPostmasterPid(database),
     };
@@ -80,7 +80,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     const { costs, bytes } = await measure(rounds, all, { redis: redis.client, database, progress });
     reference.sample(REFERENCE_MS);
     const listening = await measureListening(redis.client, shards);
-    return reportUnitCost({
+    return buildUnitCostReport({
       costs,
       listening,
       verifyUs: 1e6 / reference.perS,
@@ -123,24 +123,24 @@ async function measure(
   { redis, database, progress }: Stores,
 ): Promise<{ readonly costs: UnitCosts; readonly bytes: Readonly<Record<string, number>> }> {
   const devices = all.slice(0, DEVICE_COUNT);
-  const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: BUSY_PACKS_PER_S };
+  const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: HIGH_LOAD_PACKS_PER_S };
   const someOften = { ...allOnce, devices: devices.slice(0, KNOWN.devices), packs: KNOWN.packs };
   progress('warming up');
   await rounds.measureEndToEnd({ devices: all.slice(DEVICE_COUNT), ...WARM_UP, readings: READINGS_PER_PACK });
   const idle = await rounds.measureIdle();
   const before = await readSizes(redis, database);
-  progress(`${QUIET_PACKS_PER_S} packs a second`);
+  progress(`${LOW_LOAD_PACKS_PER_S} packs a second`);
   const some = devices.slice(0, DEVICE_COUNT / 2);
   const quiet = await rounds.measureEndToEnd({
     devices: some,
     packs: 1,
     readings: READINGS_PER_PACK,
-    perS: QUIET_PACKS_PER_S,
+    perS: LOW_LOAD_PACKS_PER_S,
   });
 
-  progress(`${BUSY_PACKS_PER_S} packs a second, with the worker paused`);
+  progress(`${HIGH_LOAD_PACKS_PER_S} packs a second, with the worker paused`);
   rounds.pauseWorker();
-  let busy: readonly [RoundCost, RoundCost];
+  let busy: readonly [LoadRoundResult, LoadRoundResult];
   let logged: Sizes;
   const beforeLog = await readSizes(redis, database);
   try {
@@ -153,11 +153,11 @@ async function measure(
   const storing = await rounds.measureStorage(busy);
   const after = await readSizes(redis, database);
   const idleHeard = await rounds.measureIdle();
-  const state = await readRedisBytes(redis);
+  const state = await readRedisBytesByKeyType(redis);
 
   progress('the same with one reading in a pack');
   rounds.pauseWorker();
-  let single: readonly [RoundCost, RoundCost];
+  let single: readonly [LoadRoundResult, LoadRoundResult];
   try {
     const plan = { ...allOnce, readings: 1 };
     single = [await rounds.measureAdmission(plan), await rounds.measureAdmission(plan)];
@@ -184,7 +184,7 @@ async function measure(
       redis_entry_aof: (logged.appended - beforeLog.appended) / packs,
       redis_pack_aof: (after.appended - before.appended) / (quiet.accepted + packs),
       postgres_reading: (after.readings - before.readings) / stored,
-      postgres_minute_row: after.rollups / (await countMinuteRows(database)),
+      postgres_minute_row: after.rollups / (await countMinuteRollups(database)),
       postgres_wal_reading: (after.wal - before.wal) / stored,
     },
   };
@@ -204,9 +204,9 @@ interface Sizes {
 
 async function readSizes(redis: Redis, database: Pool): Promise<Sizes> {
   return {
-    memory: await readRedisInfo(redis, 'used_memory'),
-    log: (await readRedisBytes(redis)).get('readings') ?? 0,
-    appended: await readRedisInfo(redis, 'aof_current_size'),
+    memory: await readRedisInfoField(redis, 'used_memory'),
+    log: (await readRedisBytesByKeyType(redis)).get('readings') ?? 0,
+    appended: await readRedisInfoField(redis, 'aof_current_size'),
     ...(await readDatabaseBytes(database)),
   };
 }

@@ -1,11 +1,11 @@
 import type { BenchReport } from '../bench.ts';
-import { mapComponents, COMPONENTS, type CpuTimeByComponent } from './part-times.ts';
+import { buildCpuTimeByComponent, PIPELINE_COMPONENTS, type CpuTimeByComponent } from './part-times.ts';
 
 export const DEVICE_COUNT = 20_000;
 /** A rate low enough that packs are not batched. */
-export const QUIET_PACKS_PER_S = 400;
+export const LOW_LOAD_PACKS_PER_S = 400;
 /** Close to the capacity of ingest and Redis on two cores shared with the load generator. */
-export const BUSY_PACKS_PER_S = 1000;
+export const HIGH_LOAD_PACKS_PER_S = 1000;
 export const READINGS_PER_PACK = 10;
 
 export interface UnitCosts {
@@ -31,12 +31,12 @@ interface Measured {
   readonly problems: readonly string[];
 }
 
-export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: Measured): BenchReport {
+export function buildUnitCostReport({ costs, verifyUs, listening, bytes, problems }: Measured): BenchReport {
   const columns = (cells: readonly string[]): string => cells.map((cell) => cell.padStart(21)).join('');
   const line = (name: string, times: CpuTimeByComponent): string =>
-    `${name.padEnd(48)}${columns(COMPONENTS.map((part) => times[part].toFixed(0)))}`;
+    `${name.padEnd(48)}${columns(PIPELINE_COMPONENTS.map((part) => times[part].toFixed(0)))}`;
   const rounded = (times: CpuTimeByComponent): CpuTimeByComponent =>
-    mapComponents((part) => Number(times[part].toFixed(1)));
+    buildCpuTimeByComponent((part) => Number(times[part].toFixed(1)));
   return {
     fields: {
       devices: DEVICE_COUNT,
@@ -57,10 +57,10 @@ export function reportUnitCost({ costs, verifyUs, listening, bytes, problems }: 
     },
     lines: [
       `one signature on one core                       ${verifyUs.toFixed(0)} us (reference for the current speed of this machine)`,
-      `${'CPU time'.padEnd(48)}${columns(COMPONENTS)}`,
-      line(`us a pack of ${READINGS_PER_PACK}, ${QUIET_PACKS_PER_S} a second`, costs.quiet),
-      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PACKS_PER_S} a second, key unknown`, costs.busyUnknown),
-      line(`us a pack of ${READINGS_PER_PACK}, ${BUSY_PACKS_PER_S} a second, key known`, costs.busyKnown),
+      `${'CPU time'.padEnd(48)}${columns(PIPELINE_COMPONENTS)}`,
+      line(`us a pack of ${READINGS_PER_PACK}, ${LOW_LOAD_PACKS_PER_S} a second`, costs.quiet),
+      line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key unknown`, costs.busyUnknown),
+      line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key known`, costs.busyKnown),
       line(`us catching up, a pack of ${READINGS_PER_PACK}`, costs.storing),
       line('us catching up, a pack of 1', costs.storingSingle),
       line('ms a second without packs, no device online', costs.idle),

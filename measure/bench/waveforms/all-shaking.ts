@@ -2,15 +2,20 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 import type { LoadPhase } from './presigned-load.ts';
-import { drain, wholeNetworks, type HeldLoad, type LoadContext } from './sustained-load.ts';
-import { QUAKE_S } from './waveform-messages.ts';
+import {
+  waitForPipelineDrain,
+  roundToWholeNetworks,
+  type SustainedLoadResult,
+  type WaveformLoadContext,
+} from './sustained-load.ts';
+import { QUAKE_DURATION_S } from './waveform-messages.ts';
 
 /** The shipped trigger rule needs 20 s of uninterrupted samples. */
 const BASELINE_S = 22;
 /** Clears what the full load left in the log. */
 const RECOVERY_S = 2;
 
-export interface AllShaking {
+export interface QuakeLoadResult {
   readonly sensors: number;
   /** Sensors whose trigger was raised. */
   readonly triggered: number;
@@ -18,22 +23,25 @@ export interface AllShaking {
 }
 
 /** The phases after a sustained load: half of its sensors go on, and then all of those shake. */
-export function planShaking(sustainedSensors: number, sustainedS: number): readonly [LoadPhase, LoadPhase] {
-  const sensors = wholeNetworks(sustainedSensors / 2);
+export function planQuakeLoadPhases(sustainedSensors: number, sustainedS: number): readonly [LoadPhase, LoadPhase] {
+  const sensors = roundToWholeNetworks(sustainedSensors / 2);
   return [
     { sensors, seconds: Math.max(RECOVERY_S, BASELINE_S - sustainedS) },
-    { sensors, seconds: QUAKE_S, isShaking: true },
+    { sensors, seconds: QUAKE_DURATION_S, isShaking: true },
   ];
 }
 
 /** Plays the phases of `planShaking`. */
-export async function measureAllShaking(context: LoadContext, held: HeldLoad): Promise<AllShaking> {
+export async function measureQuakeLoad(
+  context: WaveformLoadContext,
+  held: SustainedLoadResult,
+): Promise<QuakeLoadResult> {
   const { load, lags, platform } = context;
-  const [quiet, shaking] = planShaking(held.sensors, held.seconds);
+  const [quiet, shaking] = planQuakeLoadPhases(held.sensors, held.seconds);
   await load.play(held.seconds + quiet.seconds);
   const [sinceMs, sinceUnixMs] = [performance.now(), Date.now()];
   await load.play(held.seconds + quiet.seconds + shaking.seconds);
-  await drain(context);
+  await waitForPipelineDrain(context);
 
   // A blocked worker reports no lag, so each trigger's own delay counts too.
   let detectLagS = Math.max(0, ...lags.since(sinceMs).map(({ detectS }) => detectS));

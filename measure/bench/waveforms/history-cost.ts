@@ -6,18 +6,18 @@ const MINUTE_US = 60e6;
 const SHORT_HISTORY_US = 10 * MINUTE_US;
 const READS = 100;
 
-export interface HistoryCost {
+export interface HistoryQueryTimes {
   /** Milliseconds to read one minute of a sensor's three axes, with the short history and with ten times as much. */
   readonly shortMs: number;
   readonly longMs: number;
 }
 
 /** Replaces all chunks with copies of the first `seconds` after `fromUs` of some devices, going back in time. */
-export async function measureHistoryCost(
+export async function measureHistoryQueryTimes(
   database: Pool,
   devices: readonly string[],
   { fromUs, seconds }: { readonly fromUs: number; readonly seconds: number },
-): Promise<HistoryCost> {
+): Promise<HistoryQueryTimes> {
   const periodUs = seconds * 1e6;
   await database.query('CREATE TABLE bench_template (LIKE chunks)');
   await database.query(

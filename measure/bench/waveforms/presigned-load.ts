@@ -2,7 +2,7 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { encodeRequest } from '../load/sign-requests.ts';
+import { encodeHttpRequest } from '../load/sign-requests.ts';
 import type { PlacedSensor } from '../path/sensor-networks.ts';
 import { LoadSensor } from '../path/sensor.ts';
 import { WaveformMessages } from './waveform-messages.ts';
@@ -147,7 +147,7 @@ export class PresignedLoad implements Disposable {
     const { prefix, records } = this.#bodies.bodyOf(device.id, sensor, atMs * 1000, quakeS);
     const createdS = Math.floor(atMs / 1000);
     const envelope = signer.signContent(join(prefix, records), createdS, firstNonceAfterBoot(createdS) + (atMs % 1000));
-    const head = encodeRequest({ ...envelope, content: Buffer.from(prefix) }, this.#host).toString('latin1');
+    const head = encodeHttpRequest({ ...envelope, content: Buffer.from(prefix) }, this.#host).toString('latin1');
     return { sensor, dueMs, quakeS, head, records };
   }
 

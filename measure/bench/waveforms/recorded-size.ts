@@ -1,7 +1,7 @@
-import { ADMITTED_PACK_FIELD, formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
-import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { ACCELERATION_METRICS, ACCELERATION_UNIT } from '../../../firmware-sim/pack.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
@@ -9,7 +9,7 @@ import type { RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording } from '../detection/replay-recording.ts';
 import type { PlacedSensor } from '../path/sensor-networks.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
-import { drain, type LoadContext } from './sustained-load.ts';
+import { waitForPipelineDrain, type WaveformLoadContext } from './sustained-load.ts';
 
 const METRICS = ACCELERATION_METRICS.flatMap((name) => parseMetricName(name) ?? []);
 
@@ -17,8 +17,8 @@ const METRICS = ACCELERATION_METRICS.flatMap((name) => parseMetricName(name) ?? 
  * Stores the recordings, each moved to end now, and returns the bytes per sample in both tables, which must be empty.
  * The messages go straight into the log, because ingest would limit each device's rate.
  */
-export async function measureRecordedSize(
-  context: LoadContext,
+export async function measureStoredBytesPerSample(
+  context: WaveformLoadContext,
   quakes: readonly RecordedQuake[],
   sensors: readonly PlacedSensor[],
 ): Promise<number> {
@@ -35,7 +35,7 @@ export async function measureRecordedSize(
       if (device === undefined) throw new Error(`the recordings have more than ${sensors.length} devices`);
       const samples = clock.samplesOf(second);
       const receivedUs = startUs + Math.round((second.cloud_t - originS) * 1e6);
-      const pack = extractChunks({
+      const pack = compressIntoChunks({
         ...{ device, key: 'bench', nonce, created_us: receivedUs, received_us: receivedUs },
         ...{ metrics: METRICS, units: METRICS.map(() => ACCELERATION_UNIT) },
         metric: samples.flatMap(() => [0, 1, 2]),
@@ -43,10 +43,10 @@ export async function measureRecordedSize(
         value: samples.flatMap(({ acceleration }) => acceleration),
       });
       const stream = redisKeys.readings(shardOf(device, DEFAULT_SHARD_COUNT));
-      pipeline.xadd(stream, '*', ADMITTED_PACK_FIELD, formatAdmittedPack(pack));
+      pipeline.xadd(stream, '*', ADMITTED_PACK_FIELD, serialiseAdmittedPack(pack));
     }
     await pipeline.exec();
   }
-  await drain(context);
+  await waitForPipelineDrain(context);
   return (await readDatabaseBytes(database)).readings / (await countStored());
 }

@@ -1,14 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { ADMITTED_PACK_FIELD, formatAdmittedPack, parsePackLogEntry } from '../../../contracts/redis/admitted-pack.ts';
+import {
+  ADMITTED_PACK_FIELD,
+  serialiseAdmittedPack,
+  parsePackLogEntry,
+} from '../../../contracts/redis/admitted-pack.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { gaussianAt } from '../../../firmware-sim/random.ts';
 import { ShardDetector } from '../../../services/worker/detect/shard-detector.ts';
-import { SHIPPED_RULES } from '../detection/replay-recording.ts';
+import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { median } from '../median.ts';
 
 const SENSORS = 50;
@@ -43,7 +47,7 @@ interface Entry {
  * @param chunks whether the log entries hold chunks or rows
  */
 export function measureRuleCost({ chunks = true } = {}): RuleCpuCost {
-  const given = z.array(z.looseObject({})).parse(JSON.parse(readFileSync(SHIPPED_RULES, 'utf8')));
+  const given = z.array(z.looseObject({})).parse(JSON.parse(readFileSync(EARTHQUAKE_RULES_PATH, 'utf8')));
   const rules = new RuleIndex(given.map((rule) => ruleSchema.parse({ version: 1, ...rule })));
   const devices = Array.from({ length: SENSORS }, (_, index) => deviceOf(index));
   const entriesOf = (fromS: number, seconds: number): Entry[] =>
@@ -112,7 +116,7 @@ function entriesAt(second: number, devices: readonly DeviceRecord[], chunks: boo
       ...{ metrics: AXES, units: AXES.map(() => 'm/s2'), metric, time_us: timesUs },
       value: samples.flatMap((sample) => AXES.map((_, axis) => accelerationAt(sensor, axis, sample))),
     };
-    const fields = [ADMITTED_PACK_FIELD, formatAdmittedPack(chunks ? extractChunks(pack) : pack)];
+    const fields = [ADMITTED_PACK_FIELD, serialiseAdmittedPack(chunks ? compressIntoChunks(pack) : pack)];
     return { id: `${pack.received_us / 1000}-${sensor}`, fields, device };
   });
 }

@@ -6,21 +6,21 @@ import { median } from '../median.ts';
 import type { LagSample, LagMonitor } from '../path/lag-monitor.ts';
 import type { Bottleneck } from '../path/load-step.ts';
 import type { EndToEndStack } from '../path/end-to-end-stack.ts';
-import { mapProcesses, PROCESSES, type CpuTimeByProcess } from '../path/cpu-time-by-process.ts';
+import { buildCpuTimeByProcess, PROCESSES, type CpuTimeByProcess } from '../path/cpu-time-by-process.ts';
 import { MAX_NETWORKS, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import type { LoadPhase, PresignedLoad } from './presigned-load.ts';
 
-export interface LoadContext extends Pick<BenchContext, 'progress' | 'stop'> {
+export interface WaveformLoadContext extends Pick<BenchContext, 'progress' | 'stop'> {
   readonly platform: EndToEndStack;
   readonly load: PresignedLoad;
   readonly lags: LagMonitor;
 }
 
 /** Resident bytes by service. */
-export type Memory = Readonly<Record<'ingest' | 'worker' | 'redis', number>>;
+export type ResidentBytesByService = Readonly<Record<'ingest' | 'worker' | 'redis', number>>;
 
-export interface HeldLoad {
+export interface SustainedLoadResult {
   readonly sensors: number;
   /** Less than planned if the backlog grew too long to go on. */
   readonly seconds: number;
@@ -32,7 +32,7 @@ export interface HeldLoad {
   readonly detectLagS: number;
   readonly storeLagS: number;
   /** Median memory in each quarter of the time. */
-  readonly memory: readonly Memory[];
+  readonly memory: readonly ResidentBytesByService[];
   /** Undefined if the load was sustained. */
   readonly behind: Bottleneck | undefined;
 }
@@ -50,7 +50,7 @@ const BACK_OFF = { first: 0.95, next: 0.85, attempts: 5 };
 const DRAINED_WITHIN_MS = 120_000;
 
 /** Waits until every message that was due is acknowledged, evaluated and stored. */
-export async function drain({ platform, load, stop }: LoadContext): Promise<void> {
+export async function waitForPipelineDrain({ platform, load, stop }: WaveformLoadContext): Promise<void> {
   await load.settle();
   const deadlineMs = performance.now() + DRAINED_WITHIN_MS;
   for (;;) {
@@ -62,32 +62,32 @@ export async function drain({ platform, load, stop }: LoadContext): Promise<void
 }
 
 /** Sends a short load, and returns the seconds from its end until rules and storage have caught up. */
-export async function runBriefly(context: LoadContext, phase: LoadPhase): Promise<number> {
+export async function measureCatchUpSeconds(context: WaveformLoadContext, phase: LoadPhase): Promise<number> {
   await context.load.prepare([phase]);
   await context.load.play(phase.seconds);
   const endMs = performance.now();
   // Not timed by `drain`: that waits for the detection checkpoint, which is saved only periodically.
   await context.load.settle();
   const settledMs = performance.now();
-  await drain(context);
+  await waitForPipelineDrain(context);
   const caughtUp = context.lags.since(settledMs).find(({ detectS, storeS }) => detectS === 0 && storeS === 0);
   return ((caughtUp?.atMs ?? performance.now()) - endMs) / 1000;
 }
 
 /** Raises a short load until it leaves a backlog, and estimates the capacity from the time that takes to clear. */
-export async function probeCapacity(context: LoadContext, firstSensors: number): Promise<number> {
+export async function probeCapacity(context: WaveformLoadContext, firstSensors: number): Promise<number> {
   let [sensors, capacity] = [firstSensors, 0];
   for (;;) {
     // A sensor's first message costs more: its key is imported and its metrics are registered.
-    await runBriefly(context, { sensors, seconds: 1 });
+    await measureCatchUpSeconds(context, { sensors, seconds: 1 });
     const probe = { sensors, seconds: PROBE.seconds };
-    let drainS = await runBriefly(context, probe);
+    let drainS = await measureCatchUpSeconds(context, probe);
     // JIT compilation or one slow sync can cause a backlog too, so it must happen twice.
-    if (drainS > PROBE.drainS) drainS = Math.min(drainS, await runBriefly(context, probe));
+    if (drainS > PROBE.drainS) drainS = Math.min(drainS, await measureCatchUpSeconds(context, probe));
     context.progress(`  ${sensors} sensors for ${PROBE.seconds} s: drained ${drainS.toFixed(1)} s later`);
     if (drainS > PROBE.drainS) return Math.max(capacity, (sensors * PROBE.seconds) / (PROBE.seconds + drainS / 2));
     if (sensors === MAX_SENSORS) return sensors;
-    [sensors, capacity] = [Math.min(MAX_SENSORS, wholeNetworks(sensors * PROBE.growth)), sensors];
+    [sensors, capacity] = [Math.min(MAX_SENSORS, roundToWholeNetworks(sensors * PROBE.growth)), sensors];
   }
 }
 
@@ -96,11 +96,11 @@ export async function probeCapacity(context: LoadContext, firstSensors: number):
  * If no load is sustained, the result is the last attempt.
  */
 export async function findSustainedLoad(
-  context: LoadContext,
+  context: WaveformLoadContext,
   { capacity, seconds }: { readonly capacity: number; readonly seconds: number },
   following: (sensors: number) => readonly LoadPhase[] = () => [],
-): Promise<HeldLoad> {
-  let sensors = wholeNetworks(capacity * BACK_OFF.first);
+): Promise<SustainedLoadResult> {
+  let sensors = roundToWholeNetworks(capacity * BACK_OFF.first);
   for (let attempt = 1; ; attempt += 1) {
     await context.load.prepare([{ sensors, seconds }, ...following(sensors)]);
     const held = await hold(context, sensors, seconds);
@@ -108,16 +108,20 @@ export async function findSustainedLoad(
     const verdict = held.behind === undefined ? 'sustained' : `too much for ${held.behind}`;
     context.progress(`  ${sensors} sensors for ${held.seconds} s: ${lags}; ${verdict}`);
     if (held.behind === undefined || attempt === BACK_OFF.attempts) return held;
-    await drain(context);
-    sensors = wholeNetworks(sensors * BACK_OFF.next);
+    await waitForPipelineDrain(context);
+    sensors = roundToWholeNetworks(sensors * BACK_OFF.next);
   }
 }
 
-export function wholeNetworks(sensors: number): number {
+export function roundToWholeNetworks(sensors: number): number {
   return Math.max(1, Math.floor(sensors / SITES_PER_NETWORK)) * SITES_PER_NETWORK;
 }
 
-async function hold({ platform, load, lags }: LoadContext, sensors: number, seconds: number): Promise<HeldLoad> {
+async function hold(
+  { platform, load, lags }: WaveformLoadContext,
+  sensors: number,
+  seconds: number,
+): Promise<SustainedLoadResult> {
   const [sinceMs, before, accepted] = [performance.now(), platform.times(), load.accepted];
   const findBehind = (tolerance: number): Bottleneck | undefined => {
     const end = lags.since(performance.now() - END_MS);
@@ -126,7 +130,7 @@ async function hold({ platform, load, lags }: LoadContext, sensors: number, seco
     if (minOf(({ detectS }) => detectS) > tolerance * MAX_BACKLOG_S.detection) return 'detection';
     return minOf(({ storeS }) => storeS) > tolerance * MAX_BACKLOG_S.storing ? 'storing' : undefined;
   };
-  const memory: Memory[] = [];
+  const memory: ResidentBytesByService[] = [];
   let behind: Bottleneck | undefined;
   while (memory.length < seconds && behind === undefined) {
     await load.play(memory.length + 1);
@@ -134,14 +138,14 @@ async function hold({ platform, load, lags }: LoadContext, sensors: number, seco
     behind = findBehind(memory.length === seconds ? 1 : HOPELESS);
   }
   const [tookMs, after, messages] = [performance.now() - sinceMs, platform.times(), load.accepted - accepted];
-  const usedMs = mapProcesses((name) => after.byProcess[name] - before.byProcess[name]);
+  const usedMs = buildCpuTimeByProcess((name) => after.byProcess[name] - before.byProcess[name]);
   const ownMs = PROCESSES.reduce((sum, name) => sum + usedMs[name], 0);
   const seen = lags.since(sinceMs);
   return {
     sensors,
     seconds: memory.length,
     messagesPerS: (messages * 1000) / tookMs,
-    usPerMessage: mapProcesses((name) => (usedMs[name] * 1000) / messages),
+    usPerMessage: buildCpuTimeByProcess((name) => (usedMs[name] * 1000) / messages),
     coresElsewhere: Math.max(0, after.all - before.all - ownMs) / tookMs,
     detectLagS: Math.max(0, ...seen.map(({ detectS }) => detectS)),
     storeLagS: Math.max(0, ...seen.map(({ storeS }) => storeS)),
@@ -153,6 +157,6 @@ async function hold({ platform, load, lags }: LoadContext, sensors: number, seco
   };
 }
 
-function mapServices(compute: (name: keyof Memory) => number): Memory {
+function mapServices(compute: (name: keyof ResidentBytesByService) => number): ResidentBytesByService {
   return { ingest: compute('ingest'), worker: compute('worker'), redis: compute('redis') };
 }

@@ -1,15 +1,15 @@
 import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
-import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
-import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { createAccelerationPack, type AccelerationSample, type Vector3 } from '../../../firmware-sim/pack.ts';
-import { offsetKmOf, offsetPosition, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
+import { siteOffsetKm, offsetPosition, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 
 const RATE_HZ = 100;
 const STEP_US = 1e6 / RATE_HZ;
 export const SAMPLES_PER_MESSAGE = 3 * RATE_HZ;
 /** Duration of the earthquake, from its origin. The P wave reaches every site within 5 s, and the S wave within 8 s. */
-export const QUAKE_S = 12;
+export const QUAKE_DURATION_S = 12;
 
 const GRAVITY_MS2 = 9.80665;
 /** ADXL355: 22.5 µg/√Hz, behind a low-pass filter at a quarter of the sample rate. */
@@ -34,10 +34,12 @@ export class WaveformMessages {
   readonly #quiet = Array.from({ length: QUIET_MESSAGES }, (_, index) => encodeRecords(index, () => [0, 0, 0]));
   /** By site, then by second since the origin. All networks have the same earthquake. */
   readonly #shaking = Array.from({ length: SITES_PER_NETWORK }, (_, index) => {
-    const site = { index, position: offsetPosition(CENTRE, offsetKmOf(index)), sampleUs: STEP_US };
-    return Array.from({ length: QUAKE_S }, (__, second) => {
+    const site = { index, position: offsetPosition(CENTRE, siteOffsetKm(index)), sampleUs: STEP_US };
+    return Array.from({ length: QUAKE_DURATION_S }, (__, second) => {
       const startUs = QUAKE.originMs * 1000 + 1e6 * (second - 1 + index / SITES_PER_NETWORK) + STEP_US;
-      return encodeRecords(index * QUAKE_S + second, (offsetUs) => shakingAt(site, QUAKE, startUs + offsetUs));
+      return encodeRecords(index * QUAKE_DURATION_S + second, (offsetUs) =>
+        groundAccelerationAt(site, QUAKE, startUs + offsetUs),
+      );
     });
   });
 
@@ -58,7 +60,7 @@ export class WaveformMessages {
 function encodeRecords(noise: number, motionAt: (offsetUs: number) => Vector3): Buffer {
   const samples = Array.from({ length: RATE_HZ }, (_, index): AccelerationSample => {
     const timeUs = index * STEP_US;
-    const [nx, ny, nz] = noiseAt(SEED, noise, timeUs, NOISE_MS2);
+    const [nx, ny, nz] = sensorNoiseAt(SEED, noise, timeUs, NOISE_MS2);
     const [x, y, z] = motionAt(timeUs);
     return { timeUs, acceleration: [quantise(nx + x), quantise(ny + y), quantise(GRAVITY_MS2 + nz + z)] };
   });

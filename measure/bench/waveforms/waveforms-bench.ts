@@ -6,27 +6,27 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { SERVICES } from '../../../contracts/services.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { readNetworkFolder } from '../detection/network-folder.ts';
-import { SHIPPED_RULES } from '../detection/replay-recording.ts';
+import { readRecordedDataset } from '../detection/network-folder.ts';
+import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { LagMonitor } from '../path/lag-monitor.ts';
 import { withEndToEndStack } from '../path/end-to-end-stack.ts';
 import { MAX_NETWORKS, placeSensors, type PlacedSensor } from '../path/sensor-networks.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
-import { measureAllShaking, planShaking } from './all-shaking.ts';
-import { measureHistoryCost } from './history-cost.ts';
+import { measureQuakeLoad, planQuakeLoadPhases } from './all-shaking.ts';
+import { measureHistoryQueryTimes } from './history-cost.ts';
 import { PresignedLoad } from './presigned-load.ts';
-import { measureRecordedSize } from './recorded-size.ts';
+import { measureStoredBytesPerSample } from './recorded-size.ts';
 import { measureRuleCost } from './rule-cpu-cost.ts';
 import {
-  drain,
+  waitForPipelineDrain,
   findSustainedLoad,
   probeCapacity,
-  runBriefly,
-  type HeldLoad,
-  type LoadContext,
+  measureCatchUpSeconds,
+  type SustainedLoadResult,
+  type WaveformLoadContext,
 } from './sustained-load.ts';
 import { SAMPLES_PER_MESSAGE } from './waveform-messages.ts';
-import { reportWaveforms, type StoredSamples } from './waveforms-report.ts';
+import { buildWaveformsReport, type SampleStorageStatistics } from './waveforms-report.ts';
 
 const DEFAULT_SECONDS = 60;
 /** Allows for JIT compilation. */
@@ -38,7 +38,7 @@ const SWITCH_MS = { poll: 1200, deadline: 10_000 };
 
 async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
   const { progress, data, release, seconds = DEFAULT_SECONDS } = context;
-  const recordings = data === undefined ? undefined : readNetworkFolder(findOpenEew(data)).quakes;
+  const recordings = data === undefined ? undefined : readRecordedDataset(findOpenEew(data)).quakes;
   const tree = release === undefined ? undefined : findCompiledTree(release);
   const sensors = placeSensors(MAX_NETWORKS);
   progress('cost of the rules for a quiet and a shaking message');
@@ -49,17 +49,19 @@ async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
     const { database } = parts.platform;
     progress('chunks on');
     await switchChunks(parts, true);
-    await runBriefly(parts, WARM_UP);
+    await measureCatchUpSeconds(parts, WARM_UP);
     const capacity = await probeCapacity(parts, FIRST_PROBE_SENSORS.chunks);
-    const chunks = await findSustainedLoad(parts, { capacity, seconds }, (count) => planShaking(count, seconds));
+    const chunks = await findSustainedLoad(parts, { capacity, seconds }, (count) =>
+      planQuakeLoadPhases(count, seconds),
+    );
     const endUs = Date.now() * 1000;
-    const shaking = chunks.behind === undefined ? await measureAllShaking(parts, chunks) : undefined;
+    const shaking = chunks.behind === undefined ? await measureQuakeLoad(parts, chunks) : undefined;
     const chunkStorage = await measureStorage(parts, 0);
 
     progress('reading a minute out of a short and a long history');
     const devices = sensors.slice(0, HISTORY_SENSORS).map(({ device }) => device.id);
     const period = { fromUs: endUs - (chunks.seconds - 1) * 1e6, seconds: chunks.seconds - 2 };
-    const history = shaking && (await measureHistoryCost(database, devices, period));
+    const history = shaking && (await measureHistoryQueryTimes(database, devices, period));
     await database.query('TRUNCATE readings, chunks');
 
     progress('chunks off');
@@ -70,7 +72,7 @@ async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
     await database.query('TRUNCATE readings, chunks');
 
     if (recordings !== undefined) progress('storing the recordings');
-    const recordedBytesPerSample = recordings && (await measureRecordedSize(parts, recordings, sensors));
+    const recordedBytesPerSample = recordings && (await measureStoredBytesPerSample(parts, recordings, sensors));
     const { retried } = parts.load;
     return { chunks, shaking, chunkStorage, history, rows, rowStorage, recordedBytesPerSample, retried };
   });
@@ -79,11 +81,11 @@ async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
     tree === undefined
       ? undefined
       : await withLoad(sensors, { ...context, tree }, (parts) => sustainRows(parts, seconds));
-  return reportWaveforms({ ...measured, release: earlier, ruleCost, durable: context.durable === true });
+  return buildWaveformsReport({ ...measured, release: earlier, ruleCost, durable: context.durable === true });
 }
 
-async function sustainRows(parts: LoadContext, seconds: number): Promise<HeldLoad> {
-  await runBriefly(parts, WARM_UP);
+async function sustainRows(parts: WaveformLoadContext, seconds: number): Promise<SustainedLoadResult> {
+  await measureCatchUpSeconds(parts, WARM_UP);
   return await findSustainedLoad(parts, { capacity: await probeCapacity(parts, FIRST_PROBE_SENSORS.rows), seconds });
 }
 
@@ -104,9 +106,9 @@ function findOpenEew(data: string): string {
 async function withLoad<T>(
   sensors: readonly PlacedSensor[],
   context: BenchContext & { readonly tree?: string },
-  use: (parts: LoadContext) => Promise<T>,
+  use: (parts: WaveformLoadContext) => Promise<T>,
 ): Promise<T> {
-  const { progress, stop, rules = SHIPPED_RULES } = context;
+  const { progress, stop, rules = EARTHQUAKE_RULES_PATH } = context;
   const folder = await mkdtemp(join(context.folder, 'waveforms-'));
   return await withEndToEndStack(sensors, { ...context, folder, rules }, async (platform) => {
     using load = new PresignedLoad(platform.ingestPort, sensors, stop);
@@ -122,7 +124,7 @@ async function withLoad<T>(
   });
 }
 
-async function switchChunks({ platform, stop }: LoadContext, enabled: boolean): Promise<void> {
+async function switchChunks({ platform, stop }: WaveformLoadContext, enabled: boolean): Promise<void> {
   await platform.database.query('UPDATE chunk_storage SET enabled = $1', [enabled]);
   const deadlineMs = performance.now() + SWITCH_MS.deadline;
   while ((await platform.redis.client.exists(redisKeys.chunksEnabled)) !== Number(enabled)) {
@@ -133,8 +135,8 @@ async function switchChunks({ platform, stop }: LoadContext, enabled: boolean): 
 }
 
 /** @param acceptedBefore messages acknowledged before the tables were last emptied */
-async function measureStorage(parts: LoadContext, acceptedBefore: number): Promise<StoredSamples> {
-  await drain(parts);
+async function measureStorage(parts: WaveformLoadContext, acceptedBefore: number): Promise<SampleStorageStatistics> {
+  await waitForPipelineDrain(parts);
   return {
     acknowledged: (parts.load.accepted - acceptedBefore) * SAMPLES_PER_MESSAGE,
     stored: await parts.platform.countStored(),

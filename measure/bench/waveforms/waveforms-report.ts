@@ -1,28 +1,28 @@
 import type { BenchReport } from '../bench.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
-import type { AllShaking } from './all-shaking.ts';
-import type { HistoryCost } from './history-cost.ts';
+import type { QuakeLoadResult } from './all-shaking.ts';
+import type { HistoryQueryTimes } from './history-cost.ts';
 import type { RuleCpuCost } from './rule-cpu-cost.ts';
-import type { HeldLoad, Memory } from './sustained-load.ts';
+import type { SustainedLoadResult, ResidentBytesByService } from './sustained-load.ts';
 import { SAMPLES_PER_MESSAGE } from './waveform-messages.ts';
 
-export interface StoredSamples {
+export interface SampleStorageStatistics {
   readonly acknowledged: number;
   readonly stored: number;
   /** Tables and indexes. */
   readonly bytes: number;
 }
 
-export interface MeasuredWaveforms {
-  readonly chunks: HeldLoad;
-  readonly chunkStorage: StoredSamples;
-  readonly rows: HeldLoad;
-  readonly rowStorage: StoredSamples;
+export interface WaveformBenchResults {
+  readonly chunks: SustainedLoadResult;
+  readonly chunkStorage: SampleStorageStatistics;
+  readonly rows: SustainedLoadResult;
+  readonly rowStorage: SampleStorageStatistics;
   /** The same load on an earlier release, if one was given. */
-  readonly release: HeldLoad | undefined;
+  readonly release: SustainedLoadResult | undefined;
   /** Undefined if no load was sustained. */
-  readonly shaking: AllShaking | undefined;
-  readonly history: HistoryCost | undefined;
+  readonly shaking: QuakeLoadResult | undefined;
+  readonly history: HistoryQueryTimes | undefined;
   /** Undefined without recordings. */
   readonly recordedBytesPerSample: number | undefined;
   readonly ruleCost: RuleCpuCost;
@@ -44,7 +44,7 @@ const MAXIMA = [
 /** Status with which ingest sheds load while the capacity is probed. */
 const OVERLOADED_STATUS = 503;
 
-export function reportWaveforms(measured: MeasuredWaveforms): BenchReport {
+export function buildWaveformsReport(measured: WaveformBenchResults): BenchReport {
   const fields = fieldsOf(measured);
   const { chunks, rows, release, shaking, retried } = measured;
   return {
@@ -82,12 +82,13 @@ export function reportWaveforms(measured: MeasuredWaveforms): BenchReport {
   };
 }
 
-function fieldsOf(measured: MeasuredWaveforms) {
+function fieldsOf(measured: WaveformBenchResults) {
   const { chunks, chunkStorage, rows, rowStorage, shaking, history, ruleCost, recordedBytesPerSample } = measured;
   const { release } = measured;
   const [earlier, last] = chunks.memory.slice(-2);
   // Redis is left out: it keeps stored messages for 30 s, so it grows for half of the run by design.
-  const servicesBytes = (memory: Memory | undefined): number => (memory?.ingest ?? NaN) + (memory?.worker ?? NaN);
+  const servicesBytes = (memory: ResidentBytesByService | undefined): number =>
+    (memory?.ingest ?? NaN) + (memory?.worker ?? NaN);
   return {
     bytes_per_sample: round(chunkStorage.bytes / chunkStorage.stored, 2),
     bytes_per_sample_recorded: recordedBytesPerSample === undefined ? null : round(recordedBytesPerSample, 2),
@@ -124,7 +125,7 @@ function fieldsOf(measured: MeasuredWaveforms) {
   };
 }
 
-function cpuCostOf({ usPerMessage: { load, ...services } }: HeldLoad): Record<string, number> {
+function cpuCostOf({ usPerMessage: { load, ...services } }: SustainedLoadResult): Record<string, number> {
   return Object.fromEntries(
     Object.entries({ ...services, generator: load }).map(([name, us]) => [name, Math.round(us)]),
   );

@@ -4,7 +4,7 @@ import { readConsumerGroupBacklog } from '../../../platform/redis/group-backlog.
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Counts the packs that are not yet stored. */
-export async function countBacklog(redis: Redis, shardCount: number): Promise<number> {
+export async function countUnstoredPacks(redis: Redis, shardCount: number): Promise<number> {
   const shards = Array.from({ length: shardCount }, (_, shard) => redisKeys.readings(shard));
   const waiting = await Promise.all(
     shards.map((stream) => readConsumerGroupBacklog(redis, stream, consumerGroups.persist)),
@@ -14,7 +14,7 @@ export async function countBacklog(redis: Redis, shardCount: number): Promise<nu
 
 /** Describes the processing still pending for acknowledged packs; undefined once the pipeline has drained. */
 export async function describePendingWork(redis: Redis, shardCount: number): Promise<string | undefined> {
-  const backlog = await countBacklog(redis, shardCount);
+  const backlog = await countUnstoredPacks(redis, shardCount);
   if (backlog > 0) return `${backlog} packs are not stored`;
   for (let shard = 0; shard < shardCount; shard += 1) {
     const [newest] = await redis.xrevrange(redisKeys.readings(shard), '+', '-', 'COUNT', 1);

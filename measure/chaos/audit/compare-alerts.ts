@@ -3,7 +3,7 @@ import { parseTransition, TRANSITION_FIELD } from '../../../contracts/alerts/ale
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { LedgerReading } from '../load/chaos-load-ledger.ts';
-import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
+import { PROBE_THRESHOLD, PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 
 export interface AlertAuditResult {
   /** Acknowledged probe readings, each of which must cause a transition. */
@@ -36,7 +36,7 @@ export async function auditAlerts(databaseUrl: string, readings: readonly Ledger
   try {
     const { rows } = await client.query<AlertAuditResult>(COMPARE, [
       probes.map(({ device }) => device),
-      probes.map(({ value }) => (value > PROBE_LIMIT ? 'raised' : 'cleared')),
+      probes.map(({ value }) => (value > PROBE_THRESHOLD ? 'raised' : 'cleared')),
       probes.map(({ timeUs }) => timeUs),
       PROBE_RULE.id,
       probes.map(({ acknowledgedMs = null }) => acknowledgedMs),
@@ -48,7 +48,7 @@ export async function auditAlerts(databaseUrl: string, readings: readonly Ledger
   }
 }
 
-export interface StreamAuditResult {
+export interface AlertStreamAuditResult {
   /** Duplicate transitions for the same reading, all of which reached subscribers. */
   readonly doubled: number;
   /** Transitions for readings that were never acknowledged. */
@@ -64,11 +64,11 @@ export async function auditAlertStream(
   redis: Redis,
   after: string,
   readings: readonly LedgerReading[],
-): Promise<StreamAuditResult> {
+): Promise<AlertStreamAuditResult> {
   const expected = new Set(
     readings
       .filter(({ metric }) => metric === PROBE_METRIC)
-      .map(({ device, timeUs, value }) => `${value > PROBE_LIMIT ? 'raised' : 'cleared'} ${device} ${timeUs}`),
+      .map(({ device, timeUs, value }) => `${value > PROBE_THRESHOLD ? 'raised' : 'cleared'} ${device} ${timeUs}`),
   );
   const found = new Map<string, number>();
   for (const [, fields] of await redis.xrange(redisKeys.alerts, `(${after}`, '+')) {

@@ -5,7 +5,7 @@ import type { BenchContext } from '../../bench/bench.ts';
 import { auditAlerts } from '../audit/compare-alerts.ts';
 import { auditReadings } from '../audit/compare-readings.ts';
 import { ChaosRunner } from '../chaos-runner.ts';
-import { BreakableCluster } from '../stack/cluster-redis.ts';
+import { FaultTargetRedisCluster } from '../stack/cluster-redis.ts';
 
 /** Output of `npm run chaos -- --failover <replicas> --json`. Counts are readings. */
 export interface FailoverReport {
@@ -48,7 +48,7 @@ export async function measureFailover(
     await using matrix = await ChaosRunner.open({ random, cluster: { waitReplicas } }, { ...context, folder });
     const { stack, load } = matrix;
     const { member } = stack.redis;
-    if (!(member instanceof BreakableCluster)) throw new Error('the Redis of this platform is no cluster');
+    if (!(member instanceof FaultTargetRedisCluster)) throw new Error('the Redis of this platform is no cluster');
     load.start();
     for (let round = 0; round < ROUNDS; round += 1) {
       await delay(BEFORE_MS + random() * 1000);
@@ -83,7 +83,7 @@ export function isFailoverSafe(report: FailoverReport): boolean {
   return acknowledged > 0 && problems.length === 0 && (replicas === 0 || lost + behind + missed === 0);
 }
 
-export function formatFailover(report: FailoverReport): string {
+export function formatFailoverReport(report: FailoverReport): string {
   const { wait_replicas: replicas, acknowledged, lost, lost_behind: behind, behind_s: behindS } = report;
   return (
     `WAIT ${replicas}: of ${acknowledged} acknowledged readings ${lost} lost when a master was killed, ` +

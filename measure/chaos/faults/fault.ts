@@ -1,5 +1,5 @@
 import type { ChaosLoad } from '../load/chaos-load.ts';
-import type { ChaosStack, ComponentName } from '../stack/chaos-stack.ts';
+import type { ChaosStack, ChaosComponentName } from '../stack/chaos-stack.ts';
 
 /** Duration of each kind of fault. */
 export interface FaultDurations {
@@ -35,7 +35,7 @@ export interface FaultOutcome {
 export interface Fault {
   readonly name: string;
   /** Affected components. The two faults of a pair must not share any. */
-  readonly touches: readonly (ComponentName | 'devices')[];
+  readonly touches: readonly (ChaosComponentName | 'devices')[];
   /** Returns why the fault cannot be injected on this machine, or undefined if it can. */
   readonly impossible?: (context: FaultContext) => string | undefined;
   /** Resolves once the fault is over and all affected processes are running again. */

@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { DATA_PLANE_SERVICES } from '../../../contracts/services.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { ComponentName } from '../stack/chaos-stack.ts';
-import { NETWORK_LINKS } from '../stack/chaos-stack.ts';
-import { countBacklog } from '../audit/backlog.ts';
+import type { ChaosComponentName } from '../stack/chaos-stack.ts';
+import { PROXIED_SERVICES } from '../stack/chaos-stack.ts';
+import { countUnstoredPacks } from '../audit/backlog.ts';
 import type { Fault } from './fault.ts';
 import { DetectionLagReader } from '../../../services/ingest/overload/detection-lags.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -17,7 +17,7 @@ const FIRST_PACKS_PER_S = 10;
 const RAMP_FACTOR = 1.3;
 const MAX_PACKS_PER_S = 400;
 
-const KILLED: readonly ComponentName[] = [...DATA_PLANE_SERVICES, 'redis', 'postgres', 'mosquitto'];
+const KILLED: readonly ChaosComponentName[] = [...DATA_PLANE_SERVICES, 'redis', 'postgres', 'mosquitto'];
 
 /** SIGKILL, so that nothing is flushed; the process stays down for `deadMs`. */
 const kills: readonly Fault[] = KILLED.map((name) => ({
@@ -115,7 +115,7 @@ const connectionResets: Fault = {
   inject: async ({ stack, durations, random }) => {
     const untilMs = performance.now() + durations.disturbedMs;
     while (performance.now() < untilMs) {
-      const link = NETWORK_LINKS[Math.floor(random() * NETWORK_LINKS.length)] ?? 'redis';
+      const link = PROXIED_SERVICES[Math.floor(random() * PROXIED_SERVICES.length)] ?? 'redis';
       stack.drop(link);
       await delay(100 + random() * 400);
     }
@@ -174,7 +174,7 @@ const backlogFull: Fault = {
     await stack.member('ingest').start();
     const workers = [stack.member('worker'), stack.member('worker-2')];
     for (const worker of workers) await worker.freeze();
-    const count = () => stack.withRedis((redis) => countBacklog(redis, shardCount));
+    const count = () => stack.withRedis((redis) => countUnstoredPacks(redis, shardCount));
     for (let [before, now] = [-1, await count()]; now > before; [before, now] = [now, await count()]) await delay(1000);
     await delay(durations.deadMs);
     for (const worker of workers) worker.resume();

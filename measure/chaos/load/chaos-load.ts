@@ -4,14 +4,14 @@ import { MIN_CHUNK_SAMPLES } from '../../../core/telemetry/chunk/chunk.ts';
 import { DeviceClock } from '../../../firmware-sim/device/device-clock.ts';
 import { Outbox } from '../../../firmware-sim/device/outbox.ts';
 import { createSigner } from '../../../firmware-sim/envelope/create-signer.ts';
-import { createDevice } from '../../../firmware-sim/fleet/create-device.ts';
+import { createFleetDevice } from '../../../firmware-sim/fleet/create-device.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { ACCELERATION_METRICS, ACCELERATION_UNIT, type Pack } from '../../../firmware-sim/pack.ts';
 import { createTransportFactory } from '../../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../../firmware-sim/transport/transport.ts';
 import { HEAVY_METRIC } from './heavy-rules.ts';
-import { PROBE_LIMIT, PROBE_METRIC } from './probe-rule.ts';
+import { PROBE_THRESHOLD, PROBE_METRIC } from './probe-rule.ts';
 import { ChaosLoadLedger } from './chaos-load-ledger.ts';
 
 /** Ordinary devices; half of them use MQTT. */
@@ -237,7 +237,7 @@ export class ChaosLoad implements Disposable {
     const probe = this.#probes[this.#probeIndex % this.#probes.length];
     this.#probeIndex += 1;
     if (probe === undefined) return;
-    const value = this.#high ? PROBE_LIMIT + 1 : 0;
+    const value = this.#high ? PROBE_THRESHOLD + 1 : 0;
     const readings = [[0, this.#timeUs(probe.clock), value]] as const;
     this.#post(probe, { deviceId: probe.id, unit: ACCELERATION_UNIT, metrics: PROBE_METRICS, readings });
   }
@@ -251,5 +251,5 @@ export class ChaosLoad implements Disposable {
 }
 
 function place(id: string, index: number): FleetDevice {
-  return createDevice({ id, site: `site-${index}`, owner: 'chaos', lat: 47 + index / 100, lon: 19 });
+  return createFleetDevice({ id, site: `site-${index}`, owner: 'chaos', lat: 47 + index / 100, lon: 19 });
 }

@@ -1,7 +1,7 @@
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 
 export const PROBE_METRIC = 'probe';
-export const PROBE_LIMIT = 10;
+export const PROBE_THRESHOLD = 10;
 
 /** Every probe reading crosses this rule's threshold, so each must cause exactly one transition. */
 export const PROBE_RULE: Rule = ruleSchema.parse({
@@ -13,6 +13,6 @@ export const PROBE_RULE: Rule = ruleSchema.parse({
   status: 'Test',
   headline: 'A probe has gone above its limit',
   when: 'above',
-  limit: PROBE_LIMIT,
-  clear_limit: PROBE_LIMIT,
+  limit: PROBE_THRESHOLD,
+  clear_limit: PROBE_THRESHOLD,
 });

@@ -13,27 +13,27 @@ import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { startRedis } from '../../../runtime/servers/start-redis.ts';
 import { startService } from '../../../runtime/servers/start-service.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { MailServer } from '../../../tests/support/mail-server.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { createBenchDatabase, connectBenchDatabase } from '../../bench/private-database.ts';
-import { openPrivateRedis, type PrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis, type TemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
-import { BreakableProcess } from '../stack/breakable-process.ts';
+import { FaultTargetProcess } from '../stack/breakable-process.ts';
 
 export const NOTIFIER_RULE_ID = 'chaos-people';
 const READY_DEADLINE_MS = 60_000;
 
 /** The notification path, including an SMTP server, with each component breakable. */
 export interface NotifierStack extends AsyncDisposable {
-  readonly redis: PrivateRedis;
+  readonly redis: TemporaryRedis;
   readonly database: Pool;
-  readonly notifier: BreakableProcess;
+  readonly notifier: FaultTargetProcess;
   /** Dedicated Redis for the job queues. */
-  readonly jobsRedis: BreakableProcess;
+  readonly jobsRedis: FaultTargetProcess;
   readonly mail: RestartableMailServer;
   /** Unexpected process exits. */
   readonly problems: readonly string[];
@@ -83,8 +83,8 @@ async function start(
     resources.defer(name, async () => await resource[Symbol.asyncDispose]());
     return resource;
   };
-  const cluster = use('database', await openTemporaryPostgres(choosePostgres(), guard));
-  const redis = use('Redis', await openPrivateRedis(join(folder, 'people-redis'), 'always', guard));
+  const cluster = use('database', await openTemporaryPostgres(choosePostgresInstallation(), guard));
+  const redis = use('Redis', await openTemporaryRedis(join(folder, 'people-redis'), 'always', guard));
   const databaseUrl = await createBenchDatabase(cluster, 'people');
   const keyRing = KeyRing.createKey('chaos');
   const people = { keyRing, tokensFolder: folder, hasOwnDatabase: true };
@@ -94,7 +94,7 @@ async function start(
 
   const password = randomBytes(18).toString('base64url');
   const jobs = { port: await findFreePort(), password, folder: join(folder, 'jobs-redis') };
-  const jobsRedis = new BreakableProcess('jobs-redis', async () => (await startRedis(jobs, guard)).process, onEnd);
+  const jobsRedis = new FaultTargetProcess('jobs-redis', async () => (await startRedis(jobs, guard)).process, onEnd);
   resources.defer('Redis of jobs', async () => await jobsRedis.stop());
   await jobsRedis.start();
   const mail = use('mail server', new RestartableMailServer());
@@ -116,7 +116,7 @@ async function start(
     await untilReady(READY_DEADLINE_MS);
     return running;
   };
-  const notifier = new BreakableProcess('notifier', startNotifier, onEnd);
+  const notifier = new FaultTargetProcess('notifier', startNotifier, onEnd);
   resources.defer('notifier', async () => await notifier.stop());
   await notifier.start();
   return { redis, database, notifier, jobsRedis, mail, problems };

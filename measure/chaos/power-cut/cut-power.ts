@@ -63,6 +63,6 @@ async function findAppendOnlyFile(folder: string): Promise<string> {
   return await realpath(join(folder, file));
 }
 
-export function formatPowerCut({ fsync, acknowledged, lost, lost_s: lostS }: PowerCutReport): string {
+export function formatPowerCutReport({ fsync, acknowledged, lost, lost_s: lostS }: PowerCutReport): string {
   return `appendfsync ${fsync}: ${lost} of ${acknowledged} acknowledged readings lost, those of the last ${lostS} s`;
 }

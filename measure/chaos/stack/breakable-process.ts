@@ -11,7 +11,7 @@ const START_ATTEMPTS = 10;
 const BETWEEN_ATTEMPTS_MS = 500;
 
 /** A process that faults act on; it restarts with the same folder, ports and data. */
-export class BreakableProcess implements FaultTarget {
+export class FaultTargetProcess implements FaultTarget {
   readonly name: string;
   readonly #start: () => Promise<RunningProcess>;
   readonly #onEnd: (what: string) => void;

@@ -6,31 +6,31 @@ import { migrate } from '../../../platform/postgres/migrate.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
-import type { RedisOptions } from '../../../runtime/servers/start-redis.ts';
+import type { RedisServerOptions } from '../../../runtime/servers/start-redis.ts';
 import { startService } from '../../../runtime/servers/start-service.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { standBefore, type CutOffServer } from '../../../tests/support/cut-off-server.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
 import type { FaultTarget, ChaosRedis } from './chaos-redis.ts';
 import { prepareClusterRedis } from './cluster-redis.ts';
-import { prepareEmbeddedServer } from './embedded-server.ts';
-import { BreakableProcess } from './breakable-process.ts';
+import { prepareEmbeddedPostgres } from './embedded-server.ts';
+import { FaultTargetProcess } from './breakable-process.ts';
 import { PostgresServer } from './postgres-server.ts';
 import { prepareSingleRedis } from './single-redis.ts';
 
 /** Maps each service process to its service, including a second worker. */
-const SERVICE_OF = new Map<ComponentName, ServiceName>([
+const SERVICE_OF = new Map<ChaosComponentName, ServiceName>([
   ...[...DATA_PLANE_SERVICES].reverse().map((name) => [name, name] as const),
   ['worker-2', 'worker'],
 ]);
-export type ComponentName = 'redis' | 'postgres' | 'mosquitto' | ServiceName | 'worker-2';
-export const CHAOS_COMPONENTS: readonly ComponentName[] = ['redis', 'postgres', 'mosquitto', ...SERVICE_OF.keys()];
+export type ChaosComponentName = 'redis' | 'postgres' | 'mosquitto' | ServiceName | 'worker-2';
+export const CHAOS_COMPONENTS: readonly ChaosComponentName[] = ['redis', 'postgres', 'mosquitto', ...SERVICE_OF.keys()];
 
 /** Proxied network links whose connections can be reset. */
-export const NETWORK_LINKS = ['redis', 'postgres', 'mosquitto', 'ingest'] as const;
-export type NetworkLink = (typeof NETWORK_LINKS)[number];
+export const PROXIED_SERVICES = ['redis', 'postgres', 'mosquitto', 'ingest'] as const;
+export type ProxiedService = (typeof PROXIED_SERVICES)[number];
 
 const WAITING_FOR_REPLICAS: readonly ServiceName[] = ['ingest', 'worker'];
 /** A worker is not ready without its database, which a fault may stop for a minute. */
@@ -45,12 +45,12 @@ export interface ChaosStackOptions {
   readonly ingest?: Settings;
   /** Starts the services with `--inspect`. */
   readonly inspect?: boolean;
-  readonly redis?: Pick<RedisOptions, 'fsync' | 'environment'>;
+  readonly redis?: Pick<RedisServerOptions, 'fsync' | 'environment'>;
   /** Uses a Redis Cluster with three masters and three replicas. */
-  readonly cluster?: ClusterOptions | undefined;
+  readonly cluster?: ChaosRedisClusterOptions | undefined;
 }
 
-export interface ClusterOptions {
+export interface ChaosRedisClusterOptions {
   /** Replicas that ingest and the workers wait for. */
   readonly waitReplicas: number;
 }
@@ -60,8 +60,8 @@ type Settings = Readonly<Record<string, string>>;
 
 /** A complete platform with two workers, whose processes can be killed or frozen and whose connections can be reset. */
 export class ChaosStack implements AsyncDisposable {
-  readonly members: ReadonlyMap<ComponentName, FaultTarget>;
-  readonly ways: ReadonlyMap<NetworkLink, readonly CutOffServer[]>;
+  readonly members: ReadonlyMap<ChaosComponentName, FaultTarget>;
+  readonly ways: ReadonlyMap<ProxiedService, readonly CutOffServer[]>;
   readonly redis: ChaosRedis;
   /** Direct URL, bypassing the proxy. */
   readonly databaseUrl: string;
@@ -86,7 +86,7 @@ export class ChaosStack implements AsyncDisposable {
     this.#portOf = parts.portOf;
   }
 
-  static async open(folder: string, guard: ProcessGuard, options: ChaosStackOptions): Promise<ChaosStack> {
+  static async open(folder: string, guard: OrphanProcessGuard, options: ChaosStackOptions): Promise<ChaosStack> {
     const ports = new Map<string, number>();
     const taking = ['mosquitto', ...DATA_PLANE_SERVICES.map((name) => `${name} public`)];
     for (const name of [
@@ -98,7 +98,7 @@ export class ChaosStack implements AsyncDisposable {
     const portOf = (name: string): number => ports.get(name) ?? 0;
     const database =
       options.embedded === true
-        ? await prepareEmbeddedServer(join(folder, 'database'), guard)
+        ? await prepareEmbeddedPostgres(join(folder, 'database'), guard)
         : await PostgresServer.prepare(guard);
     await mkdir(join(folder, 'logs'), { recursive: true });
     const problems: string[] = [];
@@ -129,7 +129,7 @@ export class ChaosStack implements AsyncDisposable {
         ...(service === 'ingest' && ingestSettings.current),
       };
     };
-    const startMember = async (name: ComponentName, service: ServiceName): Promise<RunningProcess> => {
+    const startMember = async (name: ChaosComponentName, service: ServiceName): Promise<RunningProcess> => {
       const { running, untilReady } = await startService(
         {
           ...{ service, name, adminPort: portOf(`${name} admin`) },
@@ -149,18 +149,18 @@ export class ChaosStack implements AsyncDisposable {
     };
     const startBroker = async (): Promise<RunningProcess> =>
       (await startMosquitto({ port: portOf('mosquitto'), folder: join(folder, 'mosquitto') }, guard)).process;
-    const servers: readonly (readonly [ComponentName, FaultTarget])[] = [
+    const servers: readonly (readonly [ChaosComponentName, FaultTarget])[] = [
       ['redis', redis.member],
-      ['postgres', new BreakableProcess('postgres', database.start, onEnd)],
-      ['mosquitto', new BreakableProcess('mosquitto', startBroker, onEnd)],
+      ['postgres', new FaultTargetProcess('postgres', database.start, onEnd)],
+      ['mosquitto', new FaultTargetProcess('mosquitto', startBroker, onEnd)],
     ];
     const services = [...SERVICE_OF].map(
-      ([name, service]) => [name, new BreakableProcess(name, () => startMember(name, service), onEnd)] as const,
+      ([name, service]) => [name, new FaultTargetProcess(name, () => startMember(name, service), onEnd)] as const,
     );
-    const members = new Map<ComponentName, FaultTarget>([...servers, ...services]);
+    const members = new Map<ChaosComponentName, FaultTarget>([...servers, ...services]);
     const stack = new ChaosStack({
       members,
-      ways: new Map(NETWORK_LINKS.map((link) => [link, link === 'redis' ? redis.ways : [ways[link].server]])),
+      ways: new Map(PROXIED_SERVICES.map((link) => [link, link === 'redis' ? redis.ways : [ways[link].server]])),
       ...{ redis, database, ingestSettings, problems, portOf },
       ingestUrl: ways.ingest.url,
       mqttUrl: ways.mosquitto.url,
@@ -179,19 +179,19 @@ export class ChaosStack implements AsyncDisposable {
     }
   }
 
-  member(name: ComponentName): FaultTarget {
+  member(name: ChaosComponentName): FaultTarget {
     const member = this.members.get(name);
     if (member === undefined) throw new Error(`there is no ${name}`);
     return member;
   }
 
   /** A service's inspector port, if the stack was opened with `inspect`. */
-  inspectorPort(name: ComponentName): number {
+  inspectorPort(name: ChaosComponentName): number {
     return this.#portOf(`${name} inspector`);
   }
 
   /** Resets the link's open connections. */
-  drop(link: NetworkLink): void {
+  drop(link: ProxiedService): void {
     for (const server of this.ways.get(link) ?? []) server.drop();
   }
 
@@ -232,15 +232,15 @@ export class ChaosStack implements AsyncDisposable {
     for (const name of [...CHAOS_COMPONENTS].reverse()) {
       await this.member(name).stop(name === 'postgres' ? 'SIGINT' : 'SIGTERM');
     }
-    for (const link of NETWORK_LINKS) if (link !== 'redis') await this.ways.get(link)?.[0]?.[Symbol.asyncDispose]();
+    for (const link of PROXIED_SERVICES) if (link !== 'redis') await this.ways.get(link)?.[0]?.[Symbol.asyncDispose]();
     await this.redis[Symbol.asyncDispose]();
     await this.database[Symbol.asyncDispose]();
   }
 }
 
 interface Parts {
-  readonly members: ReadonlyMap<ComponentName, FaultTarget>;
-  readonly ways: ReadonlyMap<NetworkLink, readonly CutOffServer[]>;
+  readonly members: ReadonlyMap<ChaosComponentName, FaultTarget>;
+  readonly ways: ReadonlyMap<ProxiedService, readonly CutOffServer[]>;
   readonly redis: ChaosRedis;
   readonly database: ChaosDatabase;
   readonly ingestUrl: string;

@@ -1,37 +1,37 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ProcessGuard } from '../../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { prepareRedisCluster, type Master, type PreparedCluster } from '../../../tests/support/redis-cluster.ts';
 import type { FaultTarget, ChaosRedis } from './chaos-redis.ts';
-import { BreakableProcess } from './breakable-process.ts';
+import { FaultTargetProcess } from './breakable-process.ts';
 
 const FAILOVER_DEADLINE_MS = 30_000;
 
 /** Prepares a Redis Cluster without starting it. */
 export async function prepareClusterRedis(
   folder: string,
-  guard: ProcessGuard,
+  guard: OrphanProcessGuard,
   onEnd: (what: string) => void,
-): Promise<ChaosRedis & { readonly member: BreakableCluster }> {
+): Promise<ChaosRedis & { readonly member: FaultTargetRedisCluster }> {
   const cluster = await prepareRedisCluster(folder, guard);
-  const members = cluster.nodes.map(({ start }, number) => new BreakableProcess(`redis-${number + 1}`, start, onEnd));
+  const members = cluster.nodes.map(({ start }, number) => new FaultTargetProcess(`redis-${number + 1}`, start, onEnd));
   return {
     url: cluster.url,
     ways: cluster.nodes.map(({ way }) => way),
     serverUrls: cluster.nodes.map(({ url }) => url),
-    member: new BreakableCluster(cluster, members),
+    member: new FaultTargetRedisCluster(cluster, members),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
 }
 
 /** A Redis Cluster as one component; each kill or freeze hits the next master in rotation. */
-export class BreakableCluster implements FaultTarget {
+export class FaultTargetRedisCluster implements FaultTarget {
   readonly #cluster: PreparedCluster;
-  readonly #members: readonly BreakableProcess[];
+  readonly #members: readonly FaultTargetProcess[];
   #joined = false;
   #masterIndex = 0;
 
-  constructor(cluster: PreparedCluster, members: readonly BreakableProcess[]) {
+  constructor(cluster: PreparedCluster, members: readonly FaultTargetProcess[]) {
     this.#cluster = cluster;
     this.#members = members;
   }
@@ -94,7 +94,7 @@ export class BreakableCluster implements FaultTarget {
     return master;
   }
 
-  #memberOf(number: number): BreakableProcess {
+  #memberOf(number: number): FaultTargetProcess {
     const member = this.#members[number];
     if (member === undefined) throw new Error(`there is no node ${number}`);
     return member;

@@ -2,11 +2,11 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startPglite } from '../../../runtime/database/start-pglite.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import type { ChaosDatabase } from './chaos-database.ts';
 
 /** Prepares the embedded database without starting it. */
-export async function prepareEmbeddedServer(folder: string, guard: ProcessGuard): Promise<ChaosDatabase> {
+export async function prepareEmbeddedPostgres(folder: string, guard: OrphanProcessGuard): Promise<ChaosDatabase> {
   const port = await findFreePort();
   await mkdir(folder, { recursive: true });
   return {

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { canConnect } from '../../../runtime/database/can-connect.ts';
 import { findUnprivilegedUser } from '../../../scripts/postgres/unprivileged-user.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { ProcessGuard } from '../../../runtime/process/guard.ts';
+import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { runProcess, startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import type { ChaosDatabase, ChaosDisk } from './chaos-database.ts';
@@ -35,8 +35,8 @@ export class PostgresServer implements ChaosDatabase {
   }
 
   /** Initialises the server without starting it, on a small tmpfs if one can be mounted. */
-  static async prepare(guard: ProcessGuard): Promise<PostgresServer> {
-    const { bin } = choosePostgres();
+  static async prepare(guard: OrphanProcessGuard): Promise<PostgresServer> {
+    const { bin } = choosePostgresInstallation();
     const user = findUnprivilegedUser();
     // Use the system temp folder, which the unprivileged user can access.
     const folder = await mkdtemp(join(tmpdir(), 'telltale-chaos-'));

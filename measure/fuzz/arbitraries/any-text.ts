@@ -12,6 +12,6 @@ const character = fc
  * Strings of any code points except lone surrogates. Equivalent to fast-check's `binary` unit, which spends a second
  * per process enumerating a million characters.
  */
-export function anyText(constraints: StringSharedConstraints = {}): Arbitrary<string> {
+export function unicodeStringArbitrary(constraints: StringSharedConstraints = {}): Arbitrary<string> {
   return fc.string({ ...constraints, unit: character });
 }

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
-import { anyText } from './any-text.ts';
+import { unicodeStringArbitrary } from './any-text.ts';
 
 /**
  * Encodes an item's head (RFC 8949 section 3). `width` is the argument's size in bytes; 0 selects the shortest form.
  */
-export function cborHead(major: number, argument: number | bigint, width: 0 | 1 | 2 | 4 | 8 = 0): Buffer {
+export function encodeCborHead(major: number, argument: number | bigint, width: 0 | 1 | 2 | 4 | 8 = 0): Buffer {
   const value = BigInt(argument);
   const bytes = width === 0 ? shortest(value) : width;
   if (bytes === 0) return Buffer.of((major << 5) | Number(value));
@@ -38,10 +38,10 @@ const integers = fc.oneof(
   ),
 );
 const head = (major: number, arguments_: fc.Arbitrary<bigint>) =>
-  fc.tuple(arguments_, widths).map(([argument, width]) => cborHead(major, argument, width));
+  fc.tuple(arguments_, widths).map(([argument, width]) => encodeCborHead(major, argument, width));
 
 const texts = fc.oneof(
-  anyText({ maxLength: 6 }).map((text) => Buffer.from(text)),
+  unicodeStringArbitrary({ maxLength: 6 }).map((text) => Buffer.from(text)),
   // A byte order mark, a surrogate, an overlong NUL, a lone continuation, SenML names as text.
   fc
     .constantFrom('efbbbf61', 'eda080', 'c080', 'ff', '', '6e', '76', '5f5f70726f746f5f5f')
@@ -51,7 +51,7 @@ const strings = fc
   .tuple(fc.constantFrom(2, 3), texts, widths, fc.boolean())
   .map(([major, content, width, hasWrongLength]) =>
     Buffer.concat([
-      cborHead(major, content.length + (hasWrongLength && content.length % 3 === 0 ? 1 : 0), width),
+      encodeCborHead(major, content.length + (hasWrongLength && content.length % 3 === 0 ? 1 : 0), width),
       content,
     ]),
   );
@@ -69,7 +69,7 @@ const { item } = fc.letrec<{ item: Buffer }>((tie) => {
     fc.tuple(tie('item'), tie('item')).map((pair) => Buffer.concat(pair)),
     { maxLength: 3 },
   );
-  const container = (major: number) => (of: Buffer[]) => Buffer.concat([cborHead(major, of.length), ...of]);
+  const container = (major: number) => (of: Buffer[]) => Buffer.concat([encodeCborHead(major, of.length), ...of]);
   const indefinite = (first: number) => (of: Buffer[]) => Buffer.concat([Buffer.of(first), ...of, Buffer.of(0xff)]);
   const tags = fc.constantFrom(0, 2, 4, 18, 98, 55799);
   return {
@@ -80,7 +80,7 @@ const { item } = fc.letrec<{ item: Buffer }>((tie) => {
       pairs.map(container(5)),
       items.map(indefinite(0x9f)),
       pairs.map(indefinite(0xbf)),
-      fc.tuple(tags, tie('item')).map(([tag, content]) => Buffer.concat([cborHead(6, tag), content])),
+      fc.tuple(tags, tie('item')).map(([tag, content]) => Buffer.concat([encodeCborHead(6, tag), content])),
     ),
   };
 });
@@ -89,7 +89,7 @@ const { item } = fc.letrec<{ item: Buffer }>((tie) => {
 export const cborItems: fc.Arbitrary<Uint8Array> = item;
 
 /** One head repeated up to the maximum message size, optionally terminated. */
-export const deepCbor: fc.Arbitrary<Uint8Array> = fc
+export const deeplyNestedCbor: fc.Arbitrary<Uint8Array> = fc
   .tuple(
     fc.constantFrom('81', '9f', 'a100', 'bf00', 'c4', 'd2', '8200', 'a181', '00'),
     fc.oneof(fc.integer({ min: 1, max: 131_072 }), fc.integer({ min: 1, max: 4096 })),

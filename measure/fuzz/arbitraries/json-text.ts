@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { mutated } from './mutated.ts';
+import { mutatedBytes } from './mutated.ts';
 import { withRareCases } from './rarely.ts';
 import { envelopeVector, possessionVector } from '../../../tests/support/vectors.ts';
-import { anyText } from './any-text.ts';
+import { unicodeStringArbitrary } from './any-text.ts';
 
 const LABELS = 'bver bn bt bu bv bs n u v vs vb vd s t ut x x_ __proto__ constructor \\u006e'.split(' ');
 /** Raw literals, many of which JSON.stringify cannot produce. */
@@ -53,7 +53,7 @@ const LITERALS = [
 const literals = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom(...LITERALS) },
   fc.double().map((value) => JSON.stringify(value)),
-  anyText({ maxLength: 8 }).map((text) => JSON.stringify(text)),
+  unicodeStringArbitrary({ maxLength: 8 }).map((text) => JSON.stringify(text)),
 );
 const fields = fc.tuple(fc.constantFrom(...LABELS), literals).map(([label, literal]) => `"${label}":${literal}`);
 const records = fc.array(fields, { maxLength: 5 }).map((list) => `{${list.join(',')}}`);
@@ -89,7 +89,7 @@ const deep = fc
 export const jsonBytes: fc.Arbitrary<Uint8Array> = withRareCases<Uint8Array>(
   fc.oneof(
     { weight: 3, arbitrary: packs },
-    { weight: 3, arbitrary: mutated(bytesOf(CORPUS), bytesOf(PIECES)) },
+    { weight: 3, arbitrary: mutatedBytes(bytesOf(CORPUS), bytesOf(PIECES)) },
     fc.uint8Array({ maxLength: 40 }),
   ),
   deep,

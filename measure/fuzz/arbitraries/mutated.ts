@@ -10,7 +10,7 @@ const edits: fc.Arbitrary<Edit[]> = fc.array(
 );
 
 /** Valid inputs with up to five random edits, which can insert `pieces`. */
-export function mutated(
+export function mutatedBytes(
   corpus: readonly Uint8Array[],
   pieces: readonly Uint8Array[] = corpus,
 ): fc.Arbitrary<Uint8Array> {
@@ -24,7 +24,7 @@ export function mutated(
 /** `mutated` for Latin-1 text. */
 export function mutatedText(corpus: readonly string[], pieces: readonly string[] = []): fc.Arbitrary<string> {
   const bytesOf = (texts: readonly string[]) => texts.map((text) => Buffer.from(text, 'latin1'));
-  return mutated(bytesOf(corpus), bytesOf([...pieces, ...corpus])).map((bytes) =>
+  return mutatedBytes(bytesOf(corpus), bytesOf([...pieces, ...corpus])).map((bytes) =>
     Buffer.from(bytes).toString('latin1'),
   );
 }

@@ -19,7 +19,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
  * Slow reference decoder for RFC 8949 that shares no code with the parser under test. Returns undefined for ambiguous
  * input and for map keys other than integers and text.
  */
-export function readReferenceCbor(bytes: Uint8Array, profile: ReferenceCborProfile): { value: unknown } | undefined {
+export function referenceDecodeCbor(bytes: Uint8Array, profile: ReferenceCborProfile): { value: unknown } | undefined {
   const reader = new ReferenceReader(Buffer.from(bytes), profile);
   try {
     return { value: reader.readOnly() };

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
-import { formatReadingsAsPack, formatAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import {
+  serialiseReadingsAsPack,
+  serialiseAdmittedPack,
+  parseAdmittedPack,
+} from '../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
-import { expandChunks, extractChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { expandChunks, compressIntoChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK, type Reading } from '../../../core/telemetry/reading.ts';
-import type { PackContext } from '../../../core/telemetry/senml/resolver.ts';
+import type { SenmlResolveContext } from '../../../core/telemetry/senml/resolver.ts';
 import { parsePack } from '../../../tests/support/parse-pack.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 
@@ -12,7 +16,7 @@ const deviceId = parseDeviceId(DEVICE);
 assert.ok(deviceId);
 
 /** The test vectors' device and time, with ingest's default limits. */
-export const PACK_CONTEXT: PackContext = {
+export const PACK_CONTEXT: SenmlResolveContext = {
   deviceId,
   createdUs: 1_734_567_891e6,
   maxAgeUs: 604_800e6,
@@ -67,7 +71,7 @@ function assertDistinct(readings: readonly Reading[]): void {
 
 /** Readings must survive a round trip through the Redis stream encoding. */
 function assertRoundTrips(readings: readonly Reading[]): void {
-  const pack = parseAdmittedPack(formatReadingsAsPack(ORIGIN, readings));
+  const pack = parseAdmittedPack(serialiseReadingsAsPack(ORIGIN, readings));
   assert.ok(pack, 'an entry that cannot be read again');
   const read = pack.time_us.map((timeUs, index) => {
     const metric = pack.metric[index] ?? -1;
@@ -81,7 +85,7 @@ function assertRoundTrips(readings: readonly Reading[]): void {
     plain(sum),
   ]);
   assert.deepEqual(read, written);
-  const chunked = parseAdmittedPack(formatAdmittedPack(extractChunks(pack)));
+  const chunked = parseAdmittedPack(serialiseAdmittedPack(compressIntoChunks(pack)));
   assert.ok(chunked, 'the entry with chunks cannot be parsed');
   assert.deepEqual(sortedRows(expandChunks(chunked)), sortedRows(pack), 'chunks changed a reading');
 }

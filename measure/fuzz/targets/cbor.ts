@@ -3,11 +3,11 @@ import { Tagged } from 'cborg';
 import fc from 'fast-check';
 import { parseCbor } from '../../../contracts/protocol/cbor.ts';
 import { coseVector } from '../../../tests/support/vectors.ts';
-import { cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
-import { mutated } from '../arbitraries/mutated.ts';
+import { cborItems, deeplyNestedCbor } from '../arbitraries/cbor-bytes.ts';
+import { mutatedBytes } from '../arbitraries/mutated.ts';
 import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
-import { readReferenceCbor } from '../oracles/reference-cbor.ts';
+import { referenceDecodeCbor } from '../oracles/reference-cbor.ts';
 
 const CORPUS = [coseVector.envelopeHex, coseVector.protectedHex, coseVector.contentHex, '9fbf00616e0201ffff'].map(
   (hex) => Buffer.from(hex, 'hex'),
@@ -15,10 +15,10 @@ const CORPUS = [coseVector.envelopeHex, coseVector.protectedHex, coseVector.cont
 const messages = withRareCases<Uint8Array>(
   fc.oneof(
     { weight: 3, arbitrary: cborItems },
-    { weight: 2, arbitrary: mutated(CORPUS) },
+    { weight: 2, arbitrary: mutatedBytes(CORPUS) },
     fc.uint8Array({ maxLength: 24 }),
   ),
-  deepCbor,
+  deeplyNestedCbor,
 );
 /** The strictness profiles used for envelopes and for packs. */
 const PROFILES = [
@@ -32,7 +32,7 @@ export const cborTarget = createFuzzTarget('cbor', messages, (bytes) => {
   for (const profile of PROFILES) {
     const parsed = parseCbor(bytes, { ...profile, tags: Tagged.preserve(18) });
     if (bytes.length > MAX_COMPARED_BYTES) continue;
-    const expected = readReferenceCbor(bytes, { ...profile, tags: [18] });
+    const expected = referenceDecodeCbor(bytes, { ...profile, tags: [18] });
     assert.deepEqual(parsed === undefined ? undefined : { value: plain(parsed.value) }, expected);
   }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { isValidChunk, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
 import { encodeChunk } from '../../../core/telemetry/chunk/encode-chunk.ts';
-import { mutated } from '../arbitraries/mutated.ts';
+import { mutatedBytes } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 
 const SEED = encodeChunk(
@@ -14,7 +14,7 @@ const PIECES = ['ff20', 'ff40', '7ff0', '1620', '00', '80000000'].map((hex) => B
 /** Overwrites bytes in place: a chunk whose length changes is rejected at once. */
 const overwritten = (seed: Uint8Array): fc.Arbitrary<Uint8Array> =>
   fc.oneof(
-    { weight: 1, arbitrary: mutated([seed], PIECES) },
+    { weight: 1, arbitrary: mutatedBytes([seed], PIECES) },
     {
       weight: 4,
       arbitrary: fc

@@ -19,12 +19,12 @@ import {
 } from '../../../contracts/protocol/jws-envelope.ts';
 import type { Result } from '../../../core/result.ts';
 import { coseVector, envelopeVector } from '../../../tests/support/vectors.ts';
-import { cborHead, cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
+import { encodeCborHead, cborItems, deeplyNestedCbor } from '../arbitraries/cbor-bytes.ts';
 import { jsonObjects } from '../arbitraries/json-text.ts';
-import { mutated, mutatedText } from '../arbitraries/mutated.ts';
+import { mutatedBytes, mutatedText } from '../arbitraries/mutated.ts';
 import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
-import { readReferenceCbor } from '../oracles/reference-cbor.ts';
+import { referenceDecodeCbor } from '../oracles/reference-cbor.ts';
 
 function assertValidResult(parsed: Result<UnverifiedEnvelope, EnvelopeRejection>): void {
   if (parsed.ok) {
@@ -95,7 +95,7 @@ const jwsMessages = withRareCases<Uint8Array>(
   fc.oneof(
     {
       weight: 2,
-      arbitrary: mutated(
+      arbitrary: mutatedBytes(
         [Buffer.from(compact)],
         ['.', '..', '=', '-', '+', '\n', 'A', '\u00ff'].map((text) => Buffer.from(text)),
       ),
@@ -130,7 +130,7 @@ export const jwsTarget = createFuzzTarget('jws', jwsMessages, (message) => {
 });
 
 const bytesOf = (hex: string): Buffer => Buffer.from(hex, 'hex');
-const byteString = (content: Uint8Array): Buffer => Buffer.concat([cborHead(2, content.length), content]);
+const byteString = (content: Uint8Array): Buffer => Buffer.concat([encodeCborHead(2, content.length), content]);
 const COSE_PIECES = [
   'a0',
   'a7',
@@ -149,7 +149,7 @@ const COSE_PIECES = [
 ].map(bytesOf);
 const protectedBytes = fc.oneof(
   { weight: 3, arbitrary: fc.constant(bytesOf(coseVector.protectedHex)) },
-  { weight: 3, arbitrary: mutated([bytesOf(coseVector.protectedHex)], COSE_PIECES) },
+  { weight: 3, arbitrary: mutatedBytes([bytesOf(coseVector.protectedHex)], COSE_PIECES) },
   cborItems,
 );
 const composedCose = fc
@@ -163,11 +163,11 @@ const composedCose = fc
   .map((parts) => Buffer.concat(parts));
 const coseMessages = withRareCases<Uint8Array>(
   fc.oneof(
-    { weight: 2, arbitrary: mutated([bytesOf(coseVector.envelopeHex)], COSE_PIECES) },
+    { weight: 2, arbitrary: mutatedBytes([bytesOf(coseVector.envelopeHex)], COSE_PIECES) },
     { weight: 3, arbitrary: composedCose },
     fc.uint8Array({ maxLength: 40 }),
   ),
-  deepCbor,
+  deeplyNestedCbor,
 );
 
 export const coseTarget = createFuzzTarget('cose', coseMessages, (message) => {
@@ -175,7 +175,7 @@ export const coseTarget = createFuzzTarget('cose', coseMessages, (message) => {
   assertValidResult(parsed);
   if (!parsed.ok) return;
   const claim = parsed.value;
-  const read = readReferenceCbor(message, { floats: false, loose: false, tags: [18] });
+  const read = referenceDecodeCbor(message, { floats: false, loose: false, tags: [18] });
   assert.ok(read !== undefined, 'the reference cannot read it');
   const { tag, value } = read.value as {
     tag: number;
@@ -187,7 +187,7 @@ export const coseTarget = createFuzzTarget('cose', coseMessages, (message) => {
   assert.deepEqual(Buffer.from(claim.signature), Buffer.from(signature));
   const { keyId, createdS, nonce, mediaType } = headerOf(claim);
   assert.deepEqual(
-    readReferenceCbor(header, { floats: false, loose: false, tags: [] })?.value,
+    referenceDecodeCbor(header, { floats: false, loose: false, tags: [] })?.value,
     new Map<unknown, unknown>([
       [1, -7],
       [3, mediaType === 'application/senml+cbor' ? 112 : 110],

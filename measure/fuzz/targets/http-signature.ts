@@ -10,7 +10,7 @@ import {
 import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
-import { DICTIONARY_PIECES } from './structured-fields.ts';
+import { STRUCTURED_FIELD_TOKENS } from './structured-fields.ts';
 
 const { http } = envelopeVector;
 const often = (text: string, damaged: fc.Arbitrary<string>) =>
@@ -38,9 +38,12 @@ const shuffled = fc
   )
   .map(([given, more, before]) => `${before}sig1=${[parameters[0], ...given, ...more].join(';')}`);
 const requests = fc.record({
-  signatureInput: fc.oneof(often(http.signatureInput, mutatedText([http.signatureInput], DICTIONARY_PIECES)), shuffled),
-  signature: often(http.signature, mutatedText([http.signature, `a=1, ${http.signature}`], DICTIONARY_PIECES)),
-  contentDigest: often(http.contentDigest, mutatedText([http.contentDigest], DICTIONARY_PIECES)),
+  signatureInput: fc.oneof(
+    often(http.signatureInput, mutatedText([http.signatureInput], STRUCTURED_FIELD_TOKENS)),
+    shuffled,
+  ),
+  signature: often(http.signature, mutatedText([http.signature, `a=1, ${http.signature}`], STRUCTURED_FIELD_TOKENS)),
+  contentDigest: often(http.contentDigest, mutatedText([http.contentDigest], STRUCTURED_FIELD_TOKENS)),
 });
 
 export const httpSignatureTarget = createFuzzTarget('http-signature', requests, (fields) => {

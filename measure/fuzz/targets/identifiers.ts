@@ -3,14 +3,14 @@ import fc from 'fast-check';
 import { mqttTopics, parseTelemetryTopic } from '../../../contracts/protocol/mqtt-topics.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { parseEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
-import { parseSigningKeyName } from '../../../core/identity/ids.ts';
+import { parseQualifiedKeyId } from '../../../core/identity/ids.ts';
 import { parseNonce } from '../../../core/identity/nonce.ts';
 import { parseNewPublicKey } from '../../../services/ingest/registry-requests/new-key.ts';
 import { ClientAddressResolver, parseCidr, rateLimitKeyOfAddress } from '../../../platform/http/client-address.ts';
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
-import { anyText } from '../arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../arbitraries/any-text.ts';
 
 const ID = 'urn:dev:mac:0024befffe804ff1';
 const API_KEY = 'tt_YuJhitwU0gsw_TXmpx3JsQZvTPC7eyrKpl4QAmGOdb81EIUiY';
@@ -33,7 +33,7 @@ const PIECES = [
   '_',
   'é',
 ];
-const garbage = anyText({ maxLength: 140 });
+const garbage = unicodeStringArbitrary({ maxLength: 140 });
 const near = (...corpus: readonly string[]) => fc.oneof({ weight: 4, arbitrary: mutatedText(corpus, PIECES) }, garbage);
 
 export const mqttTopicTarget = createFuzzTarget(
@@ -52,7 +52,7 @@ export const identifierTarget = createFuzzTarget(
   'identifiers',
   near(`${ID}/1`, '1818826260873217', API_KEY, possessionVector.enrolment.token),
   (text) => {
-    const name = parseSigningKeyName(text);
+    const name = parseQualifiedKeyId(text);
     if (name !== undefined) assert.equal(`${name.deviceId}/${name.keyId}`, text);
     const nonce = parseNonce(text);
     if (nonce !== undefined) assert.ok(String(nonce) === text && Number.isSafeInteger(nonce));

@@ -6,7 +6,7 @@ import { parseRegistryRequest, parseRegistryRequestStatus } from '../../../contr
 import { parseRequestBody } from '../../../services/ingest/registry-requests/parse-request-body.ts';
 import { possessionVector } from '../../../tests/support/vectors.ts';
 import { jsonBytes, jsonObjects } from '../arbitraries/json-text.ts';
-import { mutated, mutatedText } from '../arbitraries/mutated.ts';
+import { mutatedBytes, mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 
 const { enrolment, key } = possessionVector;
@@ -36,7 +36,7 @@ const VALUES = [
   'null',
 ];
 const bodies = fc.oneof(
-  { weight: 3, arbitrary: mutated([Buffer.from(enrolment.body), Buffer.from(key.body)], PIECES) },
+  { weight: 3, arbitrary: mutatedBytes([Buffer.from(enrolment.body), Buffer.from(key.body)], PIECES) },
   { weight: 2, arbitrary: jsonObjects(NAMES, VALUES).map((text) => Buffer.from(text)) },
   { weight: 1, arbitrary: jsonBytes },
 );

@@ -3,16 +3,16 @@ import fc from 'fast-check';
 import { SENML_CBOR, SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor, parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
 import { parsePack } from '../../../tests/support/parse-pack.ts';
-import { parseJson } from '../../../services/ingest/parse-json.ts';
+import { parseStrictJson } from '../../../services/ingest/parse-json.ts';
 import { coseVector } from '../../../tests/support/vectors.ts';
-import { cborItems, deepCbor } from '../arbitraries/cbor-bytes.ts';
+import { cborItems, deeplyNestedCbor } from '../arbitraries/cbor-bytes.ts';
 import { jsonBytes } from '../arbitraries/json-text.ts';
-import { mutated } from '../arbitraries/mutated.ts';
+import { mutatedBytes } from '../arbitraries/mutated.ts';
 import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 import { hasDuplicateFields } from '../oracles/duplicate-fields.ts';
 import { assertPackParsesSafely, PACK_CONTEXT } from '../oracles/storable-pack.ts';
-import { assertScannerAgrees } from '../oracles/scanned-pack.ts';
+import { assertScannerMatchesDecoder } from '../oracles/scanned-pack.ts';
 
 /** Larger inputs can nest deeply enough to overflow the stack during comparison. */
 const MAX_COMPARED_BYTES = 500;
@@ -28,10 +28,10 @@ const WAVEFORM_PIECES = ['"vi_":', '"e_":22', '"dt_":1e-6', '[', ']', ',', '-', 
 
 export const senmlJsonTarget = createFuzzTarget(
   'senml-json',
-  fc.oneof(jsonBytes, mutated([Buffer.from(JSON.stringify(WAVEFORM))], WAVEFORM_PIECES)),
+  fc.oneof(jsonBytes, mutatedBytes([Buffer.from(JSON.stringify(WAVEFORM))], WAVEFORM_PIECES)),
   (content) => {
-    assertScannerAgrees(content, SENML_JSON, PACK_CONTEXT);
-    const parsed = parseJson(content);
+    assertScannerMatchesDecoder(content, SENML_JSON, PACK_CONTEXT);
+    const parsed = parseStrictJson(content);
     const expected = parseIndependently(content);
     assert.equal(parsed !== undefined, expected !== undefined, 'JSON of which one reader knows and another does not');
     if (parsed === undefined) return;
@@ -85,15 +85,15 @@ const PIECES = [
 const fromHex = (texts: readonly string[]) => texts.map((hex) => Buffer.from(hex, 'hex'));
 const packBytes = withRareCases<Uint8Array>(
   fc.oneof(
-    { weight: 3, arbitrary: mutated(fromHex(PACKS), fromHex(PIECES)) },
+    { weight: 3, arbitrary: mutatedBytes(fromHex(PACKS), fromHex(PIECES)) },
     { weight: 2, arbitrary: cborItems.map((item) => Buffer.concat([Buffer.of(0x81), item])) },
     fc.uint8Array({ maxLength: 40 }),
   ),
-  deepCbor,
+  deeplyNestedCbor,
 );
 
 export const senmlCborTarget = createFuzzTarget('senml-cbor', packBytes, (content) => {
-  assertScannerAgrees(content, SENML_CBOR, PACK_CONTEXT);
+  assertScannerMatchesDecoder(content, SENML_CBOR, PACK_CONTEXT);
   const parsed = parseSenmlCbor(content);
   if (parsed === undefined) return;
   const { json } = parsed;
@@ -159,7 +159,7 @@ const odd = fc.dictionary(
 const records = fc.array(fc.oneof({ weight: 3, arbitrary: good }, { weight: 1, arbitrary: odd }), { maxLength: 4 });
 
 export const senmlEquivalenceTarget = createFuzzTarget('senml-both', records, (pack) => {
-  const json = parseJson(Buffer.from(JSON.stringify(pack)));
+  const json = parseStrictJson(Buffer.from(JSON.stringify(pack)));
   const cbor = parseSenmlCbor(encodeSenmlCbor(pack));
   assert.ok(json && cbor);
   const [fromJson, fromCbor] = [parsePack(json.json, PACK_CONTEXT), parsePack(cbor.json, PACK_CONTEXT)];

@@ -6,10 +6,10 @@ import { envelopeVector } from '../../../tests/support/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
-import { anyText } from '../arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../arbitraries/any-text.ts';
 
 const { signatureInput, signature, contentDigest } = envelopeVector.http;
-export const DICTIONARY_PIECES = [
+export const STRUCTURED_FIELD_TOKENS = [
   ...[
     '=',
     '(',
@@ -66,13 +66,16 @@ export const DICTIONARY_PIECES = [
 const texts = fc.oneof(
   {
     weight: 3,
-    arbitrary: mutatedText([signatureInput, signature, contentDigest, 'a=1, b;c=?0, d=(1 2);e'], DICTIONARY_PIECES),
+    arbitrary: mutatedText(
+      [signatureInput, signature, contentDigest, 'a=1, b;c=?0, d=(1 2);e'],
+      STRUCTURED_FIELD_TOKENS,
+    ),
   },
   {
     weight: 2,
-    arbitrary: fc.array(fc.constantFrom(...DICTIONARY_PIECES), { maxLength: 14 }).map((parts) => parts.join('')),
+    arbitrary: fc.array(fc.constantFrom(...STRUCTURED_FIELD_TOKENS), { maxLength: 14 }).map((parts) => parts.join('')),
   },
-  anyText({ maxLength: 30 }),
+  unicodeStringArbitrary({ maxLength: 30 }),
 );
 /** Long inputs, up to the maximum header length. */
 const long = fc

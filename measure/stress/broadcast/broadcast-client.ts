@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { WebSocket } from 'ws';
 import {
   alertMessageSchema,
-  serverMessageSchema,
+  streamServerMessageSchema,
   ALERT_STREAM_SUBPROTOCOL,
 } from '../../../contracts/alerts/alert-stream.ts';
 import { LOAD_TEST_FILTERS } from '../../bench/fan-out/alert-source.ts';
@@ -49,7 +49,7 @@ export class BroadcastClient implements Disposable {
   #receive(text: string): void {
     const nowMs = performance.timeOrigin + performance.now();
     if (!text.startsWith('{"type":"alert"')) {
-      const { type } = serverMessageSchema.parse(JSON.parse(text));
+      const { type } = streamServerMessageSchema.parse(JSON.parse(text));
       this.#receivedTypes.add(type);
       this.#events.emit(type);
       return;

@@ -4,7 +4,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
-import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
@@ -40,7 +40,7 @@ const LATE_MS = 500;
 const CONNECT_BATCH = 50;
 const RULE = 'stress-broadcast';
 
-export async function stressBroadcast(
+export async function runBroadcastStress(
   options: BroadcastOptions,
   context: BenchContext,
 ): Promise<BroadcastStressReport> {
@@ -55,7 +55,7 @@ export function isBroadcastStressPassed({ expected, delivered, doubled }: Broadc
 
 async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<BroadcastStressReport> {
   const { folder, guard } = context;
-  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
+  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   const ports = [await findFreePort(), await findFreePort()];
   const start = (port: number) =>
     startBenchService({

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
-import { readMetrics, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
@@ -38,7 +38,7 @@ export function isDiskStressPassed(report: DiskStressReport): boolean {
 }
 
 /** Runs the demo on the embedded database, tracks its folder's size, and times a restart after a crash and after Ctrl-C. */
-export async function stressDisk(
+export async function runDiskStress(
   minutes: number,
   capMinutes: number,
   context: BenchContext,
@@ -57,7 +57,7 @@ export async function stressDisk(
     if (running.hasExited) throw running.failure('ended early');
     context.progress(`minute ${sizes.push(peak)}: ${peak} MB`);
   }
-  const stored = sumMetric(await readMetrics(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
+  const stored = sumMetric(await scrapeMetricsText(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
   await killWithChildren(running);
   const afterKill = await start(settings, context);
   await afterKill.running.stop(DEADLINE_MS);

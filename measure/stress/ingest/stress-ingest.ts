@@ -2,26 +2,26 @@ import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
-import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
+import { AttackCounters } from '../../../firmware-sim/attack/attack-tally.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { prepareScenarioFleet, type PreparedFleet } from '../../../firmware-sim/prepare-fleet.ts';
 import { explainRunFailure, formatRunSummary } from '../../../firmware-sim/report/format-summary.ts';
 import type { RunSummary } from '../../../firmware-sim/report/summary.ts';
-import { DeliveryTally } from '../../../firmware-sim/report/tally.ts';
+import { DeliveryCounters } from '../../../firmware-sim/report/tally.ts';
 import { runFleet } from '../../../firmware-sim/run-fleet.ts';
 import { createCalmScenario } from '../../../firmware-sim/scenarios/calm.ts';
 import { ScenarioSource } from '../../../firmware-sim/scenarios/scenario-source.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { startBenchIngest } from '../../bench/load/bench-ingest-process.ts';
 import { registerFleet } from '../../bench/load/register-fleet.ts';
-import { untilProjected } from '../../bench/load/until-projected.ts';
+import { waitForRegistryVersion } from '../../bench/load/until-projected.ts';
 import { startBenchApi } from '../../bench/bench-api-process.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
-import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
 import type { IngestStressOptions } from '../stress-options.ts';
 
@@ -41,8 +41,8 @@ async function withIngestTarget<T>(
   use: (target: IngestTarget) => Promise<T>,
 ): Promise<T> {
   if (url !== undefined) return await use({ url, countPacks: undefined });
-  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
+  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
+  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
   const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'stress') };
   const log = createLogger('stress', 'silent');
   const database = openPostgresPool({ url: stores.databaseUrl, name: 'stress', maxConnections: 1 }, log);
@@ -50,7 +50,7 @@ async function withIngestTarget<T>(
     const version = await registerFleet(database, devices, [], stop);
     await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
     await worker.untilReady();
-    await untilProjected(redis.client, version, stop);
+    await waitForRegistryVersion(redis.client, version, stop);
     await using ingest = await startBenchIngest(redis.url, folder, guard);
     await using api = await startBenchApi(stores, database, folder, guard);
     const from = new Date().toISOString();
@@ -64,7 +64,7 @@ async function withIngestTarget<T>(
   }
 }
 
-export interface StressOutcome {
+export interface IngestStressResult {
   readonly summary: RunSummary;
   readonly text: string;
   readonly problem: string | undefined;
@@ -81,7 +81,10 @@ const COUNTED_WITHIN_MS = 60_000;
 const POLL_INTERVAL_MS = 500;
 
 /** Runs legitimate sensors and a mix of attackers against a private platform or the given URL. */
-export async function stressIngest(options: IngestStressOptions, context: BenchContext): Promise<StressOutcome> {
+export async function runIngestStress(
+  options: IngestStressOptions,
+  context: BenchContext,
+): Promise<IngestStressResult> {
   const folder = options.url === undefined ? context.folder : options.fleet;
   const prepared = prepareScenarioFleet({
     folder,
@@ -115,12 +118,12 @@ async function sendTo(
   { fleet, devices, attackers, reserved }: PreparedFleet<undefined>,
   seconds: number,
   { progress, stop }: BenchContext,
-): Promise<StressOutcome> {
+): Promise<IngestStressResult> {
   progress(`${devices.length} sensors and ${attackers.length} attackers send for ${seconds} s to ${url.origin}`);
   const abandon = new AbortController();
   // Every waiting device adds an abort listener.
   setMaxListeners(0, abandon.signal, stop);
-  const [tally, attackTally] = [new DeliveryTally(undefined), new AttackTally()];
+  const [tally, attackTally] = [new DeliveryCounters(undefined), new AttackCounters()];
   const source = new ScenarioSource({
     scenario: createCalmScenario(SEED),
     sites: devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon } })),

@@ -16,7 +16,7 @@ export interface IngestStressReport {
   readonly statistics?: number;
 }
 
-export function reportIngestStress(summary: RunSummary, statistics?: number): IngestStressReport {
+export function buildIngestStressReport(summary: RunSummary, statistics?: number): IngestStressReport {
   const { devices, honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, by_code } = summary;
   return {
     ...{ sensors: devices, honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, by_code },

@@ -15,12 +15,12 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
-import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
 
@@ -78,7 +78,7 @@ class WebhookCounter implements AsyncDisposable {
   }
 }
 
-export interface NotifyOptions {
+export interface NotifyLoadOptions {
   readonly alerts: number;
   readonly routes: number;
   /** Period over which the alerts are raised. */
@@ -113,10 +113,10 @@ export const isNotifyStressPassed = ({ expected, delivered, doubled }: NotifyStr
   expected > 0 && delivered === expected && doubled === 0;
 
 /** Sends an alert storm through many routes, and measures whether it slows WebSocket delivery. */
-export async function stressNotify(options: NotifyOptions, context: BenchContext): Promise<NotifyStressReport> {
+export async function runNotifyStress(options: NotifyLoadOptions, context: BenchContext): Promise<NotifyStressReport> {
   const { folder, guard, progress } = context;
-  await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
-  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
+  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
+  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   await using counter = await new WebhookCounter().start();
   const databaseUrl = await createBenchDatabase(cluster, 'notify');
   const keyRing = KeyRing.createKey('stress');

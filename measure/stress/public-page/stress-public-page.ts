@@ -13,9 +13,9 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
-import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
+import { FaultTargetProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 
 const POLL_MS = 2000;
@@ -161,11 +161,14 @@ const SHOWN_WITHIN_MS = 4000;
 const EMBED_EVERY = 5;
 
 /** In each state of PostgreSQL, viewers behind one address open the page with empty caches; then an earthquake begins. */
-export async function stressPublicPage(options: PublicPageOptions, context: BenchContext): Promise<PublicPageReport> {
+export async function runPublicPageStress(
+  options: PublicPageOptions,
+  context: BenchContext,
+): Promise<PublicPageReport> {
   const { folder, guard, progress } = context;
   await using database = await PostgresServer.prepare(guard);
-  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  const postgres = new BreakableProcess('postgres', database.start, progress);
+  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
+  const postgres = new FaultTargetProcess('postgres', database.start, progress);
   const client = openRedis({ url: redis.url, name: 'stress', mode: 'offline-queue' }, createLogger('stress', 'silent'));
   try {
     await postgres.start();

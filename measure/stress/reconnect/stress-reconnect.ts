@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { BenchContext } from '../../bench/bench.ts';
-import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService, type BenchServiceProcess } from '../../bench/bench-service-process.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
@@ -33,11 +33,11 @@ export function isReconnectStressPassed({
   return areAllBack && restart_s <= TARGET_S && kill_s <= TARGET_S && gaps === 0;
 }
 
-export async function stressReconnect(
+export async function runReconnectStress(
   clients: number,
   { folder, guard, progress }: BenchContext,
 ): Promise<ReconnectStressReport> {
-  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
+  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   const port = await findFreePort();
   let broadcaster: BenchServiceProcess | undefined;
   const start = async (): Promise<void> => {

@@ -26,7 +26,7 @@ export interface ReceivedEmail {
 }
 
 /** A siren at `/siren`, a webhook that never replies at `/hanging`, and a mail server that takes 100 ms for each email. */
-export class NotificationReceivers implements AsyncDisposable {
+export class MockNotificationServers implements AsyncDisposable {
   readonly posts: ReceivedWebhook[] = [];
   readonly mails: ReceivedEmail[] = [];
   readonly #web = createServer((request, response) => {

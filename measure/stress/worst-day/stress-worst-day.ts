@@ -24,16 +24,16 @@ import { EPICENTRE, quorumOf, storeQuorums } from '../../../tests/support/earthq
 import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { connectBenchDatabase } from '../../bench/private-database.ts';
-import { openPrivateRedis } from '../../bench/private-redis.ts';
+import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
-import { BreakableProcess } from '../../chaos/stack/breakable-process.ts';
+import { FaultTargetProcess } from '../../chaos/stack/breakable-process.ts';
 import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
-import { NotificationReceivers } from './receivers.ts';
+import { MockNotificationServers } from './receivers.ts';
 
 const STAFF_EMAIL = 'duty@example.org';
 
 /** An earthquake rule with its stations, and a route with default settings to each of: staff, a siren, a hanging webhook. */
-async function addTown(stores: ChannelStores, receivers: NotificationReceivers): Promise<void> {
+async function addTown(stores: ChannelStores, receivers: MockNotificationServers): Promise<void> {
   await storeQuorums(stores.database);
   valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse({ handle: 'duty', email: STAFF_EMAIL, zones: null })));
   const server = { host: '127.0.0.1', port: receivers.mailPort, security: 'none', from: 'alerts@example.org' };
@@ -67,7 +67,7 @@ async function addSubscribers({ database, keyRing }: ChannelStores, count: numbe
 }
 
 /** Output of `npm run stress -- worst-day --json`. Times are measured from the call that appends the alert. */
-export interface WorstDayReport {
+export interface WorstCaseStressReport {
   /** Median siren latency over five earthquakes on the healthy platform. */
   readonly siren_idle_ms: number;
   readonly siren_ms: number;
@@ -93,19 +93,19 @@ const SERVED_MEANWHILE = 400;
 /** The run fails if nothing arrives for this long. Exceeds the delay of a storm summary. */
 const STALLED_MS = 70_000;
 
-export const isWorstDayPassed = (report: WorstDayReport, queued: number): boolean =>
+export const isWorstCaseStressPassed = (report: WorstCaseStressReport, queued: number): boolean =>
   report.siren_ms <= 250 &&
   report.staff_email_ms <= 2000 &&
   report.subscriber_emails_queued >= queued &&
   report.out_of_order + report.missed + report.history_missing === 0;
 
 /** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
-export async function stressWorstDay(queued: number, context: BenchContext): Promise<WorstDayReport> {
+export async function runWorstCaseStress(queued: number, context: BenchContext): Promise<WorstCaseStressReport> {
   const { folder, guard, progress, stop: signal } = context;
   await using server = await PostgresServer.prepare(guard);
-  await using redis = await openPrivateRedis(join(folder, 'redis'), 'always', guard);
-  await using receivers = await new NotificationReceivers().start();
-  const postgres = new BreakableProcess('postgres', server.start, progress);
+  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
+  await using receivers = await new MockNotificationServers().start();
+  const postgres = new FaultTargetProcess('postgres', server.start, progress);
   const database = connectBenchDatabase(server.url);
   try {
     await postgres.start();
@@ -206,12 +206,12 @@ class Alerts {
   /** The last version of each alert, by id. */
   readonly last = new Map<string, number>();
   readonly #log: AlertLog;
-  readonly #receivers: NotificationReceivers;
+  readonly #receivers: MockNotificationServers;
   readonly #signal: AbortSignal;
   readonly #earthquakes = new Map<string, Partial<TransitionRequest['transition']>>();
   #causes = 0;
 
-  constructor(log: AlertLog, receivers: NotificationReceivers, signal: AbortSignal) {
+  constructor(log: AlertLog, receivers: MockNotificationServers, signal: AbortSignal) {
     this.#log = log;
     this.#receivers = receivers;
     this.#signal = signal;
@@ -277,7 +277,7 @@ class Alerts {
 /** A summary does not list every alert, so staff coverage is derived from the recorded deliveries that arrived. */
 async function checkHistory(
   database: Pool,
-  { posts, mails }: NotificationReceivers,
+  { posts, mails }: MockNotificationServers,
   alerts: ReadonlyMap<string, number>,
 ) {
   const { rows } = await database.query<{ id: string; alert: string; route: string | null }>(

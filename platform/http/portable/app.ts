@@ -10,7 +10,7 @@ import { rejectConnection, rejectHttpVersion } from './reject-connection.ts';
 import { FallbackHttpRequest, type RequestHead } from './request.ts';
 import { FallbackHttpResponse } from './response.ts';
 import { HttpRouter } from './routes.ts';
-import { listenOnSharedPort, type PortRegistration } from './shared-port.ts';
+import { listenOnSharedPort, type SharedPortListener } from './shared-port.ts';
 import { encodeWebSocketFrame } from './socket.ts';
 import { FallbackWebSocketRoute, type WebSocketRoute } from './socket-route.ts';
 import { PubSubTopics } from './topics.ts';
@@ -95,7 +95,7 @@ export class FallbackHttpApp implements TemplatedApp {
   }
 
   /** @param options 1 for exclusive use of the port */
-  listen(host: string, port: number, options: number, callback: (listening: PortRegistration | false) => void): this {
+  listen(host: string, port: number, options: number, callback: (listening: SharedPortListener | false) => void): this {
     listenOnSharedPort(host, port, options === 1, (socket) => this.#server.emit('connection', socket), callback);
     return this;
   }

@@ -1,11 +1,11 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
-import { problemOf, type ProblemCode } from '../../../contracts/protocol/problem.ts';
+import { createProblemDetails, type ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { lingeringClose } from './close-soon.ts';
 
 /** Responds to an unparsable request with a problem document and closes the connection. */
 export function rejectConnection(socket: Socket, code: ProblemCode, detail: string): void {
-  const problem = problemOf(code, { detail });
+  const problem = createProblemDetails(code, { detail });
   writeAndClose(socket, `${problem.status} ${STATUS_CODES[problem.status] ?? ''}`, JSON.stringify(problem));
 }
 

@@ -20,7 +20,7 @@ class SharedPort {
 }
 
 /** One app's registration on a shared port. */
-export class PortRegistration {
+export class SharedPortListener {
   readonly #name: string;
   readonly #handler: ConnectionHandler;
 
@@ -46,13 +46,13 @@ export function listenOnSharedPort(
   port: number,
   isExclusive: boolean,
   handler: ConnectionHandler,
-  callback: (listening: PortRegistration | false) => void,
+  callback: (listening: SharedPortListener | false) => void,
 ): void {
   const name = `${host} ${port}`;
   const existing = ports.get(name);
   if (existing !== undefined) {
     if (!isExclusive) existing.handlers.push(handler);
-    callback(!isExclusive && new PortRegistration(name, handler));
+    callback(!isExclusive && new SharedPortListener(name, handler));
     return;
   }
   const opened = new SharedPort();
@@ -60,6 +60,6 @@ export function listenOnSharedPort(
   opened.server.once('error', () => callback(false));
   opened.server.listen({ host, port }, () => {
     ports.set(name, opened);
-    callback(new PortRegistration(name, handler));
+    callback(new SharedPortListener(name, handler));
   });
 }

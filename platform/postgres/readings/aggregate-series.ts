@@ -30,7 +30,7 @@ const SELECT_BUCKETS = `
     sum(value), min(value), max(value) FROM scanned GROUP BY 1`;
 
 /** Returns the non-empty buckets of each series, in time order. */
-export async function readBuckets(
+export async function readSeriesBuckets(
   database: Queryable,
   series: readonly SeriesKey[],
   { originUs, widthUs, ...filter }: BucketQuery,

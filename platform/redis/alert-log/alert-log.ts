@@ -3,14 +3,14 @@ import {
   parseLatestAlertRecord,
   type LatestAlertRecord,
 } from '../../../contracts/alerts/alert-record.ts';
-import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
+import { serialiseAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import type { TransitionAuditContext, Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels, redisKeys, type FencingScope } from '../../../contracts/redis/redis-keys.ts';
 import {
   decideOperatorTransition,
   decideTransition,
   type AlertState,
-  type TransitionCause,
+  type ReadingLogPosition,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
 import { retainWarnedArea } from '../../../core/alerts/warned-area.ts';
@@ -23,7 +23,7 @@ import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /** A transition requested by a rule. The log assigns the alert id and version. */
 export interface TransitionRequest {
-  readonly cause: TransitionCause;
+  readonly cause: ReadingLogPosition;
   readonly transition: Omit<Transition, 'alert_id' | 'version' | 'decided_us'>;
 }
 
@@ -46,7 +46,7 @@ export interface DurabilityOptions {
   readonly wait: DurabilityRequirement;
 }
 
-export interface AlertStatuses {
+export interface AlertSetsByStatus {
   readonly active: ReadonlySet<string>;
   readonly cancelled: ReadonlySet<string>;
 }
@@ -134,7 +134,7 @@ export class AlertLog {
   }
 
   /** Returns the active and the cancelled alerts, as `<rule>|<subject>`. */
-  async readStatuses(): Promise<AlertStatuses> {
+  async readStatuses(): Promise<AlertSetsByStatus> {
     const active = new Set<string>();
     const cancelled = new Set<string>();
     let cursor = '0';
@@ -245,7 +245,7 @@ export class AlertLog {
         version: next.version,
         decided_us: Date.now() * 1000,
       };
-      const after = { state: formatAlertState(next.state), record: serialiseNextAlertRecord(record, complete) };
+      const after = { state: serialiseAlertState(next.state), record: serialiseNextAlertRecord(record, complete) };
       const reply = await this.#append(
         [redisKeys.alerts, redisKeys.alertState, redisKeys.alertFence, redisKeys.alertRecords],
         [

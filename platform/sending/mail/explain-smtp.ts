@@ -12,17 +12,17 @@ export interface SmtpError {
   readonly rejectedErrors?: readonly SmtpError[] | undefined;
 }
 
-export interface SmtpContext {
+export interface SmtpErrorContext {
   readonly host: string;
   readonly secrets: readonly (string | null | undefined)[];
 }
 
 /** Explains a failure before any message was offered: connecting, TLS or logging in. */
-export function explainSmtpConnectFailure(error: SmtpError, context: SmtpContext): Sent {
+export function classifySmtpConnectError(error: SmtpError, context: SmtpErrorContext): Sent {
   return sendFailure(describeConnectFailure(error, context), 'channel', { isAtConnect: true });
 }
 
-function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext): string {
+function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpErrorContext): string {
   const { code, message, response, responseCode = 0 } = error;
   if (error instanceof ProxyError) return message;
   const quote = redactServerReply(response ?? message, secrets);
@@ -40,7 +40,7 @@ function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpContext
   return `${host} ${code === 'EDNS' || code === 'ENOTFOUND' ? 'is not known: is its name right?' : 'does not answer'}`;
 }
 
-export function explainSmtpSendFailure(error: SmtpError, { host, secrets }: SmtpContext): Sent {
+export function classifySmtpSendError(error: SmtpError, { host, secrets }: SmtpErrorContext): Sent {
   const { command, response, responseCode } = error;
   if (response === undefined || responseCode === undefined) {
     if (command === 'API')

@@ -1,11 +1,16 @@
 import type { Socket } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { createTransport } from 'nodemailer';
-import type { AddressResults } from '../../../core/notifications/delivery.ts';
+import type { SendResultsByAddress } from '../../../core/notifications/delivery.ts';
 import { RecipientDeliveryTracker, recipientLabel } from '../address-results.ts';
 import type { OutboundProxy } from '../outbound-proxy.ts';
 import type { Sent } from '../sent.ts';
-import { explainSmtpConnectFailure, explainSmtpSendFailure, type SmtpContext, type SmtpError } from './explain-smtp.ts';
+import {
+  classifySmtpConnectError,
+  classifySmtpSendError,
+  type SmtpErrorContext,
+  type SmtpError,
+} from './explain-smtp.ts';
 import type { OAuthTokenCache } from './oauth-tokens.ts';
 
 interface MailServer {
@@ -92,7 +97,7 @@ export interface OutgoingEmail {
   readonly from: { readonly name: string; readonly address: string };
   readonly to: readonly string[];
   /** Results of earlier attempts. */
-  readonly addresses?: AddressResults | undefined;
+  readonly addresses?: SendResultsByAddress | undefined;
   readonly subject: string;
   readonly text: string;
   readonly html: string;
@@ -139,7 +144,7 @@ export class SmtpSender implements Disposable {
       const error = thrown as SmtpError;
       if (!this.#offered.has(messageId)) return this.#recordConnectFailure(error);
       if (error.command !== 'RCPT TO' || error.rejectedErrors === undefined) {
-        return explainSmtpSendFailure(error, this.#context);
+        return classifySmtpSendError(error, this.#context);
       }
       rejections = error.rejectedErrors;
     } finally {
@@ -148,7 +153,7 @@ export class SmtpSender implements Disposable {
     this.#logins.record({ ok: true });
     for (const address of pending) {
       const rejection = rejections.find(({ recipient = '' }) => normalize(recipient) === normalize(address));
-      const sent = rejection === undefined ? { ok: true as const } : explainSmtpSendFailure(rejection, this.#context);
+      const sent = rejection === undefined ? { ok: true as const } : classifySmtpSendError(rejection, this.#context);
       tracker.record(address, sent, recipientLabel(address, mail.to));
     }
     return tracker.result();
@@ -176,13 +181,13 @@ export class SmtpSender implements Disposable {
     this.#probe.close();
   }
 
-  get #context(): SmtpContext {
+  get #context(): SmtpErrorContext {
     const { host, password, tokens } = this.#server;
     return { host, secrets: [password, ...(tokens?.secrets ?? [])] };
   }
 
   #recordConnectFailure(error: SmtpError): Sent {
-    const sent = explainSmtpConnectFailure(error, this.#context);
+    const sent = classifySmtpConnectError(error, this.#context);
     if (error.code === 'EAUTH') this.#logins.record(sent);
     else this.#wasUnreachable = true;
     return sent;

@@ -1,6 +1,6 @@
 import { sendFailure } from '../sent.ts';
 import type { SsrfSafeHttpClient } from '../web/ssrf-safe-http-client.ts';
-import { isSuccess, classifyHttpReply } from '../web/http-reply.ts';
+import { isHttpSuccess, classifyHttpReply } from '../web/http-reply.ts';
 
 export interface OAuthClientConfig {
   readonly token_url: string;
@@ -48,7 +48,7 @@ export class OAuthTokenCache {
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     let value = '';
     const sent = await this.#poster.post({ url, headers, body: body.toString(), secrets: this.secrets }, (reply) => {
-      if (!isSuccess(reply)) return classifyHttpReply(reply);
+      if (!isHttpSuccess(reply)) return classifyHttpReply(reply);
       const { access_token: token, expires_in: expiresInS, refresh_token: rotated } = reply.json;
       if (typeof token !== 'string') return sendFailure(`${reply.host} returned no access token`, 'channel');
       value = token;

@@ -15,11 +15,11 @@ export interface HttpReply {
   readonly secrets: readonly (string | null | undefined)[];
 }
 
-export const isSuccess = ({ status }: HttpReply): boolean => status >= 200 && status < 300;
+export const isHttpSuccess = ({ status }: HttpReply): boolean => status >= 200 && status < 300;
 
 /** Default classification: 2xx means delivered; any other status is a retryable channel failure. */
 export function classifyHttpReply(reply: HttpReply): Sent {
-  if (isSuccess(reply)) return { ok: true };
+  if (isHttpSuccess(reply)) return { ok: true };
   const { host, status } = reply;
   if (status >= 300 && status < 400) return sendFailure(`${host} redirects (${status}): use the final URL`, 'channel');
   return sendFailure(describeHttpError(reply), 'channel', retryAfterOf(reply));

@@ -1,5 +1,5 @@
 import { createLocalJWKSet, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import type { TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 
@@ -49,7 +49,7 @@ export class AccessTokens {
     const verified = await this.#verify(token, this.#alertsAudience);
     if (!verified.ok) return verified;
     const { sid, zones } = verified.value;
-    if (typeof sid !== 'string') return rejectWith('unauthorized', 'the token names no session');
+    if (typeof sid !== 'string') return errorOutcome('unauthorized', 'the token names no session');
     return { ok: true, value: { session: sid, zones: Array.isArray(zones) ? zones.map(String) : null } };
   }
 
@@ -84,7 +84,7 @@ export class AccessTokens {
     } catch (error) {
       const detail =
         error instanceof errors.JWTExpired ? 'the token has expired: refresh it' : 'the token is not valid here';
-      return rejectWith('unauthorized', detail);
+      return errorOutcome('unauthorized', detail);
     }
   }
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -91,7 +91,7 @@ export class AuthAttemptLimiter {
       this.#fallback.count(key, perMinute, performance.now());
     if (waitMs > 0) {
       const retryAfterS = Math.ceil(waitMs / 1000);
-      const rejection = rejectWith('quota-exceeded', `too many attempts: try again in ${retryAfterS} s`);
+      const rejection = errorOutcome('quota-exceeded', `too many attempts: try again in ${retryAfterS} s`);
       return { ok: false, error: { ...rejection.error, retryAfterS } };
     }
     const outcome = await attempt();

@@ -1,12 +1,12 @@
 import type { FastifyRequest } from 'fastify';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import {
   findSessionPermissions,
   findTokenPermissions,
   type CallerPermissions,
 } from '../../../control/identity/sessions/find-permissions.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
-import type { Authenticate, Caller } from '../http/operation.ts';
+import type { Authenticate, AuthenticatedCaller } from '../http/operation.ts';
 import type { HttpOnlyCookie } from '../http/http-only-cookie.ts';
 import type { AccessTokens } from './access-tokens.ts';
 import { isLocalRequest } from './host-origin-guard.ts';
@@ -24,12 +24,12 @@ export interface AuthenticationOptions {
 }
 
 /** Authenticates by `Authorization: Bearer` only: a cookie alone never authorises an API request. */
-export function createAuthentication(options: AuthenticationOptions): Authenticate {
+export function createBearerAuthenticator(options: AuthenticationOptions): Authenticate {
   const { stores, tokens, permissions, addressOf } = options;
-  return async (request): Promise<Outcome<Caller>> => {
+  return async (request): Promise<Outcome<AuthenticatedCaller>> => {
     const [, token] = BEARER.exec(request.headers.authorization ?? '') ?? [];
     if (token === undefined)
-      return rejectWith('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
+      return errorOutcome('unauthorized', 'sign in first, or send Authorization: Bearer with a token');
     const [, id, secret] = API_TOKEN.exec(token) ?? [];
     if (id !== undefined && secret !== undefined) {
       const found = await permissions.get(token, async () => await findTokenPermissions(stores, { id, secret }));
@@ -41,7 +41,10 @@ export function createAuthentication(options: AuthenticationOptions): Authentica
 }
 
 /** Authenticates the queue dashboard by the cookie from `POST /v1/jobs/queues`, which grants no other access. */
-export function createQueuesAuthentication(options: AuthenticationOptions, cookie: HttpOnlyCookie): Authenticate {
+export function createQueueDashboardAuthenticator(
+  options: AuthenticationOptions,
+  cookie: HttpOnlyCookie,
+): Authenticate {
   return async (request) => {
     const session = await options.tokens.verifyForQueues(cookie.read(request) ?? '');
     return session.ok ? await admitSession(options, request, session.value) : session;
@@ -52,13 +55,13 @@ async function admitSession(
   { stores, permissions, addressOf, adminsNeedTwoFactors }: AuthenticationOptions,
   request: FastifyRequest,
   session: string,
-): Promise<Outcome<Caller>> {
+): Promise<Outcome<AuthenticatedCaller>> {
   const found = await permissions.get(session, async () => await findSessionPermissions(stores, session));
   if (found.ok && found.value.role === 'admin' && !isSelfServiceRoute(request)) {
     const { hasPassword, hasSecondFactor, name } = found.value;
     if (hasPassword === false && !isLocalRequest(request.raw)) return rejectPasswordless(name);
     if (adminsNeedTwoFactors && hasSecondFactor === false) {
-      return rejectWith(
+      return errorOutcome(
         'second-factor-missing',
         'admins must use two-factor authentication: add an authenticator to your account first',
       );
@@ -71,11 +74,11 @@ const callerOf = (
   { name, role, zones }: CallerPermissions,
   session: string | undefined,
   from: string | null,
-): Outcome<Caller> => ({ ok: true, value: { actor: { name, role, zones, via: 'api', from }, session } });
+): Outcome<AuthenticatedCaller> => ({ ok: true, value: { actor: { name, role, zones, via: 'api', from }, session } });
 
 /** Without a password, a sign-in link would be the only protection of a remotely reachable admin account. */
 const rejectPasswordless = (name: CallerPermissions['name']) =>
-  rejectWith(
+  errorOutcome(
     'password-missing',
     `admins who connect from other machines need a password: set yours, with a new link from "telltale accounts link ${name.replace(/^operator:/, '')}" if necessary`,
   );

@@ -16,7 +16,7 @@ import {
   type Alert,
 } from '../../../contracts/api/alerts.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import { type CapSender, loadAlertCap } from '../../../control/alerting/alerts/alert-cap.ts';
+import { type CapSender, loadAlertCapXml } from '../../../control/alerting/alerts/alert-cap.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
 import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
@@ -25,7 +25,7 @@ import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../cont
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
-import type { Caller, OperationRouter } from '../http/operation.ts';
+import type { AuthenticatedCaller, OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Alerts';
@@ -91,12 +91,12 @@ export function addAlertRoutes(operations: OperationRouter, stores: Stores, send
     params,
     reply: z.string(),
     type: 'application/cap+xml',
-    handle: async ({ actor }, { params: { id } }) => await loadAlertCap(stores, actor, id, sender),
+    handle: async ({ actor }, { params: { id } }) => await loadAlertCapXml(stores, actor, id, sender),
   });
 
   /** Responds with the alert as it is after the operator's transition. */
   const respond = async (
-    { actor }: Caller,
+    { actor }: AuthenticatedCaller,
     { reply, done }: { readonly reply: FastifyReply; readonly done: Outcome<Transition> },
   ): Promise<Outcome<Alert>> =>
     done.ok ? withVersionEtag(reply, await findAlert(stores, actor, done.value.alert_id)) : done;

@@ -6,7 +6,7 @@ import { PlaceDirectory, toApiPlace, listNamedPlaces } from '../../../control/al
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
-import { slugIdParams } from '../fleet/zone-routes.ts';
+import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
 
 export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStore): void {
   const places = new PlaceDirectory();
@@ -60,7 +60,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     tag: 'Places',
     needs: 'operator',
     scope: 'global',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: placeInputSchema,
     reply: placeSchema,
     handle: async ({ actor }, { params, body }) => {
@@ -76,7 +76,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: DatabaseStor
     tag: 'Places',
     needs: 'operator',
     scope: 'global',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: placeSchema,
     handle: async ({ actor }, { params }) => {
       const written = await deletePlace(stores, actor, params.id);

@@ -11,7 +11,7 @@ import {
 } from '../../../contracts/api/zones-and-rules.ts';
 import { muteRequestSchema } from '../../../contracts/operations/rules.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { type Outcome, rejectField } from '../../../control/outcome.ts';
+import { type Outcome, fieldErrorOutcome } from '../../../control/outcome.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
@@ -22,7 +22,7 @@ import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
-import { slugIdParams } from '../fleet/zone-routes.ts';
+import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
 
 const TAG = 'Rules';
 
@@ -62,14 +62,14 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: ruleDefinitionSchema,
     reply: savedRuleSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
       const known = await findVisibleRule(stores, actor, id);
       if (!known.ok) return known;
       if ((body['id'] ?? id) !== id) {
-        return rejectField('id', `must be ${id}: a rule's id cannot be changed`);
+        return fieldErrorOutcome('id', `must be ${id}: a rule's id cannot be changed`);
       }
       const saved = await save(stores, actor, { ...body, id }, readIfMatchVersion(request));
       if (saved.ok) setVersionEtag(reply, saved.value.version);
@@ -84,7 +84,7 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: ruleEnabledSchema,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, body: { enabled }, request, reply }) => {
@@ -106,7 +106,7 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: deletedRuleSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
       const deleted = await deleteRule(stores, actor, id, readIfMatchVersion(request));
@@ -135,7 +135,13 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
 }
 
 function addMuteRoutes(operations: OperationRouter, stores: Stores): void {
-  const shared = { tag: TAG, needs: 'operator', scope: 'zone', params: slugIdParams, reply: mutedRuleSchema } as const;
+  const shared = {
+    tag: TAG,
+    needs: 'operator',
+    scope: 'zone',
+    params: slugIdParamsSchema,
+    reply: mutedRuleSchema,
+  } as const;
   const path = '/v1/rules/:id/mutes';
   const toResponse = (muted: Awaited<ReturnType<typeof muteRule>>): Outcome<z.input<typeof mutedRuleSchema>> => {
     if (!muted.ok) return muted;

@@ -5,7 +5,7 @@ import type { DatabaseStore } from '../../../control/stores.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { withVersionEtag } from '../http/versions.ts';
-import { slugIdParams } from '../fleet/zone-routes.ts';
+import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
 
 const TAG = 'Rules';
 
@@ -32,7 +32,7 @@ export function addRuleRoutes(operations: OperationRouter, stores: DatabaseStore
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: ruleResourceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
       return withVersionEtag(reply, await findVisibleRule(stores, actor, id));
@@ -46,7 +46,7 @@ export function addRuleRoutes(operations: OperationRouter, stores: DatabaseStore
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     query: pageQuerySchema,
     reply: rulesSchema,
     handle: async ({ actor }, { params: { id }, query }) => {

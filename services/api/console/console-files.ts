@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFile } from 'node:fs';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import { registerWithAccess } from '../http/route-access-policy.ts';
+import { registerWithAccessPolicy } from '../http/route-access-policy.ts';
 
 /** Built assets have content hashes in their names. */
 const IMMUTABLE_CACHE = 'public, max-age=31536000, immutable';
@@ -41,7 +41,11 @@ const IMPLICIT_ICONS = ['/favicon.ico', '/apple-touch-icon.png', '/apple-touch-i
  */
 export async function serveConsole(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<boolean> {
   if (!existsSync(join(folder, 'index.html'))) return false;
-  await registerWithAccess(server, 'public', async (scope) => await addConsoleRoutes(scope, folder, mayBeEmbedded));
+  await registerWithAccessPolicy(
+    server,
+    'public',
+    async (scope) => await addConsoleRoutes(scope, folder, mayBeEmbedded),
+  );
   serveNotFoundPage(server, folder);
   return true;
 }

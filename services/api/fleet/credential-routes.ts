@@ -2,9 +2,9 @@ import { z } from 'zod';
 import {
   addEnrolmentTokenSchema,
   addDeviceKeySchema,
-  correctedUnitSchema,
-  correctUnitSchema,
-  keySchema,
+  unitCorrectionResultSchema,
+  unitCorrectionRequestSchema,
+  deviceKeyRefSchema,
   issuedApiKeySchema,
   issuedEnrolmentTokenSchema,
   rotateApiKeySchema,
@@ -22,7 +22,7 @@ import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { PROJECTION_TIMEOUT_MS, type DeviceChangeStores } from './device-changes.ts';
-import { deviceParams, withVersion } from './device-routes.ts';
+import { deviceIdParamsSchema, withDeviceEtag } from './device-routes.ts';
 
 const common = { tag: 'Devices', needs: 'operator', scope: 'zone' } as const;
 
@@ -45,9 +45,9 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     method: 'POST',
     path: '/v1/devices/:id/keys',
     summary: 'Add a device key, or replace the old ones with it',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     body: addDeviceKeySchema,
-    reply: keySchema,
+    reply: deviceKeyRefSchema,
     status: 201,
     handle: async ({ actor }, { params: { id }, body: { overlap_s: overlapS, ...key }, request, reply }) =>
       await idempotency.once(request, reply, actor, async () =>
@@ -64,7 +64,7 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     method: 'DELETE',
     path: '/v1/devices/:id/keys/:key',
     summary: 'Revoke a device key permanently',
-    params: deviceParams.extend({ key: z.string().max(64) }),
+    params: deviceIdParamsSchema.extend({ key: z.string().max(64) }),
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { params: { id, key } }) => await noContent(await revokeKey(stores, actor, id, key)),
@@ -75,7 +75,7 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     method: 'POST',
     path: '/v1/devices/:id/api-keys',
     summary: 'Rotate the API key of a device; the old keys expire after the overlap',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     body: rotateApiKeySchema,
     reply: issuedApiKeySchema,
     status: 201,
@@ -121,11 +121,11 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     method: 'DELETE',
     path: '/v1/devices/:id',
     summary: 'Retire a device; its history is retained, and its id and keys cannot be reused',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     reply: deviceSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
       const retired = await afterProjection(await retireDevice(stores, actor, id));
-      return retired.ok ? withVersion(reply, await loadDeviceDetails(stores, actor, id)) : retired;
+      return retired.ok ? withDeviceEtag(reply, await loadDeviceDetails(stores, actor, id)) : retired;
     },
   });
 
@@ -134,9 +134,9 @@ export function addCredentialRoutes(operations: OperationRouter, stores: DeviceC
     method: 'PUT',
     path: '/v1/devices/:id/metrics/:metric/unit',
     summary: 'Correct the unit of a metric whose first reading had the wrong unit',
-    params: deviceParams.extend({ metric: z.string().max(200) }),
-    body: correctUnitSchema,
-    reply: correctedUnitSchema,
+    params: deviceIdParamsSchema.extend({ metric: z.string().max(200) }),
+    body: unitCorrectionRequestSchema,
+    reply: unitCorrectionResultSchema,
     handle: async ({ actor }, { params: { id, metric }, body: { unit } }) => {
       const corrected = await afterProjection(await correctMetricUnit(stores, actor, id, metric, unit));
       if (corrected.ok) await clearFirstSeenUnit(stores.redis, id, metric);

@@ -4,7 +4,7 @@ import {
   updateDeviceSchema,
   deviceSchema,
 } from '../../../contracts/api/devices.ts';
-import { newDeviceSchema, deviceChangeSchema } from '../../../contracts/operations/device.ts';
+import { newDeviceSchema, deviceUpdateSchema } from '../../../contracts/operations/device.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { addPendingDevice, addDevice } from '../../../control/fleet/devices/add-device.ts';
@@ -15,7 +15,7 @@ import { waitForProjection } from '../../../control/projection.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion } from '../http/versions.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
-import { deviceParams, withVersion } from './device-routes.ts';
+import { deviceIdParamsSchema, withDeviceEtag } from './device-routes.ts';
 
 const TAG = 'Devices';
 /** A new device usually connects right away, so the response waits this long for ingest to learn about it. */
@@ -61,7 +61,7 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
             }));
         if (!added.ok) return added;
         await waitForProjection(stores.redis, added.value.registryVersion, PROJECTION_TIMEOUT_MS);
-        const device = withVersion(reply, await loadDeviceDetails(stores, actor, id));
+        const device = withDeviceEtag(reply, await loadDeviceDetails(stores, actor, id));
         if (!device.ok) return device;
         void reply.header('cache-control', 'no-store').header('location', `/v1/devices/${encodeURIComponent(id)}`);
         return { ok: true, value: { device: device.value, ...added.value.result } };
@@ -75,11 +75,11 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     body: updateDeviceSchema,
     reply: deviceSchema,
     handle: async ({ actor }, { params: { id }, body: { disabled, retired, ...description }, request, reply }) => {
-      const change = parseInput(deviceChangeSchema, description);
+      const change = parseInput(deviceUpdateSchema, description);
       if (!change.ok) return change;
       // Runs even if no field changes, to check `If-Match`.
       const changed = await updateDevice(stores, actor, id, change.value, readIfMatchVersion(request));
@@ -88,7 +88,7 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
         const switched = await switchTo(stores, actor, id, { disabled, evenRetired: retired === false });
         if (!switched.ok) return switched;
       }
-      return withVersion(reply, await loadDeviceDetails(stores, actor, id));
+      return withDeviceEtag(reply, await loadDeviceDetails(stores, actor, id));
     },
   });
 }

@@ -10,7 +10,11 @@ import type { OperationRouter } from '../http/operation.ts';
 const TAG = 'Devices';
 const TYPES = { csv: 'text/csv', ndjson: 'application/x-ndjson' } as const;
 
-export function addDeviceFileRoutes(operations: OperationRouter, stores: DatabaseStore, jobs: JobService): void {
+export function addDeviceImportExportRoutes(
+  operations: OperationRouter,
+  stores: DatabaseStore,
+  jobs: JobService,
+): void {
   operations.add({
     method: 'POST',
     path: '/v1/devices/imports',

@@ -3,7 +3,7 @@ import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
 import {
   deviceActivityQuerySchema,
-  activitySchema,
+  deviceActivitySchema,
   deviceClockSchema,
   deviceIdSchema,
   deviceSchema,
@@ -17,14 +17,14 @@ import {
   type Device,
   type MapDevice,
 } from '../../../contracts/api/devices.ts';
-import { countDeviceRejections } from '../../../control/fleet/devices/device-rejections.ts';
+import { loadDeviceRejectionStats } from '../../../control/fleet/devices/device-rejections.ts';
 import {
   loadDeviceDetails,
   type VersionedDevice,
   type DeviceDetailStores,
 } from '../../../control/fleet/devices/load-device-details.ts';
-import { describeDeviceClock } from '../../../control/fleet/devices/device-clock.ts';
-import { loadDeviceActivity } from '../../../control/fleet/devices/load-activity.ts';
+import { loadDeviceClockStatus } from '../../../control/fleet/devices/device-clock.ts';
+import { loadRecentDevicePeaks } from '../../../control/fleet/devices/load-activity.ts';
 import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import type { Outcome } from '../../../control/outcome.ts';
@@ -32,7 +32,7 @@ import type { OperationRouter } from '../http/operation.ts';
 import { setVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Devices';
-export const deviceParams = z.object({ id: deviceIdSchema });
+export const deviceIdParamsSchema = z.object({ id: deviceIdSchema });
 
 export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores): void {
   const common = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
@@ -65,9 +65,9 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     path: '/v1/devices/activity',
     summary: 'Get recent peak values of devices, for sparklines',
     query: deviceActivityQuerySchema,
-    reply: activitySchema,
+    reply: deviceActivitySchema,
     handle: async ({ actor }, { query }) => {
-      return { ok: true, value: { items: [...(await loadDeviceActivity(stores, actor, query.device))] } };
+      return { ok: true, value: { items: [...(await loadRecentDevicePeaks(stores, actor, query.device))] } };
     },
   });
 
@@ -75,17 +75,17 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     ...common,
     path: '/v1/devices/:id',
     summary: 'Get a device with its keys, metrics and rules',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     reply: deviceSchema,
     handle: async ({ actor }, { params: { id }, reply }) =>
-      withVersion(reply, await loadDeviceDetails(stores, actor, id)),
+      withDeviceEtag(reply, await loadDeviceDetails(stores, actor, id)),
   });
 
   operations.add({
     ...common,
     path: '/v1/devices/:id/readings',
     summary: 'Get readings of a device, downsampled to fit the time range',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     query: readingsQuerySchema,
     reply: readingsResponseSchema,
     handle: async ({ actor }, { params: { id }, query }) => await loadSeries(stores, actor, id, query),
@@ -95,22 +95,22 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     ...common,
     path: '/v1/devices/:id/clock',
     summary: 'Get the clock offset of a device',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     reply: deviceClockSchema,
-    handle: async ({ actor }, { params: { id } }) => await describeDeviceClock(stores, actor, id),
+    handle: async ({ actor }, { params: { id } }) => await loadDeviceClockStatus(stores, actor, id),
   });
 
   operations.add({
     ...common,
     path: '/v1/devices/:id/refusals',
     summary: 'List the recently rejected messages of a device',
-    params: deviceParams,
+    params: deviceIdParamsSchema,
     reply: deviceRejectionsSchema,
-    handle: async ({ actor }, { params: { id } }) => await countDeviceRejections(stores, actor, id),
+    handle: async ({ actor }, { params: { id } }) => await loadDeviceRejectionStats(stores, actor, id),
   });
 }
 
-export function withVersion(reply: FastifyReply, described: Outcome<VersionedDevice>): Outcome<Device> {
+export function withDeviceEtag(reply: FastifyReply, described: Outcome<VersionedDevice>): Outcome<Device> {
   if (!described.ok) return described;
   setVersionEtag(reply, described.value.version);
   return { ok: true, value: described.value.device };

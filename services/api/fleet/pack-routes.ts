@@ -10,14 +10,17 @@ const INGEST_TIMEOUT_MS = 5000;
 const acceptedSchema = z.object({ accepted: z.int() });
 const problemSchema = z.object({ code: z.string(), detail: z.string().default('') });
 
-export interface PackRouteOptions {
+export interface IngestProxyRouteOptions {
   /** Undefined if `TELLTALE_API_INGEST_URL` is not set. */
   readonly ingest: URL | undefined;
   readonly addressOf: (request: FastifyRequest) => string | null;
 }
 
 /** Forwards messages to ingest for phones that measure in the console. */
-export function addPackRoutes(operations: OperationRouter, { ingest, addressOf }: PackRouteOptions): void {
+export function addIngestProxyRoutes(
+  operations: OperationRouter,
+  { ingest, addressOf }: IngestProxyRouteOptions,
+): void {
   const url = ingest && new URL(TELEMETRY_PATH, ingest);
   operations.add({
     method: 'POST',

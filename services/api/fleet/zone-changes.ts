@@ -5,7 +5,7 @@ import {
   importedZonesSchema,
   importZonesSchema,
 } from '../../../contracts/api/zones-and-rules.ts';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { importZoneFile, importZones } from '../../../control/fleet/zones/import-zones.ts';
@@ -14,7 +14,7 @@ import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
-import { slugIdParams } from './zone-routes.ts';
+import { slugIdParamsSchema } from './zone-routes.ts';
 
 const TAG = 'Zones';
 /** Enough for a detailed outline of a country. */
@@ -29,14 +29,14 @@ export function addZoneChangeRoutes(operations: OperationRouter, stores: Databas
     needs: 'admin',
     scope: 'zone',
     maxBodyBytes: MAX_BODY_BYTES,
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: saveZoneSchema,
     reply: savedZoneSchema,
     handle: async ({ actor }, { params: { id }, body: { name, area }, request, reply }) => {
       const drawn = parseZoneCollection({ type: 'Feature', id, properties: { name }, geometry: area });
       if (!drawn.ok) {
         const errors = drawn.error.map((detail) => ({ pointer: '/area', detail }));
-        return rejectWith('schema-invalid', drawn.error.join('; '), errors);
+        return errorOutcome('schema-invalid', drawn.error.join('; '), errors);
       }
       const expectedVersion = request.headers['if-none-match'] === '*' ? 0 : readIfMatchVersion(request);
       const written = await importZones(
@@ -60,7 +60,7 @@ export function addZoneChangeRoutes(operations: OperationRouter, stores: Databas
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: deletedZoneSchema,
     handle: async ({ actor }, { params: { id }, request }) => {
       const deleted = await deleteZone(stores, actor, id, readIfMatchVersion(request));
@@ -93,7 +93,7 @@ function withApiFieldNames<T>(outcome: Outcome<T>): Outcome<T> {
   if (outcome.ok) return outcome;
   const { detail, errors, ...rejection } = outcome.error;
   const rewrite = (text: string): string => text.replaceAll('--id-property', 'id_property');
-  return rejectWith(
+  return errorOutcome(
     rejection.code,
     rewrite(detail),
     errors?.map((error) => ({ ...error, detail: rewrite(error.detail) })),

@@ -7,7 +7,7 @@ import type { OperationRouter } from '../http/operation.ts';
 import { withVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Zones';
-export const slugIdParams = z.object({
+export const slugIdParamsSchema = z.object({
   id: z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens'),
 });
 
@@ -34,7 +34,7 @@ export function addZoneRoutes(operations: OperationRouter, stores: DatabaseStore
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: zoneWithAreaSchema,
     handle: async ({ actor }, { params: { id }, reply }) => {
       return withVersionEtag(reply, await findVisibleZone(stores, actor, id));

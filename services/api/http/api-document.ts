@@ -3,7 +3,7 @@ import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod';
 import { allowUnknownFields } from '../../../contracts/api/open-schema.ts';
-import { registerWithAccess } from './route-access-policy.ts';
+import { registerWithAccessPolicy } from './route-access-policy.ts';
 
 /** Manual page for each OpenAPI tag, built by `console/build/manual-pages.ts`. */
 const MANUAL = {
@@ -47,7 +47,7 @@ export async function serveOpenApi(server: FastifyInstance): Promise<void> {
     transform: describeRoute,
     transformObject: jsonSchemaTransformObject,
   });
-  await registerWithAccess(server, 'public', async (scope) => {
+  await registerWithAccessPolicy(server, 'public', async (scope) => {
     await scope.register(swaggerUi, { routePrefix: '/docs', staticCSP: true });
   });
 }

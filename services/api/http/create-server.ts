@@ -1,11 +1,11 @@
 import helmet from '@fastify/helmet';
 import Fastify, { type FastifyError, type FastifyInstance, type FastifySchemaCompiler } from 'fastify';
 import type { z } from 'zod';
-import { parseInput, rejectWith, type OperationError } from '../../../control/outcome.ts';
+import { parseInput, errorOutcome, type OperationError } from '../../../control/outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { denyUndeclaredRoutes } from './route-access-policy.ts';
 import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
-import { withContentHash } from './versions.ts';
+import { appendBodyHashToEtag } from './versions.ts';
 
 /** A request that fails schema validation; the error handler sends the response. */
 class InvalidInput extends Error {
@@ -37,7 +37,7 @@ const validateByZod: FastifySchemaCompiler<z.ZodType> =
     const pointer = findNulCharacter(input);
     if (pointer !== undefined) {
       const detail = 'must not contain a NUL character';
-      const { error } = rejectWith('schema-invalid', `${pointer.slice(1)} ${detail}`, [{ pointer, detail }]);
+      const { error } = errorOutcome('schema-invalid', `${pointer.slice(1)} ${detail}`, [{ pointer, detail }]);
       return { error: new InvalidInput(error, httpPart) };
     }
     const parsed = parseInput(schema, input ?? (httpPart === 'body' ? undefined : {}));
@@ -56,7 +56,7 @@ function handleConditionalGet(server: FastifyInstance): void {
     if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'private, no-cache');
     const routeTag = reply.getHeader('etag');
     if (typeof routeTag !== 'string') return done(null, payload);
-    const tag = typeof payload === 'string' ? withContentHash(routeTag, payload) : routeTag;
+    const tag = typeof payload === 'string' ? appendBodyHashToEtag(routeTag, payload) : routeTag;
     void reply.header('etag', tag);
     const ifNoneMatch = request.headers['if-none-match'];
     const isCacheable = request.method === 'GET' && reply.statusCode === 200;

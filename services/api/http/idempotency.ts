@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Actor } from '../../../control/actor.ts';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -43,7 +43,7 @@ export class IdempotencyStore {
     const given = request.headers['idempotency-key'];
     if (given === undefined) return await create();
     if (typeof given !== 'string' || !KEY.test(given)) {
-      return rejectWith('schema-invalid', 'Idempotency-Key must be at most 200 printable characters without spaces');
+      return errorOutcome('schema-invalid', 'Idempotency-Key must be at most 200 printable characters without spaces');
     }
     const asked = digest(`${request.method} ${request.url}\n${JSON.stringify(request.body)}`);
     const row = digest(`${name}\n${given}`);
@@ -70,10 +70,13 @@ export class IdempotencyStore {
   #replay(json: string | null, asked: string, row: string, reply: FastifyReply): Outcome<unknown> {
     const record = json === null ? undefined : recordSchema.parse(JSON.parse(json));
     if (record !== undefined && record.asked !== asked) {
-      return rejectWith('idempotency-key-used', 'this Idempotency-Key was used for another request: choose a new one');
+      return errorOutcome(
+        'idempotency-key-used',
+        'this Idempotency-Key was used for another request: choose a new one',
+      );
     }
     if (record === undefined || record.answer === null) {
-      return rejectWith(
+      return errorOutcome(
         'idempotency-key-used',
         'the first request with this Idempotency-Key is still in progress: try again in a moment',
       );

@@ -6,13 +6,13 @@ import type { Outcome } from '../../../control/outcome.ts';
 import { toOpenApiAccessFields, checkAccess, type RouteAccessPolicy } from './route-access-policy.ts';
 import { sendOperationError } from './problem-reply.ts';
 
-export interface Caller {
+export interface AuthenticatedCaller {
   readonly actor: Actor;
   /** Undefined for an API token. */
   readonly session: string | undefined;
 }
 
-export type Authenticate = (request: FastifyRequest) => Promise<Outcome<Caller>>;
+export type Authenticate = (request: FastifyRequest) => Promise<Outcome<AuthenticatedCaller>>;
 
 type Parsed<Schema> = Schema extends z.ZodType ? z.output<Schema> : undefined;
 
@@ -42,7 +42,10 @@ interface OperationSpec<Params, Query, Body, Reply extends z.ZodType> {
 
 export interface Operation<Params, Query, Body, Reply extends z.ZodType>
   extends OperationSpec<Params, Query, Body, Reply>, RouteAccessPolicy {
-  readonly handle: (caller: Caller, input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
+  readonly handle: (
+    caller: AuthenticatedCaller,
+    input: OperationRequest<Params, Query, Body>,
+  ) => Promise<Outcome<z.input<Reply>>>;
 }
 
 export interface PublicOperation<Params, Query, Body, Reply extends z.ZodType> extends OperationSpec<
@@ -136,9 +139,9 @@ const ERROR_RESPONSE = {
   content: { 'application/problem+json': { schema: apiProblemSchema } },
 };
 
-const callers = new WeakMap<FastifyRequest, Caller>();
+const callers = new WeakMap<FastifyRequest, AuthenticatedCaller>();
 
-function callerOf(request: FastifyRequest): Caller {
+function callerOf(request: FastifyRequest): AuthenticatedCaller {
   const caller = callers.get(request);
   if (caller === undefined) throw new Error('the request was not authenticated');
   return caller;

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { checkRole, checkGlobalAccess, type Actor, type Role } from '../../../control/actor.ts';
+import { checkRole, checkAllZonesAccess, type Actor, type Role } from '../../../control/actor.ts';
 import type { OperationError } from '../../../control/outcome.ts';
 import { problemOf, sendProblem } from './problem-reply.ts';
 
@@ -31,7 +31,7 @@ export function denyUndeclaredRoutes(server: FastifyInstance): void {
 }
 
 /** Declares the access of all routes that `register` adds, such as those of a plugin. Unless it is public, `register` must enforce it. */
-export async function registerWithAccess(
+export async function registerWithAccessPolicy(
   server: FastifyInstance,
   access: RouteAccessPolicy | 'public',
   register: (scope: FastifyInstance) => Promise<void>,
@@ -48,7 +48,7 @@ export function checkAccess(
   { needs, scope }: RouteAccessPolicy,
   actor: Pick<Actor, 'name' | 'role' | 'zones'>,
 ): OperationError | undefined {
-  return checkRole(needs, actor) ?? (scope === 'global' ? checkGlobalAccess(actor) : undefined);
+  return checkRole(needs, actor) ?? (scope === 'global' ? checkAllZonesAccess(actor) : undefined);
 }
 
 /** Converts an access declaration to fields of an OpenAPI operation. */

@@ -19,7 +19,7 @@ export function withVersionEtag<T extends { readonly version: number }>(
  * Appends a hash of the body to a version tag. A version counts only edits, while a body also holds live state such as presence and
  * keys, so caches must compare the hash. `If-Match` compares only the version.
  */
-export function withContentHash(tag: string, body: string): string {
+export function appendBodyHashToEtag(tag: string, body: string): string {
   if (!/^"\d+"$/.test(tag)) return tag;
   return `${tag.slice(0, -1)}.${createHash('sha256').update(body).digest('hex').slice(0, 16)}"`;
 }

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { pageQuerySchema } from '../../../contracts/api/common.ts';
-import { createdApiTokenSchema, tokensSchema } from '../../../contracts/api/tokens.ts';
-import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
+import { createdApiTokenSchema, apiTokensSchema } from '../../../contracts/api/tokens.ts';
+import { newApiTokenSchema } from '../../../contracts/operations/tokens.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { addToken, revokeToken } from '../../../control/identity/tokens/change-tokens.ts';
-import { listTokens } from '../../../control/identity/tokens/stored-token.ts';
+import { listApiTokens } from '../../../control/identity/tokens/stored-token.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 
 const TAG = 'Tokens';
 
-export function addTokenRoutes(
+export function addApiTokenRoutes(
   operations: OperationRouter,
   stores: DatabaseStore,
   idempotency: IdempotencyStore,
@@ -23,8 +23,8 @@ export function addTokenRoutes(
     needs: 'viewer',
     scope: 'zone',
     query: pageQuerySchema,
-    reply: tokensSchema,
-    handle: async ({ actor }, { query }) => await listTokens(stores, actor, query),
+    reply: apiTokensSchema,
+    handle: async ({ actor }, { query }) => await listApiTokens(stores, actor, query),
   });
 
   operations.add({
@@ -34,7 +34,7 @@ export function addTokenRoutes(
     tag: TAG,
     needs: 'viewer',
     scope: 'zone',
-    body: newTokenSchema,
+    body: newApiTokenSchema,
     reply: createdApiTokenSchema,
     status: 201,
     handle: async ({ actor }, { body, request, reply }) => {

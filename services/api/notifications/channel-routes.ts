@@ -25,7 +25,7 @@ import type { Outcome } from '../../../control/outcome.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
-import { slugIdParams } from '../fleet/zone-routes.ts';
+import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
@@ -71,7 +71,7 @@ export function addChannelRoutes(
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: channelSchema,
     handle: async ({ actor }, { params: { id }, reply }) =>
       withVersionEtag(reply, await findChannel(stores, actor, id)),
@@ -84,7 +84,7 @@ export function addChannelRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: channelUpdateSchema,
     reply: channelSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
@@ -100,7 +100,7 @@ export function addChannelRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { params: { id } }) => await removeChannel(stores, actor, id),
@@ -113,7 +113,7 @@ export function addChannelRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: rotateSecretSchema,
     reply: channelWithSecretSchema,
     handle: async ({ actor }, { params: { id }, body, reply }) =>
@@ -127,7 +127,7 @@ export function addChannelRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: channelTestResponseSchema,
     status: 202,
     handle: async ({ actor }, { params: { id } }) => await sendTestNotification(stores, actor, id),

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import {
-  addedPushSchema,
+  addedPushSubscriptionSchema,
   deliveriesQuerySchema,
   deliveriesSchema,
   deliverySchema,
   userPushSettingsSchema,
 } from '../../../contracts/api/notifications.ts';
-import { newPushTargetSchema } from '../../../contracts/operations/channels.ts';
+import { newWebPushSubscriptionSchema } from '../../../contracts/operations/channels.ts';
 import {
   addPushTarget,
   listOwnPushSubscriptions,
@@ -78,8 +78,8 @@ export function addDeliveryRoutes(operations: OperationRouter, stores: ChannelSt
     tag: TAG,
     needs: 'viewer',
     scope: 'self',
-    body: newPushTargetSchema,
-    reply: addedPushSchema,
+    body: newWebPushSubscriptionSchema,
+    reply: addedPushSubscriptionSchema,
     status: 201,
     handle: async ({ actor }, { body }) => await addPushTarget(stores, actor, body),
   });

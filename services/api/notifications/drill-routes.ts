@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import {
   acknowledgeDrillSchema,
-  answeredDrillSchema,
+  acknowledgedDrillSchema,
   drillReportSchema,
   drillsSchema,
 } from '../../../contracts/api/drills.ts';
@@ -91,7 +91,7 @@ export function addDrillRoutes(
     summary: 'Confirm receipt of a drill notification',
     tag: TAG,
     body: acknowledgeDrillSchema,
-    reply: answeredDrillSchema,
+    reply: acknowledgedDrillSchema,
     handle: async ({ body, request }) => await confirmDrillReceipt(stores, body.receipt, addressOf(request)),
   });
 }

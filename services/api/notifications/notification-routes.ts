@@ -10,7 +10,7 @@ import type { OperationRouter } from '../http/operation.ts';
 import { addChannelRoutes } from './channel-routes.ts';
 import { addDeliveryRoutes } from './delivery-routes.ts';
 import { addDrillRoutes } from './drill-routes.ts';
-import { addRouteRoutes } from './route-routes.ts';
+import { addNotificationRoutingRoutes } from './route-routes.ts';
 
 const TAG = 'Accounts';
 
@@ -51,7 +51,7 @@ export function addNotificationRoutes(
 ): void {
   const idempotency = new IdempotencyStore(stores.redis, stores.keyRing);
   addChannelRoutes(operations, stores, idempotency);
-  addRouteRoutes(operations, stores, idempotency);
+  addNotificationRoutingRoutes(operations, stores, idempotency);
   addDeliveryRoutes(operations, stores);
   addDrillRoutes(operations, stores, { idempotency, addressOf });
   addAccountEmailRoutes(operations, stores);

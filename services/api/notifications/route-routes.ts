@@ -25,11 +25,11 @@ import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, withVersionEtag } from '../http/versions.ts';
-import { slugIdParams } from '../fleet/zone-routes.ts';
+import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
 
 const TAG = 'Notifications';
 
-export function addRouteRoutes(
+export function addNotificationRoutingRoutes(
   operations: OperationRouter,
   stores: DatabaseStore,
   idempotency: IdempotencyStore,
@@ -100,7 +100,7 @@ export function addRouteRoutes(
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: routeListItemSchema,
     handle: async ({ actor }, { params: { id }, reply }) => withVersionEtag(reply, await findRoute(stores, actor, id)),
   });
@@ -112,7 +112,7 @@ export function addRouteRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     body: updateRouteSchema,
     reply: savedRouteSchema,
     handle: async ({ actor }, { params: { id }, body, request, reply }) => {
@@ -128,7 +128,7 @@ export function addRouteRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'zone',
-    params: slugIdParams,
+    params: slugIdParamsSchema,
     reply: z.null(),
     status: 204,
     handle: async ({ actor }, { params: { id } }) => await removeRoute(stores, actor, id),

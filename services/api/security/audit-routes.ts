@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { auditQuerySchema, auditSchema } from '../../../contracts/api/audit.ts';
+import { auditQuerySchema, auditPageSchema } from '../../../contracts/api/audit.ts';
 import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 import { readAudit } from '../../../control/security/audit/list-audit.ts';
 import { pageOfRows, decodePageCursor } from '../../../control/cursor.ts';
@@ -19,7 +19,7 @@ export function addAuditRoutes(operations: OperationRouter, stores: DatabaseStor
     needs: 'admin',
     scope: 'global',
     query: auditQuerySchema.extend({ action: z.enum(AUDIT_ACTIONS, 'is not an audit action').optional() }),
-    reply: auditSchema,
+    reply: auditPageSchema,
     handle: async ({ actor }, { query: { limit, after, ...filter } }) => {
       const cursor = decodePageCursor(cursorSchema, after);
       if (!cursor.ok) return cursor;

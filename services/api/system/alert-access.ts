@@ -6,7 +6,7 @@ const CACHE_TTL_MS = 60_000;
 const TIMEOUT_MS = 2000;
 
 /** Detects whether the broadcaster requires a token for the alert stream. */
-export class BroadcasterAuthCheck {
+export class BroadcasterAuthModeDetector {
   readonly #url: URL;
   readonly #certificate: ServiceCertificate | undefined;
   readonly #cache = new TtlCache<boolean>(CACHE_TTL_MS);

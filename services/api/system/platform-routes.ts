@@ -1,17 +1,17 @@
 import { systemStatusSchema } from '../../../contracts/api/platform.ts';
 import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
-import { countDevices } from '../../../control/system/count-devices.ts';
-import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
-import { readDemoStatus, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
+import { countDevicesByState } from '../../../control/system/count-devices.ts';
+import { loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
+import { readDemoSimulatorStatus, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
 import type { OperationRouter } from '../http/operation.ts';
-import type { BroadcasterAuthCheck } from './alert-access.ts';
+import type { BroadcasterAuthModeDetector } from './alert-access.ts';
 
 const TAG = 'Platform';
 
-export function addPlatformRoutes(
+export function addPlatformStatusRoutes(
   operations: OperationRouter,
   stores: DeviceDetailStores,
-  access: Pick<BroadcasterAuthCheck, 'needsToken'>,
+  access: Pick<BroadcasterAuthModeDetector, 'needsToken'>,
 ): void {
   operations.add({
     method: 'GET',
@@ -23,10 +23,10 @@ export function addPlatformRoutes(
     reply: systemStatusSchema,
     handle: async ({ actor }) => {
       const [devices, needsToken, demo, installed] = await Promise.all([
-        countDevices(stores, actor),
+        countDevicesByState(stores, actor),
         access.needsToken(),
-        readDemoStatus(stores),
-        actor.role === 'admin' && actor.zones === null ? loadDemoRecord(stores.database) : undefined,
+        readDemoSimulatorStatus(stores),
+        actor.role === 'admin' && actor.zones === null ? loadDemoInstallation(stores.database) : undefined,
       ]);
       const now = new Date();
       const simulated = demo && {

@@ -4,7 +4,7 @@ import type { ClientAddressResolver } from '../../../platform/http/client-addres
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { Audience } from '../views/audience.ts';
 import type { ConnectQueue } from './connect-queue.ts';
-import type { ConnectionLimits, ConnectionLimitReason } from './connection-limits.ts';
+import type { ConnectionLimiter, ConnectionLimitReason } from './connection-limits.ts';
 import type { AuthenticatedAccount, JwtVerificationResult, JwtVerifier } from './jwt-verifier.ts';
 
 export interface ConnectionAdmissionOptions {
@@ -12,7 +12,7 @@ export interface ConnectionAdmissionOptions {
   readonly publicMode: boolean | 'earthquakes';
   /** Undefined if token authentication is not configured. */
   readonly tokens: JwtVerifier | undefined;
-  readonly limits: ConnectionLimits;
+  readonly limits: ConnectionLimiter;
   readonly queue: ConnectQueue;
   readonly clientAddress: ClientAddressResolver;
   /** Verifies requests signed by other Telltale services; undefined without service keys. */
@@ -89,7 +89,7 @@ export class ConnectionAdmission {
     return this.isPublic || this.tokens?.check(account, Date.now()) === true;
   }
 
-  get limits(): ConnectionLimits {
+  get limits(): ConnectionLimiter {
     return this.#options.limits;
   }
 

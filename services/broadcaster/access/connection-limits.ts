@@ -6,7 +6,7 @@ export interface ConnectionLimitSettings {
 
 export type ConnectionLimitReason = 'too-many' | 'too-many-of-address';
 
-export class ConnectionLimits {
+export class ConnectionLimiter {
   readonly #settings: ConnectionLimitSettings;
   readonly #countByAddress = new Map<string, number>();
   readonly #countByAccount = new Map<string, number>();

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import RBush from 'rbush';
 import {
-  filterBoundingBoxes,
+  boundingBoxesOfFilter,
   canonicalFilterKey,
   type AlertFilter,
   type AlertFilters,
@@ -12,7 +12,7 @@ import { boundingBoxesOfCircle, mergeOverlappingBoxes, type BoundingBox } from '
 import type { Position } from '../../../core/geo/position.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import type { AlertStreamEntry } from '../stream/alert-entry.ts';
-import { audienceKey, limitToAudience, type Audience } from '../views/audience.ts';
+import { audienceKey, restrictFiltersToAudience, type Audience } from '../views/audience.ts';
 
 const KEY_LENGTH = 22;
 
@@ -60,7 +60,7 @@ export class FilterSetIndex {
   }
 
   acquire(requested: AlertFilters, audience?: Audience): FilterSet {
-    const filters = limitToAudience(requested, audience);
+    const filters = restrictFiltersToAudience(requested, audience);
     const key = createHash('sha256')
       .update(audienceKey(audience))
       .update(canonicalFilterKey(filters))
@@ -114,7 +114,7 @@ export class FilterSetIndex {
 
   #index(set: FilterSet): void {
     const boxes = set.filters.flatMap((filter) =>
-      (filterBoundingBoxes(filter) ?? []).map((box) => ({ ...toRectangle(box), set })),
+      (boundingBoxesOfFilter(filter) ?? []).map((box) => ({ ...toRectangle(box), set })),
     );
     for (const box of boxes) this.#boxes.insert(box);
     if (boxes.length > 0) this.#boxesOf.set(set, boxes);
@@ -123,7 +123,9 @@ export class FilterSetIndex {
       if (sets === undefined) this.#byZone.set(zone, new Set([set]));
       else sets.add(set);
     }
-    if (set.filters.some((filter) => filterBoundingBoxes(filter) === undefined && indexedZones(filter) === undefined)) {
+    if (
+      set.filters.some((filter) => boundingBoxesOfFilter(filter) === undefined && indexedZones(filter) === undefined)
+    ) {
       this.#everywhere.add(set);
     }
   }
@@ -133,7 +135,7 @@ export class FilterSetIndex {
 function zonesOf(set: FilterSet): ReadonlySet<string> {
   return new Set(
     set.filters.flatMap((filter) =>
-      filterBoundingBoxes(filter) === undefined ? [...(indexedZones(filter) ?? [])] : [],
+      boundingBoxesOfFilter(filter) === undefined ? [...(indexedZones(filter) ?? [])] : [],
     ),
   );
 }

@@ -21,7 +21,7 @@ export interface SubscriberTransport {
   onBehind(): void;
 }
 
-export interface SubscribedStream {
+export interface ReplayableAlertStream {
   readonly window: AlertReplayBuffer;
   /** Catches up with Redis. Resolves to false if that fails. */
   refresh(): Promise<boolean>;
@@ -46,7 +46,7 @@ interface Range {
  * replay. It goes live in the same tick that finds the window exhausted, so that no entry is lost or duplicated.
  */
 export class AlertStreamSubscription {
-  readonly #stream: SubscribedStream;
+  readonly #stream: ReplayableAlertStream;
   readonly #sets: FilterSetIndex;
   readonly #transport: SubscriberTransport;
   readonly #metrics: SubscriptionMetrics;
@@ -66,7 +66,7 @@ export class AlertStreamSubscription {
   #nextSlice: NodeJS.Immediate | undefined;
 
   constructor(
-    stream: SubscribedStream,
+    stream: ReplayableAlertStream,
     sets: FilterSetIndex,
     transport: SubscriberTransport,
     metrics: SubscriptionMetrics,

@@ -1,7 +1,7 @@
 import {
-  CLIENT_MESSAGE_TYPES,
+  STREAM_CLIENT_MESSAGE_TYPES,
   streamClientMessageSchema,
-  closeCodes,
+  webSocketCloseCodes,
   type StreamClientMessage,
   type StreamErrorCode,
   type StreamGapReason,
@@ -101,16 +101,21 @@ export class WebSocketSession implements SubscriberTransport {
   receive(message: ArrayBuffer, isBinary: boolean): void {
     if (this.#isClosed) return;
     const nowMs = performance.now();
-    if (isBinary) return this.fail('not-text', 'messages are text frames with JSON', closeCodes.policyViolation);
+    if (isBinary)
+      return this.fail('not-text', 'messages are text frames with JSON', webSocketCloseCodes.policyViolation);
     if (message.byteLength > MAX_MESSAGE_BYTES) {
-      return this.fail('message-too-large', `a message has at most ${MAX_MESSAGE_BYTES} bytes`, closeCodes.tooBig);
+      return this.fail(
+        'message-too-large',
+        `a message has at most ${MAX_MESSAGE_BYTES} bytes`,
+        webSocketCloseCodes.tooBig,
+      );
     }
     if (!this.#rateLimiter.consume(MESSAGE_COST, nowMs)) return this.#failForFlood();
     let value: unknown;
     try {
       value = JSON.parse(Buffer.from(message).toString('utf8'));
     } catch {
-      return this.fail('not-json', 'the message is not valid JSON', closeCodes.invalidPayload);
+      return this.fail('not-json', 'the message is not valid JSON', webSocketCloseCodes.invalidPayload);
     }
     const parsed = streamClientMessageSchema.safeParse(value);
     if (parsed.success) {
@@ -119,8 +124,8 @@ export class WebSocketSession implements SubscriberTransport {
     }
     if (!this.#rateLimiter.consume(BAD_MESSAGE_COST - MESSAGE_COST, nowMs)) return this.#failForFlood();
     const type: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, 'type') : undefined;
-    if (typeof type === 'string' && !CLIENT_MESSAGE_TYPES.includes(type)) {
-      this.#sendError('unknown-type', `the types are ${CLIENT_MESSAGE_TYPES.join(', ')}`);
+    if (typeof type === 'string' && !STREAM_CLIENT_MESSAGE_TYPES.includes(type)) {
+      this.#sendError('unknown-type', `the types are ${STREAM_CLIENT_MESSAGE_TYPES.join(', ')}`);
     } else {
       const [issue] = parsed.error.issues;
       this.#sendError('invalid-message', `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`.slice(0, 500));
@@ -138,10 +143,14 @@ export class WebSocketSession implements SubscriberTransport {
     const { policy } = this.#context;
     if (!this.#isAuthorized()) {
       if (this.#account !== undefined) {
-        this.fail('token-expired', 'the token has expired, or its key was removed', closeCodes.policyViolation);
+        this.fail(
+          'token-expired',
+          'the token has expired, or its key was removed',
+          webSocketCloseCodes.policyViolation,
+        );
       } else if (nowMs - this.#openedAtMs > AUTH_TIMEOUT_MS) {
         const detail = `no token received within ${AUTH_TIMEOUT_MS / 1000} s`;
-        this.fail('unauthorized', detail, closeCodes.policyViolation);
+        this.fail('unauthorized', detail, webSocketCloseCodes.policyViolation);
       }
       return true;
     }
@@ -165,7 +174,7 @@ export class WebSocketSession implements SubscriberTransport {
   restart(afterMs: number): void {
     if (this.#isClosed) return;
     this.#sendMessage({ type: 'reconnect', after_ms: afterMs });
-    this.#socket.end(closeCodes.serviceRestart, 'service restart');
+    this.#socket.end(webSocketCloseCodes.serviceRestart, 'service restart');
   }
 
   closed(): void {
@@ -209,7 +218,7 @@ export class WebSocketSession implements SubscriberTransport {
   }
 
   onBehind(): void {
-    if (!this.#isClosed) this.#socket.end(closeCodes.tryAgainLater, 'this server cannot reach Redis');
+    if (!this.#isClosed) this.#socket.end(webSocketCloseCodes.tryAgainLater, 'this server cannot reach Redis');
   }
 
   #isAuthorized(): boolean {
@@ -230,7 +239,7 @@ export class WebSocketSession implements SubscriberTransport {
       return;
     }
     if (!this.#isAuthorized()) {
-      this.fail('unauthorized', 'a token is required: send authenticate first', closeCodes.policyViolation);
+      this.fail('unauthorized', 'a token is required: send authenticate first', webSocketCloseCodes.policyViolation);
       return;
     }
     const { type } = message;
@@ -242,7 +251,7 @@ export class WebSocketSession implements SubscriberTransport {
   #run(work: Promise<void>): void {
     work.catch((error: unknown) => {
       this.#context.log.error({ err: error }, 'failed to serve a subscriber');
-      this.fail('internal-error', 'internal server error', closeCodes.internalError);
+      this.fail('internal-error', 'internal server error', webSocketCloseCodes.internalError);
     });
   }
 
@@ -262,7 +271,7 @@ export class WebSocketSession implements SubscriberTransport {
     if (verdict.ok) this.#setAccount(verdict.account);
     else if (policy.isPublic)
       this.#sendError(verdict.code, `${verdict.detail}; it is ignored because this server is public`);
-    else this.fail(verdict.code, verdict.detail, closeCodes.policyViolation);
+    else this.fail(verdict.code, verdict.detail, webSocketCloseCodes.policyViolation);
     while (this.#canHandleMessages()) {
       const next = this.#queued.shift();
       if (next === undefined) return;
@@ -274,7 +283,11 @@ export class WebSocketSession implements SubscriberTransport {
     const { limits } = this.#context.policy;
     if (this.#account?.name !== account.name) {
       if (!limits.admitAccount(account.name)) {
-        return this.fail('too-many-connections', 'this account has too many connections', closeCodes.policyViolation);
+        return this.fail(
+          'too-many-connections',
+          'this account has too many connections',
+          webSocketCloseCodes.policyViolation,
+        );
       }
       if (this.#account !== undefined) limits.releaseAccount(this.#account.name);
     }
@@ -295,7 +308,7 @@ export class WebSocketSession implements SubscriberTransport {
   }
 
   #failForFlood(): void {
-    this.fail('too-many-messages', 'message rate limit exceeded', closeCodes.policyViolation);
+    this.fail('too-many-messages', 'message rate limit exceeded', webSocketCloseCodes.policyViolation);
   }
 
   #sendError(code: StreamErrorCode, detail: string): void {

@@ -2,7 +2,7 @@ import type { AlertFilters } from '../../../core/alerts/alert-filter.ts';
 import { matchesFilters } from '../../../core/alerts/alert-filter.ts';
 import type { AlertFilterFields } from '../views/alert-filter-fields.ts';
 import type { AlertViewsByAudience } from '../views/alert-views.ts';
-import { limitToAudience, type Audience } from '../views/audience.ts';
+import { restrictFiltersToAudience, type Audience } from '../views/audience.ts';
 
 /** The latest transition of every active alert. */
 export class ActiveAlerts {
@@ -30,7 +30,7 @@ export class ActiveAlerts {
   }
 
   bodies(requested: AlertFilters, audience: Audience): readonly string[] {
-    const filters = limitToAudience(requested, audience);
+    const filters = restrictFiltersToAudience(requested, audience);
     return [...this.#alerts.values()].flatMap((views) => {
       const view = views.for(audience);
       return view !== undefined && matchesFilters(filters, view.facts) ? [view.body] : [];

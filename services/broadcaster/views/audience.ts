@@ -3,7 +3,7 @@ import { restrictFiltersToZones, type AlertFilters } from '../../../core/alerts/
 /** What a client may see: the public view of earthquakes, the zones of its token, or everything (undefined). */
 export type Audience = 'public' | ReadonlySet<string> | undefined;
 
-export function limitToAudience(filters: AlertFilters, audience: Audience): AlertFilters {
+export function restrictFiltersToAudience(filters: AlertFilters, audience: Audience): AlertFilters {
   return audience === 'public' ? filters : restrictFiltersToZones(filters, audience);
 }
 

@@ -1,8 +1,8 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { canAccessAnyZone } from '../../../core/alerts/alert-filter.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
-import { toPublicView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
-import { limitWarnedZones, matchZones } from '../../../core/alerts/warned-area.ts';
+import { toPublicEarthquakeView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
+import { restrictEvidenceToZones, matchAlertToZones } from '../../../core/alerts/warned-area.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { RegistrySubset } from './registry-lookup.ts';
@@ -21,7 +21,7 @@ export class RestrictedQuorumViews {
     this.#transition = transition;
     this.#readingZones = transition.evidence.readings.map(({ device }) => devices.get(device)?.zones ?? []);
     const isPublic = wasPublic || isEarthquake(transition, rules.get(transition.rule));
-    this.publicView = isPublic ? toPublicView(transition) : undefined;
+    this.publicView = isPublic ? toPublicEarthquakeView(transition) : undefined;
   }
 
   /** The position for clients without access to the first device, where a quorum without an origin is placed. */
@@ -33,15 +33,15 @@ export class RestrictedQuorumViews {
   /** The view for a zone-limited recipient: the public one if the zones are only in the warned area. */
   forZones(zones: ReadonlySet<string>): Transition {
     const transition = this.#transition;
-    const evidence = limitWarnedZones(transition.evidence, zones);
+    const evidence = restrictEvidenceToZones(transition.evidence, zones);
     const { shaking } = evidence;
-    const isWarnedOnly = matchZones(zones, { zones: transition.zones, shaking }) === 'warned';
+    const isWarnedOnly = matchAlertToZones(zones, { zones: transition.zones, shaking }) === 'warned';
     const isVisible = this.#readingZones.map((deviceZones) => canAccessAnyZone(zones, deviceZones));
     const key = JSON.stringify([isWarnedOnly || isVisible.map(Number).join(''), shaking?.warned_zones]);
     const view =
       this.#byVisibleParts.get(key) ??
       (isWarnedOnly
-        ? toPublicView({ ...transition, evidence })
+        ? toPublicEarthquakeView({ ...transition, evidence })
         : {
             ...transition,
             position: isVisible[0] === true ? transition.position : this.maskedPosition,

@@ -8,7 +8,7 @@ import {
   type AdmissionResult,
   type AdmitOptions,
   type AdmitReply,
-  type AdmissibleEnvelope,
+  type EnvelopeToAdmit,
 } from './admit-script.ts';
 
 export type AdmissionOutcome =
@@ -25,7 +25,7 @@ const FULL_STATE_TTL_MS = 5000;
 
 interface QueuedEnvelope {
   readonly shard: number;
-  readonly envelope: AdmissibleEnvelope;
+  readonly envelope: EnvelopeToAdmit;
 }
 
 interface ShardBatch {
@@ -34,7 +34,7 @@ interface ShardBatch {
   epoch: string;
   /** Entry id that the log must still contain; undefined to skip the check for data loss. */
   newest: string | undefined;
-  readonly envelopes: AdmissibleEnvelope[];
+  readonly envelopes: EnvelopeToAdmit[];
   /** Index of each envelope in the batch. */
   readonly positions: number[];
 }
@@ -88,7 +88,7 @@ export class AdmissionQueue {
   }
 
   /** Rejects when Redis fails. The envelope may or may not be in the log, so the device must retry. */
-  admit(envelope: AdmissibleEnvelope): Promise<AdmissionOutcome> {
+  admit(envelope: EnvelopeToAdmit): Promise<AdmissionOutcome> {
     const shard = shardOf(envelope.deviceId, this.#shardCount);
     return this.#batcher.run(shard, { shard, envelope });
   }

@@ -8,7 +8,7 @@ import { waitForDurability, type DurabilityRequirement } from '../../../platform
 /** Unit by metric name; null for a unitless metric. */
 export type UnitsByMetric = ReadonlyMap<string, string | null>;
 
-export interface AdmissibleEnvelope {
+export interface EnvelopeToAdmit {
   readonly deviceId: string;
   /** Registry version that the envelope was checked against. */
   readonly registryVersion: number;
@@ -31,7 +31,7 @@ export interface AdmitRequest {
   readonly epoch: string;
   /** Id of an entry that the caller saw in the log. If the log has lost it, the shard gets a new epoch. */
   readonly newest?: string | undefined;
-  readonly envelopes: readonly AdmissibleEnvelope[];
+  readonly envelopes: readonly EnvelopeToAdmit[];
 }
 
 export const ADMISSION_RESULTS = [
@@ -123,7 +123,7 @@ export class AdmitScript {
   }
 }
 
-function encodeMetrics(metrics: NonNullable<AdmissibleEnvelope['metrics']>): string {
+function encodeMetrics(metrics: NonNullable<EnvelopeToAdmit['metrics']>): string {
   const object = (units: UnitsByMetric) => Object.fromEntries([...units].map(([name, unit]) => [name, unit ?? '']));
   return JSON.stringify([object(metrics.known), object(metrics.new)]);
 }

@@ -7,7 +7,7 @@ import {
 } from '../../../core/limits/failure-score.ts';
 import { formatBlockedSource, type BlockedSource } from '../../../contracts/redis/source-block.ts';
 import { AUTH_FAILURE_POINTS, type AuthFailure } from './failure.ts';
-import type { RecentAdmissions } from './recent-admissions.ts';
+import type { RecentlyAdmittedSenders } from './recent-admissions.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /**
@@ -22,12 +22,12 @@ const MAX_SCORES = 100_000;
  */
 export class AuthFailureTracker {
   readonly #policy: FailureScorePolicy;
-  readonly #admissions: Pick<RecentAdmissions, 'has'>;
+  readonly #admissions: Pick<RecentlyAdmittedSenders, 'has'>;
   /** Separate maps, so that forged claimants cannot evict the score of their address. */
   readonly #addresses = new Map<string, FailureScore>();
   readonly #pairs = new Map<string, FailureScore>();
 
-  constructor(policy: FailureScorePolicy, admissions: Pick<RecentAdmissions, 'has'>) {
+  constructor(policy: FailureScorePolicy, admissions: Pick<RecentlyAdmittedSenders, 'has'>) {
     this.#policy = policy;
     this.#admissions = admissions;
   }

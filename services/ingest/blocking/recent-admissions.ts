@@ -28,7 +28,7 @@ interface DeviceSightings {
  * Tracks recently admitted addresses and devices, so that an authenticated device is not blocked for the failures of
  * others at its address. A repeat admission costs two lookups and no allocation.
  */
-export class RecentAdmissions {
+export class RecentlyAdmittedSenders {
   readonly #bySource = new Map<string, Sighting>();
   readonly #byDevice = new Map<string, DeviceSightings>();
   /** Cache expiry by block name, for sources that another process has admitted. */

@@ -9,12 +9,12 @@ import type { FailureScorePolicy } from '../../../core/limits/failure-score.ts';
 import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
-import { rejectedOutcome, type Rejected } from '../outcome.ts';
+import { rejectedOutcome, type RejectedOutcome } from '../outcome.ts';
 import { SourceBlockCache, type ExpiredBlock } from './source-block-cache.ts';
 import type { AuthFailure } from './failure.ts';
 import type { BlockingMetrics } from './blocking-metrics.ts';
 import type { NetworkBlocklist } from './network-blocks.ts';
-import { RecentAdmissions, ADMISSION_REPORT_TTL_MS } from './recent-admissions.ts';
+import { RecentlyAdmittedSenders, ADMISSION_REPORT_TTL_MS } from './recent-admissions.ts';
 import type { SecurityEventReporter } from './security-reporter.ts';
 import { AuthFailureTracker } from './failure-tracker.ts';
 
@@ -45,7 +45,7 @@ const MAX_GRACE_MS = 10_000;
 export class SourceBlocker {
   readonly #parts: SourceBlockerDependencies;
   readonly #options: SourceBlockerOptions;
-  readonly #admissions = new RecentAdmissions();
+  readonly #admissions = new RecentlyAdmittedSenders();
   readonly #suspects: AuthFailureTracker;
   readonly #active: SourceBlockCache;
   readonly #pendingBlocks = new Set<string>();
@@ -84,7 +84,7 @@ export class SourceBlocker {
   }
 
   /** Runs before any lookup, so that a blocked address cannot learn which API keys are valid. */
-  checkAddress(source: string | undefined, nowMs: number): Rejected | undefined {
+  checkAddress(source: string | undefined, nowMs: number): RejectedOutcome | undefined {
     if (source === undefined) return undefined;
     const byOperatorUntilMs = this.#parts.networks.blockedUntil(source, nowMs);
     if (byOperatorUntilMs !== undefined)
@@ -95,7 +95,7 @@ export class SourceBlocker {
       : blockedOutcome('too many invalid API keys from this address', untilMs, nowMs);
   }
 
-  checkPair(source: string | undefined, claimant: string, nowMs: number): Rejected | undefined {
+  checkPair(source: string | undefined, claimant: string, nowMs: number): RejectedOutcome | undefined {
     if (source === undefined) return undefined;
     const untilMs = this.#active.pairUntil(source, claimant, nowMs);
     return untilMs === undefined
@@ -231,7 +231,7 @@ const JITTER_S = 4;
  * Builds the `blocked` rejection.
  * @param untilMs end of the block in Unix milliseconds; Infinity if permanent
  */
-function blockedOutcome(detail: string, untilMs: number, nowMs: number): Rejected {
+function blockedOutcome(detail: string, untilMs: number, nowMs: number): RejectedOutcome {
   const remainingS = untilMs === Infinity ? PERMANENT_RETRY_AFTER_S : Math.ceil((untilMs - nowMs) / 1000);
   const retryAfterS = Math.max(1, Math.min(MAX_RETRY_AFTER_S, remainingS)) + Math.floor(Math.random() * JITTER_S);
   return { ...rejectedOutcome('blocked', { detail }), retryAfterS };

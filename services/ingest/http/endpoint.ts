@@ -2,7 +2,7 @@ import type { ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { remoteAddressOf, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
 import { successResult, failureResult, type Result } from '../../../core/result.ts';
 import type { IngestOutcomeRecorder } from '../outcome-recorder.ts';
-import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type Rejected } from '../outcome.ts';
+import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type RejectedOutcome } from '../outcome.ts';
 import { BodyCollector } from './body-collector.ts';
 import type { ClientAddressResolver } from '../../../platform/http/client-address.ts';
 import { readHeaders } from './read-headers.ts';
@@ -102,7 +102,7 @@ export class HttpEndpoint {
    * response uWebSockets would serve the rest of the TCP segment, such as a request smuggled behind a second
    * Content-Length. While a response is pending it closes the connection instead.
    */
-  #rejectAndClose(exchange: Exchange, outcome: Rejected): void {
+  #rejectAndClose(exchange: Exchange, outcome: RejectedOutcome): void {
     setImmediate(() => this.#respond(exchange, outcome, true));
   }
 
@@ -175,7 +175,7 @@ export class HttpEndpoint {
   }
 
   /** The order of the checks is the precedence of the problem codes. */
-  #checkFraming(request: HttpRequest): Result<FramedRequest, Rejected> {
+  #checkFraming(request: HttpRequest): Result<FramedRequest, RejectedOutcome> {
     const fail = (code: ProblemCode, detail?: string) =>
       failureResult(rejectedOutcome(code, detail === undefined ? undefined : { detail }));
     if (request.getQuery() !== undefined) return fail('malformed-request', 'no query string is accepted');
@@ -198,13 +198,13 @@ interface FramedRequest {
   readonly resource: HttpResource;
 }
 
-function openResource({ headers, resource }: FramedRequest): Result<BodyHandler, Rejected> {
+function openResource({ headers, resource }: FramedRequest): Result<BodyHandler, RejectedOutcome> {
   if (headers.contentLength !== undefined && headers.contentLength > resource.maxContentBytes) {
     return failureResult(tooLarge(resource));
   }
   return resource.open(headers);
 }
 
-function tooLarge({ maxContentBytes }: HttpResource): Rejected {
+function tooLarge({ maxContentBytes }: HttpResource): RejectedOutcome {
   return rejectedOutcome('payload-too-large', { detail: `at most ${maxContentBytes} bytes of content` });
 }

@@ -1,4 +1,4 @@
-import { KEYS_PATH, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { KEY_ROTATION_PATH, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { ENROLMENT_PATH } from '../../../contracts/protocol/possession.ts';
 import type { RegistryRequestQueue } from '../registry-requests/registry-request-queue.ts';
 import { createRequestStatusResource } from './registry-resources.ts';
@@ -17,7 +17,7 @@ export function createResourceRouter({ telemetry, enrolments, keys, requests }: 
   const fixed = new Map([
     [TELEMETRY_PATH, telemetry],
     [ENROLMENT_PATH, enrolments],
-    [KEYS_PATH, keys],
+    [KEY_ROTATION_PATH, keys],
   ]);
   return (path) => {
     const resource = fixed.get(path);

@@ -1,4 +1,4 @@
-import { MAX_REGISTRY_REQUEST_BYTES, REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
+import { MAX_REGISTRY_REQUEST_BYTES, REGISTRY_REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
 import { normaliseMediaType } from '../../../contracts/protocol/media-type.ts';
 import type { RegistryRequestKind } from '../../../contracts/redis/registry-request.ts';
 import { successResult, failureResult } from '../../../core/result.ts';
@@ -37,10 +37,12 @@ function jsonResource(decide: (headers: RequestHeaders) => BodyHandler): HttpRes
     method: 'POST',
     maxContentBytes: MAX_REGISTRY_REQUEST_BYTES,
     open: (headers) =>
-      normaliseMediaType(headers.contentType) === REQUEST_MEDIA_TYPE
+      normaliseMediaType(headers.contentType) === REGISTRY_REQUEST_MEDIA_TYPE
         ? successResult(decide(headers))
         : failureResult(
-            rejectedOutcome('unsupported-media-type', { detail: `the content type must be ${REQUEST_MEDIA_TYPE}` }),
+            rejectedOutcome('unsupported-media-type', {
+              detail: `the content type must be ${REGISTRY_REQUEST_MEDIA_TYPE}`,
+            }),
           ),
   };
 }

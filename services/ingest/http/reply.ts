@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { HttpResponse } from '../../../platform/http/uws.ts';
-import { problemOf } from '../../../contracts/protocol/problem.ts';
+import { createProblemDetails } from '../../../contracts/protocol/problem.ts';
 import { formatRateLimitPolicy, formatRateLimitHeader } from '../../../core/limits/rate-limit-status.ts';
 import type { RegistryResponse, HttpOutcome, IngestOutcome } from '../outcome.ts';
 
@@ -23,7 +23,7 @@ export function writeResponse(response: HttpResponse, outcome: HttpOutcome, clos
       end(response, `{"accepted":${outcome.readings}}`, closeConnection);
       return;
     }
-    const problem = problemOf(outcome.code, outcome.extras);
+    const problem = createProblemDetails(outcome.code, outcome.extras);
     response
       .writeStatus(`${problem.status} ${STATUS_CODES[problem.status] ?? ''}`)
       .writeHeader('Content-Type', 'application/problem+json');

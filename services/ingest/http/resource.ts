@@ -1,6 +1,6 @@
 import type { Result } from '../../../core/result.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
-import type { HttpOutcome, Rejected } from '../outcome.ts';
+import type { HttpOutcome, RejectedOutcome } from '../outcome.ts';
 
 export type BodyHandler = (arrival: RequestArrival, content: Uint8Array) => Promise<HttpOutcome>;
 
@@ -9,7 +9,7 @@ export interface HttpResource {
   readonly method: 'GET' | 'POST';
   readonly maxContentBytes: number;
   /** Validates the headers and returns the handler for the complete body. */
-  readonly open: (headers: RequestHeaders) => Result<BodyHandler, Rejected>;
+  readonly open: (headers: RequestHeaders) => Result<BodyHandler, RejectedOutcome>;
 }
 
 /** Returns undefined for an unknown path. */

@@ -1,6 +1,6 @@
 import { checkRateLimit, type RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
-import type { Rejected } from '../outcome.ts';
+import type { RejectedOutcome } from '../outcome.ts';
 
 /** Rejections that the whole process sends immediately. Below this rate they cost too little to be worth delaying. */
 const OVERALL_BUDGET: RateLimitPolicy = { name: 'overall', quota: 200, windowS: 1 };
@@ -53,7 +53,7 @@ export class Tarpit {
    * returns undefined, and the caller must respond itself.
    */
   hold(
-    outcome: Rejected,
+    outcome: RejectedOutcome,
     { source, proxy }: TarpitClient,
     send: () => void,
     nowMs = performance.now(),
@@ -108,7 +108,7 @@ export class Tarpit {
  * Whether a sender can provoke this rejection without limit. Rejections after the rate limit check are bounded by it,
  * and must be prompt: a device that resends its buffer after an outage may get a thousand `replay-detected` in a row.
  */
-function isUnmetered({ code, rateLimit }: Rejected): boolean {
+function isUnmetered({ code, rateLimit }: RejectedOutcome): boolean {
   if (code === 'temporary-reduced-capacity' || code === 'request-timeout') return false;
   return rateLimit === undefined || code === 'quota-exceeded';
 }

@@ -1,7 +1,7 @@
 import { explainTimeUnitError } from '../../../core/telemetry/senml/errors/time-unit.ts';
 import type { ClaimedKeyAndTime } from '../../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceKeyRecord, DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { rejectedOutcome, type Rejected } from '../outcome.ts';
+import { rejectedOutcome, type RejectedOutcome } from '../outcome.ts';
 
 export interface FreshnessWindow {
   readonly lateMs: number;
@@ -16,7 +16,10 @@ export interface EnvelopeArrival {
 }
 
 /** Returns the device's key that the claim names, or undefined. The signature check reports a missing key later. */
-export function findClaimedKey(device: DeviceRecord, { keyName }: ClaimedKeyAndTime): DeviceKeyRecord | undefined {
+export function findClaimedDeviceKey(
+  device: DeviceRecord,
+  { keyName }: ClaimedKeyAndTime,
+): DeviceKeyRecord | undefined {
   return keyName?.deviceId === device.id ? device.keys.get(keyName.keyId) : undefined;
 }
 
@@ -26,15 +29,15 @@ export function checkKeyAndFreshness(
   origin: ClaimedKeyAndTime,
   arrival: EnvelopeArrival,
   freshness: FreshnessWindow,
-): Rejected | undefined {
-  const key = findClaimedKey(device, origin);
+): RejectedOutcome | undefined {
+  const key = findClaimedDeviceKey(device, origin);
   return (
     (key === undefined ? undefined : checkKeyValidity(key, arrival.receivedMs)) ??
     checkFreshness(origin, arrival, freshness)
   );
 }
 
-function checkKeyValidity(key: DeviceKeyRecord, nowMs: number): Rejected | undefined {
+function checkKeyValidity(key: DeviceKeyRecord, nowMs: number): RejectedOutcome | undefined {
   if (key.revoked_at_ms !== null && nowMs >= key.revoked_at_ms) return rejectedOutcome('key-revoked');
   if (key.not_before_ms !== null && nowMs < key.not_before_ms) return rejectedOutcome('key-not-yet-valid');
   if (key.not_after_ms !== null && nowMs > key.not_after_ms) return rejectedOutcome('key-expired');
@@ -46,7 +49,7 @@ export function checkFreshness(
   { createdS, expiresS }: Pick<ClaimedKeyAndTime, 'createdS' | 'expiresS'>,
   arrival: EnvelopeArrival,
   freshness: FreshnessWindow,
-): Rejected | undefined {
+): RejectedOutcome | undefined {
   if (createdS === undefined) return undefined;
   const nowMs = arrival.receivedMs;
   const lateMs = nowMs - createdS * 1000;

@@ -1,5 +1,5 @@
 import type { RateLimitPolicy } from '../../../core/limits/gcra.ts';
-import type { RateLimits } from './rate-limiter.ts';
+import type { IngestRateLimitPolicies } from './rate-limiter.ts';
 
 export interface RequestRatesPerS {
   readonly device: number;
@@ -13,7 +13,7 @@ const SUSTAINED_S = 60;
 /** After a brief outage a device may catch up at twice its rate, within its per-minute quota. */
 const BURST_FACTOR = 2;
 
-export function createRateLimits({ device, byClass, address, overall }: RequestRatesPerS): RateLimits {
+export function createRateLimits({ device, byClass, address, overall }: RequestRatesPerS): IngestRateLimitPolicies {
   const classes = new Map([...byClass].map(([name, rate]) => [name, devicePolicies(rate)]));
   const others = devicePolicies(device);
   return {

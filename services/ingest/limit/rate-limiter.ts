@@ -7,7 +7,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { RateLimitQuota, consumeQuotas, type RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
 import { RateLimitQuotaCache } from './quota-cache.ts';
 
-export interface RateLimits {
+export interface IngestRateLimitPolicies {
   /** Policies for a device class. Must return the same array instance for the same class. */
   readonly device: (deviceClass: string) => readonly RateLimitPolicy[];
   readonly address: readonly RateLimitPolicy[];
@@ -38,7 +38,7 @@ const ADDRESS_SLOTS = 16;
  */
 export class RateLimiter {
   readonly #redis: Redis;
-  readonly #limits: RateLimits;
+  readonly #limits: IngestRateLimitPolicies;
   readonly #script: RateLimitScript;
   readonly #log: Logger;
   readonly #devices: RateLimitQuotaCache;
@@ -51,7 +51,7 @@ export class RateLimiter {
   #reporting = false;
   #reportedAllMs = 0;
 
-  constructor(options: { redis: Redis; shardCount: number; limits: RateLimits; log: Logger }) {
+  constructor(options: { redis: Redis; shardCount: number; limits: IngestRateLimitPolicies; log: Logger }) {
     this.#redis = options.redis;
     this.#limits = options.limits;
     this.#log = options.log;

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseTelemetryTopic, mqttTopics, type MqttReceipt } from '../../../contracts/protocol/mqtt-topics.ts';
-import { problemOf } from '../../../contracts/protocol/problem.ts';
+import { createProblemDetails } from '../../../contracts/protocol/problem.ts';
 import type { DeviceId } from '../../../core/identity/ids.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { MqttConnection, type MqttMessage } from '../../../platform/mqtt/mqtt-connection.ts';
@@ -96,10 +96,10 @@ export class MqttConsumer {
 
 /** An outcome is final unless a retry could change it. */
 function isFinal(outcome: IngestOutcome): boolean {
-  return outcome.kind === 'accepted' || ![429, 503].includes(problemOf(outcome.code).status);
+  return outcome.kind === 'accepted' || ![429, 503].includes(createProblemDetails(outcome.code).status);
 }
 
 function receiptOf(outcome: IngestOutcome, nonce: number | undefined): MqttReceipt {
   if (outcome.kind === 'accepted') return { nonce: String(nonce), status: 202, accepted: outcome.readings };
-  return { ...problemOf(outcome.code, outcome.extras), nonce: nonce === undefined ? null : String(nonce) };
+  return { ...createProblemDetails(outcome.code, outcome.extras), nonce: nonce === undefined ? null : String(nonce) };
 }

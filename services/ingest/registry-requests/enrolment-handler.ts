@@ -16,7 +16,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { RequestArrival } from '../http-request.ts';
 import type { SourceBlocker } from '../blocking/source-blocker.ts';
 import { checkFreshness, type FreshnessWindow } from '../identify/check-claim.ts';
-import { quotaExceeded } from '../limit/limit-outcome.ts';
+import { quotaExceededRejection } from '../limit/limit-outcome.ts';
 import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
 import { serviceUnavailable, rejectedOutcome, type HttpOutcome } from '../outcome.ts';
@@ -77,7 +77,7 @@ export class EnrolmentHandler {
     const skewed = checkFreshness({ createdS: request.created }, arrival, this.#freshness);
     if (skewed !== undefined) return skewed;
     const verdict = this.#parts.limiter.decideAnonymous(source, receivedMs * 1000);
-    if (!verdict.allowed) return quotaExceeded(verdict);
+    if (!verdict.allowed) return quotaExceededRejection(verdict);
     return {
       ...(await this.#enrol(request, { hash: tokenHash, deviceId: token.device }, receivedMs)),
       rateLimit: rateLimitStatusOf(verdict),

@@ -1,7 +1,7 @@
 import { hash as sha256 } from 'node:crypto';
 import { keyRotationRequestSchema, type KeyRotationRequest } from '../../../contracts/protocol/enrolment.ts';
 import {
-  KEYS_PATH,
+  KEY_ROTATION_PATH,
   parseSignedRequest,
   type UnverifiedRequestSignature,
 } from '../../../contracts/protocol/http-signature.ts';
@@ -13,8 +13,8 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from '../admit/admission-queue.ts';
 import type { SenderValidator, StaleRegistryResult } from '../sender-validator.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
-import { findClaimedKey } from '../identify/check-claim.ts';
-import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type Rejected } from '../outcome.ts';
+import { findClaimedDeviceKey } from '../identify/check-claim.ts';
+import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type RejectedOutcome } from '../outcome.ts';
 import { parseNewPublicKey, type NewPublicKey } from './new-key.ts';
 import { parseRequestBody } from './parse-request-body.ts';
 import type { RegistryRequestQueue } from './registry-request-queue.ts';
@@ -58,12 +58,12 @@ export class KeyRotationHandler {
       source,
       mayBeHeld: false,
       receivedMs,
-      readClaim: () => parseSignedRequest(headers, KEYS_PATH),
+      readClaim: () => parseSignedRequest(headers, KEY_ROTATION_PATH),
     } as const;
     return await this.#parts.senderChecks.run<UnverifiedRequestSignature, HttpOutcome>(
       message,
       async (claim, device, registryVersion) => {
-        const signer = findClaimedKey(device, claim);
+        const signer = findClaimedDeviceKey(device, claim);
         if (signer === undefined) return invalidSignature('keyid names no key of this device');
         const rejection = this.#checkSignature(claim, signer, content);
         if (rejection !== undefined) return rejection;
@@ -76,7 +76,7 @@ export class KeyRotationHandler {
     claim: UnverifiedRequestSignature,
     signer: DeviceKeyRecord,
     content: Uint8Array,
-  ): Rejected | undefined {
+  ): RejectedOutcome | undefined {
     if (sha256('sha256', content, 'base64') !== claim.digestBase64) {
       return invalidSignature('Content-Digest does not match the content');
     }
@@ -156,7 +156,7 @@ export class KeyRotationHandler {
   }
 }
 
-function rejectionOf(admission: Extract<AdmissionOutcome, string>): Rejected | undefined {
+function rejectionOf(admission: Extract<AdmissionOutcome, string>): RejectedOutcome | undefined {
   switch (admission) {
     case 'accepted':
       return undefined;
@@ -172,7 +172,7 @@ function rejectionOf(admission: Extract<AdmissionOutcome, string>): Rejected | u
   }
 }
 
-function invalidSignature(detail: string): Rejected {
+function invalidSignature(detail: string): RejectedOutcome {
   return rejectedOutcome('signature-invalid', { detail });
 }
 
@@ -180,7 +180,7 @@ function millisecondsOf(seconds: number | null): number | null {
   return seconds === null ? null : seconds * 1000;
 }
 
-function checkValidityPeriod(request: KeyRotationRequest, nowMs: number): Rejected | undefined {
+function checkValidityPeriod(request: KeyRotationRequest, nowMs: number): RejectedOutcome | undefined {
   const { not_before: notBeforeS, not_after: notAfterS } = request;
   if (notAfterS === null || (notAfterS * 1000 > nowMs && notAfterS > (notBeforeS ?? 0))) return undefined;
   const detail = 'must lie in the future and after not_before';
@@ -193,7 +193,7 @@ function checkKeyConflicts(
   request: KeyRotationRequest,
   key: NewPublicKey,
   nowMs: number,
-): Rejected | undefined {
+): RejectedOutcome | undefined {
   const keys = [...device.keys.values()];
   if (device.keys.has(request.key_id) || keys.some(({ thumbprint }) => thumbprint === key.thumbprint)) {
     return rejectedOutcome('key-exists');

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
 import { successResult, failureResult, type Result } from '../../../core/result.ts';
-import { rejectedOutcome, type Rejected } from '../outcome.ts';
-import { explainInvalidJson, parseJson } from '../parse-json.ts';
+import { rejectedOutcome, type RejectedOutcome } from '../outcome.ts';
+import { explainInvalidJson, parseStrictJson } from '../parse-json.ts';
 
 /** Parses and validates the JSON body of a registry request. */
-export function parseRequestBody<T>(content: Uint8Array, schema: z.ZodType<T>): Result<T, Rejected> {
-  const input = parseJson(content);
+export function parseRequestBody<T>(content: Uint8Array, schema: z.ZodType<T>): Result<T, RejectedOutcome> {
+  const input = parseStrictJson(content);
   if (input === undefined) {
     return failureResult(rejectedOutcome('malformed-body', { detail: explainInvalidJson(content) }));
   }

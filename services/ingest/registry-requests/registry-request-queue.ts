@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { problemOf } from '../../../contracts/protocol/problem.ts';
+import { createProblemDetails } from '../../../contracts/protocol/problem.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
   encodeRegistryRequest,
@@ -19,7 +19,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { SourceBlocker } from '../blocking/source-blocker.ts';
 import type { RequestArrival } from '../http-request.ts';
-import { quotaExceeded } from '../limit/limit-outcome.ts';
+import { quotaExceededRejection } from '../limit/limit-outcome.ts';
 import { rateLimitStatusOf } from '../../../core/limits/rate-limit-status.ts';
 import type { RateLimiter } from '../limit/rate-limiter.ts';
 import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type UnavailableReason } from '../outcome.ts';
@@ -105,7 +105,7 @@ export class RegistryRequestQueue {
     const blocked = this.#parts.blocker.checkAddress(source, receivedMs);
     if (blocked !== undefined) return blocked;
     const verdict = this.#parts.limiter.decideAnonymous(source, receivedMs * 1000);
-    if (!verdict.allowed) return quotaExceeded(verdict);
+    if (!verdict.allowed) return quotaExceededRejection(verdict);
     const rateLimit = rateLimitStatusOf(verdict);
     try {
       const { state, outcome } = await this.#readStatus(redisKeys.requestState(id));
@@ -143,9 +143,7 @@ export class RegistryRequestQueue {
   }
 
   /** A change counts as done only once it is projected; until then ingest would still reject the device. */
-  async #readStatus(
-    stateKey: string,
-  ): Promise<{
+  async #readStatus(stateKey: string): Promise<{
     readonly state: RegistryRequestStatus | undefined;
     readonly outcome: RegistryRequestOutcome | undefined;
   }> {
@@ -165,5 +163,5 @@ export class RegistryRequestQueue {
 }
 
 function problemIn(outcome: RegistryRequestOutcome | undefined): Record<string, unknown> {
-  return outcome?.state === 'refused' ? { problem: problemOf(outcome.code) } : {};
+  return outcome?.state === 'refused' ? { problem: createProblemDetails(outcome.code) } : {};
 }

@@ -1,7 +1,7 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseApiKeyRecord, type ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
-import { parseSigningKeyName } from '../../../core/identity/ids.ts';
+import { parseQualifiedKeyId } from '../../../core/identity/ids.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** Unverified fields of a message that may identify its sender. */
@@ -27,7 +27,7 @@ export function rejectedSenderOf({
   deviceId,
 }: SenderHints): RejectedSender | undefined {
   const apiKeyId = parseApiKey(apiKey)?.id;
-  const signer = deviceId ?? parseSigningKeyName(KEY_ID.exec(signatureInput)?.[1] ?? '')?.deviceId;
+  const signer = deviceId ?? parseQualifiedKeyId(KEY_ID.exec(signatureInput)?.[1] ?? '')?.deviceId;
   return apiKeyId === undefined && signer === undefined ? undefined : { apiKeyId, deviceId: signer };
 }
 
@@ -38,7 +38,7 @@ export interface ResolvedSender {
 }
 
 /** Looks up each sender's device in the registry, in order; undefined where there is none. */
-export async function resolveSenders(
+export async function resolveSenderDevices(
   redis: Redis,
   senders: readonly RejectedSender[],
 ): Promise<readonly (ResolvedSender | undefined)[]> {

@@ -1,13 +1,13 @@
 import { PROBLEM_CODES, type ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { MAX_REJECTION_DETAIL_LENGTH, MAX_REJECTED_DEVICES } from '../../../contracts/redis/rejection.ts';
+import { MAX_REJECTION_DETAIL_LENGTH, MAX_DEVICES_IN_REJECTION_LOG } from '../../../contracts/redis/rejection.ts';
 import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
-import type { Rejected } from '../outcome.ts';
+import type { RejectedOutcome } from '../outcome.ts';
 import { RejectionCounter } from './rejection-counts.ts';
-import { resolveSenders, rejectedSenderOf, type RejectedSender, type SenderHints } from './rejected-sender.ts';
+import { resolveSenderDevices, rejectedSenderOf, type RejectedSender, type SenderHints } from './rejected-sender.ts';
 
 const WRITE_INTERVAL_MS = 1000;
 /** The first rejection of a series is written immediately; repeats are aggregated over this interval. */
@@ -61,7 +61,7 @@ export class RejectionLog {
   }
 
   /** @param hints undefined if the headers could not be parsed */
-  record(hints: SenderHints | undefined, outcome: Rejected): void {
+  record(hints: SenderHints | undefined, outcome: RejectedOutcome): void {
     const { code } = outcome;
     this.#counts.add(code, '', 1);
     // Reduced capacity is the platform's problem, not the device's.
@@ -118,7 +118,7 @@ export class RejectionLog {
   }
 
   async #writeSeries(due: readonly Series[]): Promise<void> {
-    const senders = await resolveSenders(
+    const senders = await resolveSenderDevices(
       this.#redis,
       due.map(({ sender }) => sender),
     );
@@ -132,12 +132,12 @@ export class RejectionLog {
     if (items.length === 0) return;
     await this.#script(
       [redisKeys.rejections, redisKeys.rejectedDevices],
-      [MAX_REJECTED_DEVICES, JSON.stringify(items)],
+      [MAX_DEVICES_IN_REJECTION_LOG, JSON.stringify(items)],
     );
   }
 }
 
-function detailOf({ extras }: Rejected): string {
+function detailOf({ extras }: RejectedOutcome): string {
   const errors: readonly unknown[] = Array.isArray(extras?.['errors']) ? extras['errors'] : [];
   const [first] = errors;
   const isError = typeof first === 'object' && first !== null && 'pointer' in first && 'detail' in first;

@@ -18,7 +18,7 @@ export interface EnvelopeMetadata {
   readonly receivedUs: number;
 }
 
-export interface Envelope extends EnvelopeMetadata {
+export interface EnvelopeToVerify extends EnvelopeMetadata {
   /** r and s, 64 bytes. */
   readonly signature: Uint8Array;
   /** The bytes that were signed. */

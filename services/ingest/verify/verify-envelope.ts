@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto';
-import { formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { encodeRelativeTimeIndexes } from '../../../contracts/redis/time-offset.ts';
-import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import type { ResolvedSenmlPack } from '../../../core/telemetry/senml/resolver.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
-import type { Envelope, VerificationResult } from './envelope.ts';
+import type { EnvelopeToVerify, VerificationResult } from './envelope.ts';
 import { parsePackContent } from './parse-pack-content.ts';
 import { unreportedSecondaryUnits } from './sent-units.ts';
 
@@ -17,7 +17,7 @@ export interface VerifyOptions {
 
 /** Checks an envelope's digest and signature over the received bytes, then the syntax and content of its pack. */
 export function verifyEnvelope(
-  envelope: Envelope,
+  envelope: EnvelopeToVerify,
   verifier: SignatureVerifier,
   options: VerifyOptions,
 ): VerificationResult {
@@ -35,18 +35,19 @@ export function verifyEnvelope(
   return verified(envelope, pack.value, options.chunksEnabled);
 }
 
-function verified(envelope: Envelope, pack: ResolvedSenmlPack, chunksEnabled: boolean): VerificationResult {
+function verified(envelope: EnvelopeToVerify, pack: ResolvedSenmlPack, chunksEnabled: boolean): VerificationResult {
   const { deviceId: device, key, nonce, createdUs, receivedUs } = envelope;
   const { metrics, units, metric } = pack.columns;
   const relative = encodeRelativeTimeIndexes(pack.relative, metric.length);
   // A chunk's times can only be shifted together, so a partly relative pack keeps single readings.
-  const columns = chunksEnabled && (relative === '' || relative === 'all') ? extractChunks(pack.columns) : pack.columns;
+  const columns =
+    chunksEnabled && (relative === '' || relative === 'all') ? compressIntoChunks(pack.columns) : pack.columns;
   const sentUnits = unreportedSecondaryUnits(pack.secondaryUnits);
   return {
     kind: 'verified',
     ...(relative !== '' && { relative }),
     ...(sentUnits.length > 0 && { sentUnits }),
-    pack: formatAdmittedPack({ device, key, nonce, created_us: createdUs, received_us: receivedUs, ...columns }),
+    pack: serialiseAdmittedPack({ device, key, nonce, created_us: createdUs, received_us: receivedUs, ...columns }),
     readings: metric.length,
     metrics: metrics.map((name, index) => ({ name, unit: units[index] ?? null })),
     warnings: [...pack.warnings].map(([index, warning]) => ({ metric: metrics[metric[index] ?? 0] ?? '', ...warning })),

@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import { Piscina, queueOptionsSymbol, type PiscinaTask } from 'piscina';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { SignatureBackend } from '../../../platform/crypto/signature-verifier.ts';
-import type { Envelope, EnvelopeMetadata, VerificationResult, EnvelopeBatch } from './envelope.ts';
+import type { EnvelopeToVerify, EnvelopeMetadata, VerificationResult, EnvelopeBatch } from './envelope.ts';
 import { decodeVerificationResults, type VerificationResultBatch } from './verified-batch.ts';
 
 export interface VerifierThreadPoolOptions {
@@ -25,7 +25,7 @@ const MAX_CACHED_KEYS = 100_000;
 const MAX_WAITING_PER_LANE = 8192;
 
 interface QueuedEnvelope {
-  readonly envelope: Envelope;
+  readonly envelope: EnvelopeToVerify;
   readonly settle: (verification: VerificationResult) => void;
   readonly fail: (error: unknown) => void;
 }
@@ -82,7 +82,7 @@ export class VerifierThreadPool {
   }
 
   /** Returns undefined when the queue is full. */
-  verify(envelope: Envelope): Promise<VerificationResult> | undefined {
+  verify(envelope: EnvelopeToVerify): Promise<VerificationResult> | undefined {
     const index = shardOf(envelope.deviceId, this.#lanes.length);
     const lane = this.#lanes[index];
     if (lane === undefined || lane.waiting.length >= MAX_WAITING_PER_LANE) return undefined;

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
-import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
+import type { ChannelConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { SmtpSender } from '../../../platform/sending/mail/mail-sender.ts';
 import { OAuthTokenCache } from '../../../platform/sending/mail/oauth-tokens.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
@@ -110,7 +110,7 @@ class EmailSender implements ChannelTypeSender<'email'> {
 }
 
 function recipientsOf(
-  { to }: ConfigurationOf<'email'>,
+  { to }: ChannelConfigurationOf<'email'>,
   { email: address, purpose }: OutgoingMessage,
 ): readonly string[] {
   if (address !== null) return [address];

@@ -18,7 +18,7 @@ const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 
 const stampOf = ({ alert }: AlertMessageContent): string => `${alert.state}, v${alert.version}`;
 
-export function toPlainText({ contents, notice, language }: OutgoingMessage): MessageText {
+export function toMessageText({ contents, notice, language }: OutgoingMessage): MessageText {
   if (notice !== undefined) {
     const title = noticeSubject(notice, language);
     return { title, text: notice.text, url: notice.action?.url, urgency: 'normal', stamp: '' };

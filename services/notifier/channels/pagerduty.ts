@@ -4,7 +4,7 @@ import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../p
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
-import { escapeAndTruncate, toPlainText } from './message-text.ts';
+import { escapeAndTruncate, toMessageText } from './message-text.ts';
 import { joinUrl, JSON_HEADERS, sendInSteps } from './requests.ts';
 import { MACHINE_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
@@ -78,7 +78,7 @@ function eventsOf({ alert, title, text, url, reason }: AlertMessageContent, sour
 }
 
 function testEvent(message: OutgoingMessage, source: string): Event {
-  const { title, text } = toPlainText(message);
+  const { title, text } = toMessageText(message);
   const payload = { summary: escapeAndTruncate(title, 1024), source, severity: 'info', custom_details: { text } };
   return ['trigger', EVENTS, { event_action: 'trigger', dedup_key: message.id, payload }];
 }

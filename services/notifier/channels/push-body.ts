@@ -1,5 +1,5 @@
 import type { OutgoingMessage } from '../messages/message.ts';
-import { escapeAndTruncate, toPlainText } from './message-text.ts';
+import { escapeAndTruncate, toMessageText } from './message-text.ts';
 
 export interface WebPushPayload {
   readonly id: string;
@@ -24,7 +24,7 @@ const MAX_TEXT_BYTES = 1400;
 
 export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
   const { id, contents, notice } = message;
-  const { title, text, url = '/', urgency } = toPlainText(message);
+  const { title, text, url = '/', urgency } = toMessageText(message);
   const content = {
     id,
     title: escapeAndTruncate(title, MAX_TITLE_BYTES, { unit: 'bytes' }),

@@ -1,5 +1,5 @@
 import { generateRequestDetails, getVapidHeaders } from 'web-push';
-import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { RecipientDeliveryTracker } from '../../../platform/sending/address-results.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
@@ -83,7 +83,7 @@ class PushSender implements ChannelTypeSender<'push'> {
   async #push(
     channel: ChannelOf<'push'>,
     content: WebPushPayload,
-    { endpoint, keys }: StoredPushTarget,
+    { endpoint, keys }: StoredPushSubscription,
   ): Promise<Sent> {
     let request;
     try {

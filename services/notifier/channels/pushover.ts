@@ -1,9 +1,9 @@
 import { pushoverSecretFields } from '../../../contracts/operations/channel-types/pushover.ts';
-import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
+import type { ChannelConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { describeHttpError, isSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
+import { describeHttpError, isHttpSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
+import { escapeAndTruncate, joinLines, toMessageText } from './message-text.ts';
 import { joinUrl, FORM_HEADERS, sendInSteps } from './requests.ts';
 import { HUMAN_CHANNEL_TRAITS, type ChannelTypeDefinition } from './type-definition.ts';
 
@@ -41,8 +41,11 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
   }),
 };
 
-function writeFields(configuration: ConfigurationOf<'pushover'>, message: OutgoingMessage): Record<string, string> {
-  const { title, text, stamp, url, urgency } = toPlainText(message);
+function writeFields(
+  configuration: ChannelConfigurationOf<'pushover'>,
+  message: OutgoingMessage,
+): Record<string, string> {
+  const { title, text, stamp, url, urgency } = toMessageText(message);
   // An emergency rings until it is cancelled by its alert's tag.
   const tag = message.purpose === 'summary' ? undefined : message.contents[0]?.alert.id;
   const priority = PRIORITIES[urgency === 'emergency' && tag === undefined ? 'high' : urgency];
@@ -57,7 +60,7 @@ function writeFields(configuration: ConfigurationOf<'pushover'>, message: Outgoi
 }
 
 function classifyResponse(reply: HttpReply): Sent {
-  if (isSuccess(reply) && reply.json['status'] === 1) return { ok: true };
+  if (isHttpSuccess(reply) && reply.json['status'] === 1) return { ok: true };
   // Pushover blocks clients that repeat a request after a 4xx.
   const isRejected = reply.status >= 400 && reply.status < 500;
   return sendFailure(

@@ -2,11 +2,11 @@ import { telegramSecretFields } from '../../../contracts/operations/channel-type
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import {
   describeHttpError,
-  isSuccess,
+  isHttpSuccess,
   classifyHttpReply,
   type HttpReply,
 } from '../../../platform/sending/web/http-reply.ts';
-import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toMessageText } from './message-text.ts';
 import { joinUrl, JSON_HEADERS, sendToEachRecipient } from './requests.ts';
 import { HUMAN_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
 
@@ -16,7 +16,7 @@ export const telegramChannelType: ChannelTypeDefinition<'telegram'> = {
   traits: () => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: ratePerMinute(20) }),
   open: ({ poster }) => ({
     async send({ configuration: { token, to, api_url: apiUrl } }, message) {
-      const { title, text, stamp, url, urgency } = toPlainText(message);
+      const { title, text, stamp, url, urgency } = toMessageText(message);
       const heading = escapeAndTruncate(title, 300, { escape: escapeMention });
       const content = {
         text: joinLines(heading, escapeAndTruncate(text, 3000, { escape: escapeMention }), stamp, url),
@@ -39,7 +39,7 @@ export const telegramChannelType: ChannelTypeDefinition<'telegram'> = {
 };
 
 function classifyResponse(reply: HttpReply, chats: number): Sent {
-  if (isSuccess(reply))
+  if (isHttpSuccess(reply))
     return reply.json['ok'] === true ? { ok: true } : sendFailure(describeHttpError(reply), 'channel');
   // 400: the chat does not exist or has a new id. 403: the bot was blocked or removed.
   const isChatError = reply.json['ok'] === false && (reply.status === 400 || reply.status === 403);

@@ -2,7 +2,7 @@ import { twilioSecretFields } from '../../../contracts/operations/channel-types/
 import { basicAuthHeader } from '../../../platform/sending/basic-auth.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import { escapeAndTruncate, joinLines, toPlainText } from './message-text.ts';
+import { escapeAndTruncate, joinLines, toMessageText } from './message-text.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { joinUrl, FORM_HEADERS, sendToEachRecipient } from './requests.ts';
 import { HUMAN_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
@@ -37,7 +37,7 @@ const escape = (character: string): string => GSM_SUBSTITUTES[character] ?? char
 const MAX_TEXT_LENGTH = 320;
 
 export function renderSms(message: OutgoingMessage): string {
-  const { title, text, stamp, url } = toPlainText(message);
+  const { title, text, stamp, url } = toMessageText(message);
   return joinLines(escapeAndTruncate(title, 140, { escape }), fitText(text, message), stamp, url);
 }
 

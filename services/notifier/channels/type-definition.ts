@@ -1,5 +1,5 @@
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
-import type { ConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
+import type { ChannelConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { RoutingChannel } from '../../../core/notifications/routing.ts';
 import type { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
@@ -17,7 +17,7 @@ export interface ChannelLimits {
 export type ChannelTraits = Pick<RoutingChannel, 'isMachine' | 'hasRecipients' | 'needsEnd' | 'isMail'> & ChannelLimits;
 
 export type ChannelOf<Kind extends ChannelType> = Pick<StoredChannel, 'id' | 'version'> & {
-  readonly configuration: ConfigurationOf<Kind>;
+  readonly configuration: ChannelConfigurationOf<Kind>;
 };
 
 export interface SenderContext {
@@ -36,7 +36,7 @@ export interface ChannelTypeSender<Kind extends ChannelType> {
 /** What the notifier needs to know about a channel type. Its schema is in contracts/operations/channel-types. */
 export interface ChannelTypeDefinition<Kind extends ChannelType> {
   /** Traits with the type's default limits, which a channel's settings can override. */
-  traits(configuration: ConfigurationOf<Kind>): ChannelTraits;
+  traits(configuration: ChannelConfigurationOf<Kind>): ChannelTraits;
   open(context: SenderContext): ChannelTypeSender<Kind>;
 }
 

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { unescape } from 'node:querystring';
-import type { Preset } from '../../../contracts/operations/channel-types/webhook.ts';
+import type { WebhookPresetName } from '../../../contracts/operations/channel-types/webhook.ts';
 import type { WebhookSecret } from '../../../control/notifications/channels/configuration.ts';
 import { basicAuthHeaderFromUrl } from '../../../platform/sending/basic-auth.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
@@ -12,13 +12,13 @@ import { NtfyQuota } from './presets/ntfy-quota.ts';
 import { ntfyPreset } from './presets/ntfy.ts';
 import type { WebhookPreset } from './presets/preset.ts';
 import { slackPreset } from './presets/slack.ts';
-import { standardPreset } from './presets/standard.ts';
+import { standardWebhookPreset } from './presets/standard.ts';
 import { teamsPreset } from './presets/teams.ts';
 import { JSON_HEADERS } from './requests.ts';
 import type { ChannelTypeDefinition } from './type-definition.ts';
 
-const PRESETS: Readonly<Record<Preset, WebhookPreset>> = {
-  standard: standardPreset,
+const PRESETS: Readonly<Record<WebhookPresetName, WebhookPreset>> = {
+  standard: standardWebhookPreset,
   'home-assistant': homeAssistantPreset,
   ntfy: ntfyPreset,
   slack: slackPreset,

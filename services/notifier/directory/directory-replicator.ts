@@ -4,7 +4,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
-  AUDIT_HEAD_FIELD,
+  LAST_AUDIT_ENTRY_FIELD,
   DIRECTORY_QUERIES,
   DIRECTORY_REVISION_FIELD,
   SUBSCRIBER_FINGERPRINTS_QUERY,
@@ -33,12 +33,13 @@ export class RoutingDirectoryReplicator {
   async pass(): Promise<void> {
     const { rows } = await this.#database.query<{ hash: string }>('SELECT hash FROM audit_head');
     const auditHead = rows[0]?.hash ?? 'none';
-    const isProjected = auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, AUDIT_HEAD_FIELD));
+    const isProjected =
+      auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD));
     if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return;
     const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
     const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
     if (writes.length > 0) writes.push([DIRECTORY_REVISION_FIELD, randomUUID(), '']);
-    if (!isProjected) writes.push([AUDIT_HEAD_FIELD, auditHead, '']);
+    if (!isProjected) writes.push([LAST_AUDIT_ENTRY_FIELD, auditHead, '']);
     const keys = [redisKeys.notifyDirectory, redisKeys.notifyDirectoryVersions];
     if (writes.length > 0) await this.#write(keys, writes.flat());
     this.#comparedMs = performance.now();

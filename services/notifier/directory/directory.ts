@@ -6,12 +6,12 @@ import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import {
-  partOfSubscriber,
+  subscriberPartitionOf,
   DIRECTORY_REVISION_FIELD,
   SUBSCRIBER_PARTITION_PREFIX,
-  type AccountEntry,
+  type DirectoryAccount,
   type DirectoryRows,
-  type SubscriberEntry,
+  type DirectorySubscriber,
 } from './parts.ts';
 
 /** In-memory copy of the routes, channels, accounts and subscribers in Redis. Survives their loss there. */
@@ -23,12 +23,12 @@ export class RoutingDirectory {
   /** True if an enabled channel cannot be decrypted, usually because the key ring lacks its key. */
   hasUnreadableChannel = false;
   /** Enabled accounts by id. */
-  accounts: ReadonlyMap<string, AccountEntry> = new Map();
+  accounts: ReadonlyMap<string, DirectoryAccount> = new Map();
   stoppedMails: ReadonlySet<string> = new Set();
   /** Recorded causes of active alerts, by alert id. */
   causes: ReadonlyMap<string, Alert['cause']> = new Map();
   /** Subscribers by directory part. */
-  readonly subscribers = new Map<string, readonly SubscriberEntry[]>();
+  readonly subscribers = new Map<string, readonly DirectorySubscriber[]>();
   readonly #redis: Redis;
   readonly #keyRing: KeyRing;
   readonly #log: Logger;
@@ -41,8 +41,8 @@ export class RoutingDirectory {
     this.#log = log;
   }
 
-  findSubscriber(id: string): SubscriberEntry | undefined {
-    return this.subscribers.get(partOfSubscriber(id))?.find((subscriber) => subscriber.id === id);
+  findSubscriber(id: string): DirectorySubscriber | undefined {
+    return this.subscribers.get(subscriberPartitionOf(id))?.find((subscriber) => subscriber.id === id);
   }
 
   /** Reloads the changed parts. Calls are serialised, so that an older read never overwrites a newer one. */
@@ -65,7 +65,8 @@ export class RoutingDirectory {
   }
 
   #apply(part: string, rows: unknown): void {
-    if (part.startsWith(SUBSCRIBER_PARTITION_PREFIX)) this.subscribers.set(part, rows as readonly SubscriberEntry[]);
+    if (part.startsWith(SUBSCRIBER_PARTITION_PREFIX))
+      this.subscribers.set(part, rows as readonly DirectorySubscriber[]);
     const { routes, channels, accounts, stoppedMails, causes } = { [part]: rows } as Partial<DirectoryRows>;
     if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {

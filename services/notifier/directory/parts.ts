@@ -1,19 +1,19 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/notifications/channels/stored-channel.ts';
-import { MAX_PUSH_TARGETS } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { MAX_PUSH_SUBSCRIPTIONS } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/routes/stored-route.ts';
 import type { RoutingAccount, PublicSubscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
 /** The directory: the notifier's PostgreSQL data, projected into Redis as JSON. Secrets stay encrypted. */
 
-export interface AccountEntry extends RoutingAccount {
+export interface DirectoryAccount extends RoutingAccount {
   readonly language: Language | null;
   readonly email_sealed: string | null;
   readonly push: readonly { readonly id: string; readonly sealed: string }[];
 }
 
-export interface SubscriberEntry extends PublicSubscriber {
+export interface DirectorySubscriber extends PublicSubscriber {
   readonly email_sealed: string;
   readonly language: Language;
   readonly time_zone: string;
@@ -22,7 +22,7 @@ export interface SubscriberEntry extends PublicSubscriber {
 export interface DirectoryRows {
   readonly routes: readonly RouteRow[];
   readonly channels: readonly (Omit<ChannelRow, 'failing_since'> & { readonly failing_since: string | null })[];
-  readonly accounts: readonly AccountEntry[];
+  readonly accounts: readonly DirectoryAccount[];
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
   readonly causes: readonly { readonly alert: string; readonly cause: Alert['cause'] }[];
 }
@@ -33,7 +33,7 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
   accounts: `
     SELECT a.id, a.handle, a.role, a.zones, a.language, a.email_sealed, (
       SELECT coalesce(json_agg(p), '[]') FROM (
-        SELECT id, sealed FROM push_subscriptions WHERE account_id = a.id ORDER BY created_at DESC LIMIT ${MAX_PUSH_TARGETS}) p) AS push
+        SELECT id, sealed FROM push_subscriptions WHERE account_id = a.id ORDER BY created_at DESC LIMIT ${MAX_PUSH_SUBSCRIPTIONS}) p) AS push
     FROM accounts a WHERE NOT a.disabled ORDER BY a.id`,
   stoppedMails: 'SELECT route_id AS route, account_id AS account FROM stopped_mails ORDER BY 1, 2',
   causes: `
@@ -43,7 +43,7 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
 
 /** Subscribers are split into 256 parts by their id, so that one new subscriber rewrites little. */
 export const SUBSCRIBER_PARTITION_PREFIX = 'subscribers:';
-export const partOfSubscriber = (id: string): string => `${SUBSCRIBER_PARTITION_PREFIX}${id.slice(0, 2)}`;
+export const subscriberPartitionOf = (id: string): string => `${SUBSCRIBER_PARTITION_PREFIX}${id.slice(0, 2)}`;
 
 /** Fingerprint of each subscriber part. A confirmed subscriber's row changes only when its address is re-encrypted. */
 export const SUBSCRIBER_FINGERPRINTS_QUERY = `
@@ -61,4 +61,4 @@ export const SUBSCRIBER_QUERY = `
 /** Field of the versions hash that changes with every write. */
 export const DIRECTORY_REVISION_FIELD = 'revision';
 /** Field of the versions hash: the directory includes every change up to this entry of the audit log. */
-export const AUDIT_HEAD_FIELD = 'audit';
+export const LAST_AUDIT_ENTRY_FIELD = 'audit';

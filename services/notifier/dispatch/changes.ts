@@ -1,5 +1,5 @@
 import type { Delivery } from '../../../core/notifications/delivery.ts';
-import type { DeliveryHistoryEntry } from '../history/history-entry.ts';
+import type { DeliveryHistoryBatch } from '../history/history-entry.ts';
 
 /** What the coordinator has changed in memory since its last commit. */
 export class UncommittedChanges {
@@ -7,13 +7,13 @@ export class UncommittedChanges {
   fields = new Map<string, unknown>();
   /** Pending writes to the delivery history in PostgreSQL. */
   deliveries = new Map<string, Delivery>();
-  attempts: DeliveryHistoryEntry['attempts'][number][] = [];
-  channels: DeliveryHistoryEntry['channels'][number][] = [];
-  realAlerts: DeliveryHistoryEntry['realAlerts'][number][] = [];
+  attempts: DeliveryHistoryBatch['attempts'][number][] = [];
+  channels: DeliveryHistoryBatch['channels'][number][] = [];
+  realAlerts: DeliveryHistoryBatch['realAlerts'][number][] = [];
 
   take(nowMs: number): {
     readonly fields: ReadonlyMap<string, unknown>;
-    readonly history: DeliveryHistoryEntry | undefined;
+    readonly history: DeliveryHistoryBatch | undefined;
   } {
     const { fields, deliveries, attempts, channels, realAlerts } = this;
     Object.assign(this, new UncommittedChanges());

@@ -38,7 +38,7 @@ export function initialChannelHealth(channel: StoredChannel, isEdited: boolean, 
 }
 
 /** The channel's health after a send. Returns the same object if nothing changes. */
-export function healthAfterSend(health: ChannelHealth, sent: SendResult, nowMs: number): ChannelHealth {
+export function channelHealthAfterSend(health: ChannelHealth, sent: SendResult, nowMs: number): ChannelHealth {
   // A rejected recipient still proves that connecting and authenticating work.
   if (sent.ok || sent.concerns === 'recipient') {
     return sent.ok || health.failure?.isAtConnect === true ? recover(health, nowMs) : health;
@@ -60,7 +60,7 @@ export function healthAfterSend(health: ChannelHealth, sent: SendResult, nowMs: 
 }
 
 /** The channel's health after a connection check. Success clears only connection failures, not send failures. */
-export function healthAfterCheck(health: ChannelHealth, checked: SendResult, nowMs: number): ChannelHealth {
+export function channelHealthAfterCheck(health: ChannelHealth, checked: SendResult, nowMs: number): ChannelHealth {
   const { failure } = health;
   if (checked.ok) return failure?.isAtConnect === true ? recover(health, nowMs) : health;
   if (failure !== null && (!failure.isAtConnect || failure.reason === checked.failure)) return health;

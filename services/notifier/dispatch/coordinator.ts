@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { ChannelSender } from '../channels/channel-type.ts';
 import { RoutingDirectoryReplicator } from '../directory/directory-replicator.ts';
 import { sanitiseSendResult } from '../send/job-runner.ts';
-import { COORDINATOR_LEASE_MS, type HeartbeatResult } from '../store/notifier-store.ts';
+import { COORDINATOR_LEASE_MS, type CoordinatorHeartbeatResult } from '../store/notifier-store.ts';
 import { CoordinatorTerm, type CoordinatorTermContext } from './term.ts';
 
 export interface CoordinatorContext extends CoordinatorTermContext {
@@ -21,7 +21,7 @@ export class Coordinator {
   readonly #stop = new AbortController();
   #term: CoordinatorTerm | undefined;
   #running: Promise<void> | undefined;
-  #heartbeat: HeartbeatResult | undefined;
+  #heartbeat: CoordinatorHeartbeatResult | undefined;
   #shortTerms = 0;
   #abstainUntilMs = 0;
 

@@ -2,8 +2,8 @@ import type { Pool } from 'pg';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
 import {
-  findAlertsWithExternalDeliveries,
-  findUnfinishedAlerts,
+  findAlertIdsWithUnqueuedDeliveries,
+  findAlertIdsToReconcile,
   readDeliveryHistories,
   skipOrphanedDeliveries,
 } from '../history/read-history.ts';
@@ -45,7 +45,7 @@ export class DatabaseSync {
     const { database, redis } = this.#context;
     await flushDeliveryHistory(redis, database);
     const tracked = [...this.#dispatcher.logs.series].flatMap(({ alerts }) => alerts.map(({ id }) => id));
-    await this.#import([...new Set([...tracked, ...(await findUnfinishedAlerts(database))])]);
+    await this.#import([...new Set([...tracked, ...(await findAlertIdsToReconcile(database))])]);
     this.#isRebuilt = true;
   }
 
@@ -70,7 +70,7 @@ export class DatabaseSync {
     }
     if (performance.now() - this.#polledMs < POLL_INTERVAL_MS) return;
     this.#polledMs = performance.now();
-    await this.#import(await findAlertsWithExternalDeliveries(database));
+    await this.#import(await findAlertIdsWithUnqueuedDeliveries(database));
     for (const entry of await claimOutboxMessages(database, [...this.#dispatcher.outbox.keys()]))
       this.#dispatcher.offerOutbox(entry);
   }

@@ -11,7 +11,7 @@ import {
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { StoredDeliveryHistory } from '../history/read-history.ts';
 import type { NotifierMetrics } from '../metrics.ts';
-import type { OutboxEntry } from '../outbox/outbox-rows.ts';
+import type { ClaimedOutboxMessage } from '../outbox/outbox-rows.ts';
 import type { SendJob } from '../send-job.ts';
 import { NotificationLogCache, type StoredNotificationState } from './notification-log-cache.ts';
 import { UncommittedChanges } from './changes.ts';
@@ -138,7 +138,7 @@ export class Dispatcher {
     this.#reconciler.markSeries(routes.series);
   }
 
-  offerOutbox({ id, channel, isPublic, attempts, dueMs }: OutboxEntry): void {
+  offerOutbox({ id, channel, isPublic, attempts, dueMs }: ClaimedOutboxMessage): void {
     if (this.outbox.has(id)) return;
     const ready = {
       id,

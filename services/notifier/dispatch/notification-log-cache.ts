@@ -2,13 +2,13 @@ import type { Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertNotificationState } from '../../../core/notifications/notification-log.ts';
 import { FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
 import { endLostAlert, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import { partOfSubscriber } from '../directory/parts.ts';
+import { subscriberPartitionOf } from '../directory/parts.ts';
 import { notificationLogFields } from '../store/notifier-store.ts';
 import type { UncommittedChanges } from './changes.ts';
-import { ROUTES_PARTITION } from './routing-config-provider.ts';
+import { ROUTE_DELIVERIES_PARTITION } from './routing-config-provider.ts';
 
 /** The alerts of one rule and subject. Their notifications to a destination are sent in order. */
-export interface AlertSeries {
+export interface RuleSubjectAlerts {
   readonly key: string;
   /** Oldest first. */
   alerts: readonly TrackedAlert[];
@@ -17,7 +17,7 @@ export interface AlertSeries {
 
 /** The part of a series' notification log that is reconciled as a unit. */
 export interface NotificationLogPartition {
-  readonly series: AlertSeries;
+  readonly series: RuleSubjectAlerts;
   readonly name: string;
   readonly deliveries: Map<string, Delivery>;
   progress: Record<string, AlertNotificationState>;
@@ -37,8 +37,8 @@ export const hasWaitingDeliveries = ({ deliveries }: NotificationLogPartition): 
 /** In-memory copy of the alerts and notification logs in Redis. Writes are recorded in `UncommittedChanges`. */
 export class NotificationLogCache {
   readonly #changes: UncommittedChanges;
-  readonly #series = new Map<string, AlertSeries>();
-  readonly #byAlert = new Map<string, AlertSeries>();
+  readonly #series = new Map<string, RuleSubjectAlerts>();
+  readonly #byAlert = new Map<string, RuleSubjectAlerts>();
   /** Since when each ended alert has had nothing to send. */
   readonly #idleSince = new Map<string, number>();
 
@@ -46,7 +46,7 @@ export class NotificationLogCache {
     this.#changes = changes;
   }
 
-  get series(): Iterable<AlertSeries> {
+  get series(): Iterable<RuleSubjectAlerts> {
     return this.#series.values();
   }
 
@@ -76,10 +76,10 @@ export class NotificationLogCache {
   }
 
   /** Adds or replaces an alert. Earlier alerts of the series that are still active are ended as lost. */
-  putAlert(alert: TrackedAlert, nowMs: number): AlertSeries {
+  putAlert(alert: TrackedAlert, nowMs: number): RuleSubjectAlerts {
     // A past alert gets its own series, as it is not ordered with the live ones.
     const key = alert.isPast === true ? alert.id : `${alert.rule}|${alert.subject}`;
-    const series: AlertSeries = this.#series.get(key) ?? { key, alerts: [], partitions: new Map() };
+    const series: RuleSubjectAlerts = this.#series.get(key) ?? { key, alerts: [], partitions: new Map() };
     this.#series.set(key, series);
     this.#byAlert.set(alert.id, series);
     this.#idleSince.delete(alert.id);
@@ -93,7 +93,7 @@ export class NotificationLogCache {
     return series;
   }
 
-  partition(series: AlertSeries, name: string): NotificationLogPartition {
+  partition(series: RuleSubjectAlerts, name: string): NotificationLogPartition {
     const partition = series.partitions.get(name) ?? { series, name, deliveries: new Map(), progress: {} };
     series.partitions.set(name, partition);
     return partition;
@@ -105,7 +105,10 @@ export class NotificationLogCache {
     const isPublic = recipient.startsWith('subscriber:');
     return (
       series &&
-      this.partition(series, isPublic ? partOfSubscriber(recipient.slice('subscriber:'.length)) : ROUTES_PARTITION)
+      this.partition(
+        series,
+        isPublic ? subscriberPartitionOf(recipient.slice('subscriber:'.length)) : ROUTE_DELIVERIES_PARTITION,
+      )
     );
   }
 
@@ -124,7 +127,7 @@ export class NotificationLogCache {
   putProgress({ alert, progress }: StoredNotificationState): void {
     const series = this.#byAlert.get(alert);
     if (series === undefined) return;
-    this.partition(series, ROUTES_PARTITION).progress[alert] = progress;
+    this.partition(series, ROUTE_DELIVERIES_PARTITION).progress[alert] = progress;
     this.#changes.fields.set(notificationLogFields.progress(alert), { alert, progress });
   }
 
@@ -152,7 +155,7 @@ export class NotificationLogCache {
     return emptied;
   }
 
-  #evict(series: AlertSeries, ids: ReadonlySet<string>): void {
+  #evict(series: RuleSubjectAlerts, ids: ReadonlySet<string>): void {
     series.alerts = series.alerts.filter(({ id }) => !ids.has(id));
     for (const id of ids) {
       this.#byAlert.delete(id);

@@ -9,10 +9,10 @@ import {
   hasWaitingDeliveries,
   type NotificationLogCache,
   type NotificationLogPartition,
-  type AlertSeries,
+  type RuleSubjectAlerts,
 } from './notification-log-cache.ts';
 import type { ChannelScheduler, QueuedMessage } from './channel-scheduler.ts';
-import { ROUTES_PARTITION, type RoutingConfigProvider } from './routing-config-provider.ts';
+import { ROUTE_DELIVERIES_PARTITION, type RoutingConfigProvider } from './routing-config-provider.ts';
 
 export interface QueuedAlertMessage extends QueuedMessage {
   readonly partition: NotificationLogPartition;
@@ -61,10 +61,10 @@ export class NotificationReconciler {
   }
 
   mark(partition: NotificationLogPartition): void {
-    (partition.name === ROUTES_PARTITION ? this.#dirty : this.#background).add(partition);
+    (partition.name === ROUTE_DELIVERIES_PARTITION ? this.#dirty : this.#background).add(partition);
   }
 
-  markSeries(series: AlertSeries): void {
+  markSeries(series: RuleSubjectAlerts): void {
     for (const partition of this.#partitionsOf(series)) this.mark(partition);
   }
 
@@ -117,11 +117,11 @@ export class NotificationReconciler {
     }
   }
 
-  #partitionsOf(series: AlertSeries): readonly NotificationLogPartition[] {
+  #partitionsOf(series: RuleSubjectAlerts): readonly NotificationLogPartition[] {
     const { logs, directory } = this.#context;
     const isPublic = series.alerts.some((alert) => alert.isPublic === true);
     const names = new Set([
-      ROUTES_PARTITION,
+      ROUTE_DELIVERIES_PARTITION,
       ...series.partitions.keys(),
       ...(isPublic ? directory.subscribers.keys() : []),
     ]);
@@ -164,7 +164,7 @@ export class NotificationReconciler {
       if (deliveries.get(delivery.id) !== delivery) logs.putDelivery(partition, delivery);
     }
     for (const [alert, next] of Object.entries(log.progress)) {
-      if (name === ROUTES_PARTITION && progress[alert] !== next) logs.putProgress({ alert, progress: next });
+      if (name === ROUTE_DELIVERIES_PARTITION && progress[alert] !== next) logs.putProgress({ alert, progress: next });
     }
     for (const [key, window] of storms) this.#storms.set(key, window);
     this.wakeAt(partition, wakeMs);

@@ -5,11 +5,16 @@ import type { RoutingDirectory } from '../directory/directory.ts';
 import type { NotifierRegistryCache } from '../directory/registry-cache.ts';
 import { notificationLogFields } from '../store/notifier-store.ts';
 import type { UncommittedChanges } from './changes.ts';
-import { healthAfterCheck, healthAfterSend, initialChannelHealth, type ChannelHealth } from './channel-health.ts';
+import {
+  channelHealthAfterCheck,
+  channelHealthAfterSend,
+  initialChannelHealth,
+  type ChannelHealth,
+} from './channel-health.ts';
 import type { ChannelSchedulingState } from './channel-scheduler.ts';
 
 /** Name of the log partition for route deliveries. Each other partition holds a share of the subscribers. */
-export const ROUTES_PARTITION = 'routes';
+export const ROUTE_DELIVERIES_PARTITION = 'routes';
 
 export interface RoutingSources {
   readonly directory: RoutingDirectory;
@@ -50,7 +55,7 @@ export class RoutingConfigProvider {
 
   of(partition: string): RoutingConfig {
     const routing = (this.#routing ??= this.#build());
-    if (partition === ROUTES_PARTITION) return routing;
+    if (partition === ROUTE_DELIVERIES_PARTITION) return routing;
     return { ...routing, routes: [], subscribers: this.#sources.directory.subscribers.get(partition) ?? [] };
   }
 
@@ -77,7 +82,7 @@ export class RoutingConfigProvider {
       known?.version === version
         ? known
         : { channel, version, failure: null, retryFromMs: nowMs, retryNotBeforeMs: 0, pausedUntilMs: 0 };
-    const after = (source === 'send' ? healthAfterSend : healthAfterCheck)(before, sent, nowMs);
+    const after = (source === 'send' ? channelHealthAfterSend : channelHealthAfterCheck)(before, sent, nowMs);
     if (after === known) return;
     this.#set(after);
     const [was, is] = [before.failure, after.failure];

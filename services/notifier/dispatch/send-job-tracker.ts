@@ -1,6 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { FALLBACK_AFTER_MS } from '../../../core/notifications/delivery-plan.ts';
-import { abandonAttempt, finishAttempt, startAttempt, type Delivery } from '../../../core/notifications/delivery.ts';
+import { CHANNEL_FALLBACK_DELAY_MS } from '../../../core/notifications/delivery-plan.ts';
+import {
+  resetInFlightDelivery,
+  applySendResult,
+  markDeliveryInFlight,
+  type Delivery,
+} from '../../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { NotifierMetrics } from '../metrics.ts';
 import type { SendJobDelivery, SendJob, JobMessageResult } from '../send-job.ts';
@@ -117,11 +122,11 @@ export class SendJobTracker {
       if (partition === undefined || before === undefined) continue;
       reconciler.mark(partition);
       if (attempt === undefined) {
-        logs.putDelivery(partition, abandonAttempt(before, wasStarted));
+        logs.putDelivery(partition, resetInFlightDelivery(before, wasStarted));
         continue;
       }
       const { sent, tookMs } = attempt;
-      const after = finishAttempt(before, sent, tookMs, atMs);
+      const after = applySendResult(before, sent, tookMs, atMs);
       logs.putDelivery(partition, after);
       const failure = sent.ok ? null : sent.failure;
       changes.attempts.push({
@@ -162,9 +167,9 @@ export class SendJobTracker {
     const { logs, routing, reconciler } = this.#context;
     const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
     const items = sends.map(({ partition, send: { delivery, version, kind, reason } }) => {
-      const started = startAttempt(delivery, version, nowMs);
+      const started = markDeliveryInFlight(delivery, version, nowMs);
       logs.putDelivery(partition, sends.length > 1 ? { ...started, groupId } : started, false);
-      if (delivery.fallbacks.length > 0) reconciler.wakeAt(partition, nowMs + FALLBACK_AFTER_MS);
+      if (delivery.fallbacks.length > 0) reconciler.wakeAt(partition, nowMs + CHANNEL_FALLBACK_DELAY_MS);
       const current = routing.of(partition.name).routes.find(({ id }) => id === route);
       const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
       const isQuorumEnd =

@@ -8,7 +8,7 @@ import type { SendJob } from '../send-job.ts';
 import {
   COORDINATOR_LEASE_MS,
   notificationLogFields,
-  type HeartbeatResult,
+  type CoordinatorHeartbeatResult,
   type NotifierStore,
 } from '../store/notifier-store.ts';
 import { AlertStreamConsumer, isCursorAfter, type AlertConsumerContext } from './alert-stream-consumer.ts';
@@ -153,7 +153,7 @@ export class CoordinatorTerm {
     this.#onWake();
   }
 
-  async watchJobs({ liveProcesses }: HeartbeatResult): Promise<void> {
+  async watchJobs({ liveProcesses }: CoordinatorHeartbeatResult): Promise<void> {
     if (this.#plannedCursor === undefined) return;
     if (await this.#watchdog.check(liveProcesses)) this.#bypassQueueUntilMs = performance.now() + BYPASS_QUEUE_FOR_MS;
     this.wake();

@@ -2,14 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { emailSealContext } from '../../../control/identity/accounts/stored-account.ts';
-import { decryptPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import { findingKey, type Finding } from '../../../core/health/finding.ts';
 import {
   INITIAL_HEALTH_NOTICE_STATE,
   problemsToReport,
-  remainingFindings,
+  warningAndSetupFindings,
   advanceHealthNoticeState,
   type HealthNoticeState,
 } from '../../../core/health/notices.ts';
@@ -18,7 +18,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { channelTraitsOf, type ChannelSender } from '../channels/channel-type.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
-import type { AccountEntry } from '../directory/parts.ts';
+import type { DirectoryAccount } from '../directory/parts.ts';
 import { buildHealthNotice } from './notice-text.ts';
 
 const stateSchema = z.object({
@@ -64,7 +64,7 @@ export class AdminHealthNotifier {
     const problems = problemsToReport(findings, this.#state);
     const isCertain = !findings.some(({ level, code }) => level === 'unknown' && code !== 'probe-partial');
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.map(findingKey), isCertain);
-    const listed = notice?.kind === 'recovered' ? remainingFindings(findings, this.#state) : problems;
+    const listed = notice?.kind === 'recovered' ? warningAndSetupFindings(findings, this.#state) : problems;
     const isSent = notice !== undefined && (await sendToAdmins(this.#context, listed));
     if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
     else if (notice !== undefined && !this.#isUnreachable)
@@ -110,7 +110,7 @@ async function sendToAdmins(context: AdminSenderContext, findings: readonly Find
       .filter(({ route: { to }, reach, disabled }) => !disabled && reach === null && to.roles.join() === 'admin')
       .flatMap(({ route }) => route.channels),
   );
-  const sendFirst = async (chain: readonly StoredChannel[], account?: AccountEntry): Promise<boolean> => {
+  const sendFirst = async (chain: readonly StoredChannel[], account?: DirectoryAccount): Promise<boolean> => {
     for (const channel of chain) if (await send(context, findings, channel, account).catch(() => false)) return true;
     return false;
   };
@@ -129,7 +129,7 @@ async function send(
   { sender, keyRing, publicUrl }: AdminSenderContext,
   findings: readonly Finding[],
   channel: StoredChannel,
-  account: AccountEntry | undefined,
+  account: DirectoryAccount | undefined,
 ): Promise<boolean> {
   const language = account?.language ?? 'en';
   const sent = await sender.send(channel, {
@@ -143,7 +143,7 @@ async function send(
       contents: [],
     },
     email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
-    pushTargets: (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing)),
+    pushTargets: (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing)),
     notice: buildHealthNotice(findings, language, publicUrl),
   });
   return sent.ok;

@@ -1,7 +1,7 @@
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 
 /** The changes of one coordinator step, buffered in Redis for PostgreSQL. Times are Unix milliseconds. */
-export interface DeliveryHistoryEntry {
+export interface DeliveryHistoryBatch {
   readonly atMs: number;
   readonly deliveries: readonly Delivery[];
   readonly attempts: readonly {

@@ -50,7 +50,7 @@ const SELECT_DELIVERIES = `
   ORDER BY alert_version, wanted_at, id`;
 
 /** Alerts that are active, have waiting deliveries, or ended within the last day without an end notification. */
-export async function findUnfinishedAlerts(database: Pool): Promise<readonly string[]> {
+export async function findAlertIdsToReconcile(database: Pool): Promise<readonly string[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT id FROM alerts WHERE state = 'active'
      UNION SELECT alert_id FROM deliveries WHERE state = 'waiting' AND alert_id IS NOT NULL
@@ -61,7 +61,7 @@ export async function findUnfinishedAlerts(database: Pool): Promise<readonly str
 }
 
 /** Alerts with a waiting delivery from elsewhere: a resend, or one planned by an earlier release. */
-export async function findAlertsWithExternalDeliveries(database: Pool): Promise<readonly string[]> {
+export async function findAlertIdsWithUnqueuedDeliveries(database: Pool): Promise<readonly string[]> {
   const { rows } = await database.query<{ id: string }>(
     `SELECT DISTINCT alert_id AS id FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL AND alert_id IS NOT NULL`,
   );

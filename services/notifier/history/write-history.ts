@@ -4,7 +4,7 @@ import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { DeliveryDetails, DeliveryHistoryEntry } from './history-entry.ts';
+import type { DeliveryDetails, DeliveryHistoryBatch } from './history-entry.ts';
 
 const ENTRY_BATCH_SIZE = 200;
 const ROW_BATCH_SIZE = 1000;
@@ -45,14 +45,14 @@ export async function flushDeliveryHistory(redis: Redis, database: Pool): Promis
     if (entries.length === 0) return;
     await write(
       database,
-      entries.map(([, fields]) => JSON.parse(streamFieldValue(fields, 'history') ?? '') as DeliveryHistoryEntry),
+      entries.map(([, fields]) => JSON.parse(streamFieldValue(fields, 'history') ?? '') as DeliveryHistoryBatch),
     );
     await redis.xdel(redisKeys.notifyHistory, ...entries.map(([id]) => id));
     if (entries.length < ENTRY_BATCH_SIZE) return;
   }
 }
 
-async function write(database: Pool, entries: readonly DeliveryHistoryEntry[]): Promise<void> {
+async function write(database: Pool, entries: readonly DeliveryHistoryBatch[]): Promise<void> {
   const latest = new Map<string, { readonly delivery: Delivery; readonly createdMs: number }>();
   for (const { atMs, deliveries } of entries) {
     for (const delivery of deliveries) {
@@ -84,7 +84,7 @@ async function inBatches(database: Pool | PoolClient, statement: string, rows: r
 /** Stores a channel's health, unless the channel has been edited since. */
 async function writeChannel(
   database: Pool,
-  { id, version, failure }: DeliveryHistoryEntry['channels'][number],
+  { id, version, failure }: DeliveryHistoryBatch['channels'][number],
 ): Promise<void> {
   await database.query(
     'UPDATE channels SET failing_since = $3, failure = $4, disabled = disabled OR $5 WHERE id = $1 AND version = $2',

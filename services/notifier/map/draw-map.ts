@@ -3,7 +3,7 @@ import { findTownsAround } from '../../../control/alerting/places/gazetteer.ts';
 import { layOutMapLabels, type PixelBox, type MapLabel } from '../../../core/geo/place-labels.ts';
 import { pointAtBearing, distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
-import { romanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { landPolygonsWithin } from './land.ts';
 import { intensityClassesWithRings, ringRadiusM, type MapRenderRequest, type TriggeredStation } from './map-request.ts';
 
@@ -113,7 +113,9 @@ function drawLegend(classes: readonly number[]): readonly SafeHtml[] {
           fill="${fillOf(intensity)}"
           opacity="${FILL_OPACITY}"
         />
-        <text x="${left + 48}" y="${y + 23}" font-weight="600" fill="#12161a">${romanNumeral(intensity)}</text>`;
+        <text x="${left + 48}" y="${y + 23}" font-weight="600" fill="#12161a"
+          >${intensityToRomanNumeral(intensity)}</text
+        >`;
     }),
   ];
 }

@@ -3,12 +3,16 @@ import type { NotificationReason } from '../../../core/notifications/delivery.ts
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { NotificationDetails, EarthquakeDetails, DeviceAlertEvidence } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { describeShaking, ASSUMED_SHAKING_DURATION_MS, type SendTiming } from './describe-shaking.ts';
 import {
-  describeTimeline,
+  formatExpectedShakingLines,
+  ASSUMED_SHAKING_DURATION_MS,
+  type MessageTimeContext,
+} from './describe-shaking.ts';
+import {
+  formatEndedAlertTimeline,
   describeAlertEnd,
   describeNotificationReason,
-  outcomeOf,
+  alertEndOutcomeOf,
   alertTitle,
 } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
@@ -17,7 +21,7 @@ import {
   formatTimestamp,
   joinNonEmpty,
   stripControlCharacters,
-  type Locale,
+  type LanguageAndTimeZone,
   formatValue,
   unitSymbol,
 } from './format.ts';
@@ -33,7 +37,11 @@ const COMPUTED_DIGITS = 3;
 const ALL_DIGITS = 17;
 
 /** `Mains meter measured 205.2 V, below 207 V.` */
-function describeMeasurement(measurement: DeviceAlertEvidence, locale: Locale, nowMs: number): string | undefined {
+function describeMeasurement(
+  measurement: DeviceAlertEvidence,
+  locale: LanguageAndTimeZone,
+  nowMs: number,
+): string | undefined {
   const { ruleKind, device, evidence, reading, when, atMs, zoneName } = measurement;
   const { language } = locale;
   const texts = ALERT_TEXTS[language];
@@ -130,7 +138,7 @@ export interface AlertMessageContent {
   readonly canAcknowledge: boolean;
 }
 
-export interface AlertContentContext extends Locale {
+export interface AlertContentContext extends LanguageAndTimeZone {
   readonly publicUrl: string;
   readonly kind: TransitionKind;
   readonly reason: NotificationReason;
@@ -156,7 +164,7 @@ export function buildAlertContent(
   const earthquakeTexts = EARTHQUAKE_TEXTS[language];
   const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
-  const outcome = end && outcomeOf(end, reason);
+  const outcome = end && alertEndOutcomeOf(end, reason);
   const began = formatTimestamp(Date.parse(alert.began_at), context, nowMs);
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const remarks = [
@@ -178,7 +186,7 @@ export function buildAlertContent(
     outcome: outcome && texts.outcomes[outcome],
     remark: joinNonEmpty(remarks, ' ') || undefined,
     otherActive,
-    timeline: end && describeTimeline(alert, end, began, language),
+    timeline: end && formatEndedAlertTimeline(alert, end, began, language),
     evidenceText: describeEvidence(alert, facts, context),
     instruction: end ? undefined : instruction,
     began,
@@ -218,7 +226,7 @@ function describeEvidence(
 }
 
 /** Channels truncate long texts and lock screens show few lines, so a warning starts with what to do. */
-export function renderAlertBody(content: Omit<AlertMessageContent, 'text'>, timing: SendTiming): string {
+export function renderAlertBody(content: Omit<AlertMessageContent, 'text'>, timing: MessageTimeContext): string {
   const { alert, severity, began, remark, timeline, evidenceText, instruction, earthquake, isWarning, disclaimer } =
     content;
   const texts = ALERT_TEXTS[timing.language];
@@ -227,7 +235,8 @@ export function renderAlertBody(content: Omit<AlertMessageContent, 'text'>, timi
       ? `${texts.began(began)} ${EARTHQUAKE_TEXTS[timing.language].severity(severity)}`
       : `${severity}, ${texts.beganAt(began)}.`;
   const lead = timeline ?? start;
-  const [headline, ...places] = earthquake === undefined ? [] : describeShaking(earthquake, isWarning, timing);
+  const [headline, ...places] =
+    earthquake === undefined ? [] : formatExpectedShakingLines(earthquake, isWarning, timing);
   const lines = isWarning
     ? [instruction, headline, remark, ...places, lead, evidenceText]
     : [remark, headline, ...places, lead, evidenceText, instruction];

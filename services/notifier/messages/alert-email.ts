@@ -1,7 +1,7 @@
 import { html, type SafeHtml } from '../../../platform/sending/mail/html.ts';
 import { renderAlertBody, type AlertMessageContent } from './alert-content.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { describeIntensityClasses, describeShaking, summariseShaking } from './describe-shaking.ts';
+import { formatIntensityClasses, formatExpectedShakingLines, summariseShaking } from './describe-shaking.ts';
 import { alertTitle } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinNonEmpty } from './format.ts';
@@ -99,7 +99,9 @@ function writeHtml(content: AlertMessageContent, frame: EmailContext): string {
   const texts = NOTIFICATION_TEXTS[language];
   const { title, evidenceText, remark, timeline, instruction, url, canAcknowledge, earthquake, isWarning, disclaimer } =
     content;
-  const [headline, ...places] = earthquake ? describeShaking(earthquake, isWarning, { ...frame, withClock: true }) : [];
+  const [headline, ...places] = earthquake
+    ? formatExpectedShakingLines(earthquake, isWarning, { ...frame, withClock: true })
+    : [];
   const paragraphs = (...all: readonly (string | undefined)[]) =>
     all.flatMap((text) => (text ? emailParagraph(text) : []));
   const action = instruction ? [emailCallout(instruction)] : [];
@@ -166,6 +168,6 @@ function banner(content: AlertMessageContent, language: Language): SafeHtml {
 
 function captionOf({ classes }: AttachedMap, { earthquake }: AlertMessageContent, language: Language): string {
   const texts = EARTHQUAKE_TEXTS[language];
-  const rings = classes.length > 0 ? texts.mapRings(describeIntensityClasses(classes, language)) : undefined;
+  const rings = classes.length > 0 ? texts.mapRings(formatIntensityClasses(classes, language)) : undefined;
   return joinNonEmpty([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');
 }

@@ -1,7 +1,7 @@
-import { intensityClass, romanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityClass, intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { EarthquakeDetails, AffectedPlace } from './notification-details.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatTime, joinNonEmpty, stripControlCharacters, type Locale } from './format.ts';
+import { formatTime, joinNonEmpty, stripControlCharacters, type LanguageAndTimeZone } from './format.ts';
 import type { Language } from './texts.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { Language } from './texts.ts';
  */
 export const ASSUMED_SHAKING_DURATION_MS = 60_000;
 
-export interface SendTiming extends Locale {
+export interface MessageTimeContext extends LanguageAndTimeZone {
   /** Send time, in Unix milliseconds. */
   readonly sentMs: number;
   /** Adds the clock time to a countdown, for a message that may be read late. */
@@ -22,10 +22,10 @@ export interface SendTiming extends Locale {
  *
  * @param isWarning false once the alert has ended or is stale, which leaves out all times
  */
-export function describeShaking(
+export function formatExpectedShakingLines(
   earthquake: EarthquakeDetails,
   isWarning: boolean,
-  timing: SendTiming,
+  timing: MessageTimeContext,
 ): readonly string[] {
   const [first, ...others] = earthquake.places.flatMap((place) => describePlace(place, isWarning, timing) ?? []);
   return [joinNonEmpty([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
@@ -60,7 +60,7 @@ function describeSize(
 function describePlace(
   { name, intensity, arrivalMs }: AffectedPlace,
   isWarning: boolean,
-  timing: SendTiming,
+  timing: MessageTimeContext,
 ): string | undefined {
   const texts = EARTHQUAKE_TEXTS[timing.language];
   const where = texts.inPlace(name && stripControlCharacters(name));
@@ -71,7 +71,10 @@ function describePlace(
   return toSentence(texts.expected(shaking, where), intensity < MIN_WARNING_INTENSITY ? undefined : when);
 }
 
-function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withClock = false }: SendTiming): string {
+function describeArrival(
+  arrivalMs: number,
+  { language, timeZone, sentMs, withClock = false }: MessageTimeContext,
+): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const clock = (): string => formatTime(arrivalMs, timeZone, language);
   // Rounded down, so that a countdown never overstates the time left.
@@ -82,8 +85,8 @@ function describeArrival(arrivalMs: number, { language, timeZone, sentMs, withCl
 }
 
 /** Formats intensity classes, such as `III weak, IV light`. */
-export const describeIntensityClasses = (classes: readonly number[], language: Language): string =>
-  classes.map((each) => `${romanNumeral(each)} ${intensityLabel(each, language)}`).join(', ');
+export const formatIntensityClasses = (classes: readonly number[], language: Language): string =>
+  classes.map((each) => `${intensityToRomanNumeral(each)} ${intensityLabel(each, language)}`).join(', ');
 
 export const intensityLabel = (intensity: number, language: Language): string =>
   EARTHQUAKE_TEXTS[language].levels[Math.max(0, intensityClass(intensity) - MIN_WARNING_INTENSITY + 1)] ?? '';

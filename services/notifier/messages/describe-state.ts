@@ -4,13 +4,13 @@ import type { AlertEndDetails } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
-import { statusLabel } from './notice.ts';
+import { exerciseOrTestLabel } from './notice.ts';
 import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type AlertOutcome = AlertEndCause | 'missed' | 'past';
+export type AlertEndOutcome = AlertEndCause | 'missed' | 'past';
 
-export const outcomeOf = ({ cause, isPast }: AlertEndDetails, reason: NotificationReason): AlertOutcome =>
+export const alertEndOutcomeOf = ({ cause, isPast }: AlertEndDetails, reason: NotificationReason): AlertEndOutcome =>
   isPast === true ? 'past' : cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
 
 /** Builds a title such as `Exercise: Resolved: Too warm: Freezer 2`. An exercise or test label always comes first. */
@@ -20,7 +20,7 @@ export function alertTitle(alert: RecipientAlert, prefix: string | undefined, la
   const headline = texts.headline(alert.headline);
   const device = isFullAlert(alert) ? alert.device : null;
   const parts = [
-    status === 'Actual' ? undefined : statusLabel(status, language),
+    status === 'Actual' ? undefined : exerciseOrTestLabel(status, language),
     prefix,
     device === null && (wave !== null || shaking !== undefined) && near !== null
       ? texts.near(headline, near.name)
@@ -44,7 +44,7 @@ export function describeNotificationReason(
 
 export function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, language: Language): string {
   const texts = ALERT_TEXTS[language];
-  const outcome = outcomeOf(end, reason);
+  const outcome = alertEndOutcomeOf(end, reason);
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
   if (outcome !== 'false-alarm') return texts[outcome];
   if (!end.isByOperator) return texts.cancelledByRecount;
@@ -55,7 +55,7 @@ export function describeAlertEnd(end: AlertEndDetails, reason: NotificationReaso
 }
 
 /** Describes an ended alert's timeline. Only a resolved alert has a known duration, and a false alarm has no peak. */
-export function describeTimeline(
+export function formatEndedAlertTimeline(
   alert: RecipientAlert,
   end: AlertEndDetails,
   began: string,

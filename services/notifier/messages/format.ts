@@ -1,6 +1,6 @@
 import type { Language } from './texts.ts';
 
-export interface Locale {
+export interface LanguageAndTimeZone {
   readonly language: Language;
   readonly timeZone: string;
 }
@@ -23,7 +23,7 @@ export function formatTime(ms: number, timeZone: string, language: Language, wit
 }
 
 /** `17:39:39 CST`, followed by the date unless it is today in that time zone. */
-export function formatTimestamp(ms: number, { language, timeZone }: Locale, nowMs: number): string {
+export function formatTimestamp(ms: number, { language, timeZone }: LanguageAndTimeZone, nowMs: number): string {
   const dates = formatterOf(language, { timeZone, dateStyle: 'long' });
   const [time, date] = [formatTime(ms, timeZone, language), dates.format(ms)];
   return date === dates.format(nowMs) ? time : `${time} ${{ en: 'on', es: 'del' }[language]} ${date}`;

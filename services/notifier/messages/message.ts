@@ -1,6 +1,6 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
-import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
-import type { AddressResults } from '../../../core/notifications/delivery.ts';
+import type { StoredPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { SendResultsByAddress } from '../../../core/notifications/delivery.ts';
 import type { AlertMessageContent } from './alert-content.ts';
 import type { SystemNotice } from './notice.ts';
 import type { Language } from './texts.ts';
@@ -23,14 +23,14 @@ export interface OutgoingMessage {
   readonly routeName: string | null;
   /** Address of the account or subscriber; null if there is none, as for a fixed destination. */
   readonly email: string | null;
-  readonly pushTargets: readonly StoredPushTarget[];
+  readonly pushTargets: readonly StoredPushSubscription[];
   /** One alert, or several in a summary. Empty if there is a `notice`. */
   readonly contents: readonly AlertMessageContent[];
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: SystemNotice | undefined;
   readonly unsubscribeUrl?: string | undefined;
   /** Addresses that earlier attempts completed or that were permanently rejected. */
-  readonly addresses?: AddressResults | undefined;
+  readonly addresses?: SendResultsByAddress | undefined;
   /** Resolves to undefined if the map is not ready in time. Never rejects. */
   readonly drawMap?: (() => Promise<RenderedMap | undefined>) | undefined;
 }

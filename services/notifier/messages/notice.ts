@@ -11,14 +11,14 @@ export interface SystemNotice {
   readonly action?: { readonly text: string; readonly url: string };
 }
 
-export const statusLabel = (status: 'Exercise' | 'Test', language: Language): string =>
+export const exerciseOrTestLabel = (status: 'Exercise' | 'Test', language: Language): string =>
   status === 'Test' ? NOTIFICATION_TEXTS[language].test : NOTIFICATION_TEXTS[language].exercise;
 
 /** `Exercise. This is not a real alert.`; undefined for a real one. */
 export const exerciseDisclaimer = (status: CapStatus | undefined, language: Language): string | undefined =>
   status === undefined || status === 'Actual'
     ? undefined
-    : `${statusLabel(status, language)}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
+    : `${exerciseOrTestLabel(status, language)}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
 
 export const noticeSubject = ({ status, title }: SystemNotice, language: Language): string =>
-  status === undefined ? title : `${statusLabel(status, language)}: ${title}`;
+  status === undefined ? title : `${exerciseOrTestLabel(status, language)}: ${title}`;

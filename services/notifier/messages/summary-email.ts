@@ -12,7 +12,7 @@ import {
   renderEmailLayout,
 } from './email-layout.ts';
 import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
-import { summaryTitle, sortByImportance } from './summary-title.ts';
+import { summaryTitle, sortAlertsByPriority } from './summary-title.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 
 const MAX_LISTED = 100;
@@ -22,7 +22,7 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
   const { language, timeZone, sentMs, reason, unsubscribeUrl } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const subject = summaryTitle(all, language);
-  const shown = sortByImportance(all).slice(0, MAX_LISTED);
+  const shown = sortAlertsByPriority(all).slice(0, MAX_LISTED);
   const rest = all.length > shown.length ? texts.notListed(all.length - shown.length) : undefined;
   const sent = `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`;
   const credit = placeNameAttribution(shown.some(mentionsPlaceNames), language);

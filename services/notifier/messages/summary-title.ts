@@ -8,7 +8,7 @@ interface Titled {
 }
 
 /** Real alerts before exercises, active before ended, then by severity, then the newest. */
-export const sortByImportance = <T extends Titled>(alerts: readonly T[]): readonly T[] =>
+export const sortAlertsByPriority = <T extends Titled>(alerts: readonly T[]): readonly T[] =>
   alerts.toSorted(
     ({ alert: a }, { alert: b }) =>
       Number(a.status !== 'Actual') - Number(b.status !== 'Actual') ||
@@ -19,7 +19,7 @@ export const sortByImportance = <T extends Titled>(alerts: readonly T[]): readon
 
 /** `Too warm: Freezer 2, and 3 more alerts`. It starts with "Exercise" or "Test" if no alert is real. */
 export function summaryTitle(alerts: readonly Titled[], language: Language): string {
-  const [worst] = sortByImportance(alerts);
+  const [worst] = sortAlertsByPriority(alerts);
   if (worst === undefined) return NOTIFICATION_TEXTS[language].summary(0);
   return alerts.length === 1 ? worst.title : NOTIFICATION_TEXTS[language].andMore(worst.title, alerts.length - 1);
 }

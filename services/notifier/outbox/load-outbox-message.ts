@@ -2,8 +2,8 @@ import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import { loadAccounts, type AccountRecord } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
-import type { AddressResults } from '../../../core/notifications/delivery.ts';
-import { accountIdOf } from '../../../core/notifications/routing.ts';
+import type { SendResultsByAddress } from '../../../core/notifications/delivery.ts';
+import { accountIdOfRecipient } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
 /** A waiting row of `deliveries` that is not about an alert: a test, a drill, or an account or subscription email. */
@@ -13,7 +13,7 @@ export interface OutboxMessage {
   readonly channel_id: string;
   readonly recipient: string;
   readonly next_channels: readonly string[];
-  readonly about: (Readonly<Record<string, unknown>> & { readonly addresses?: AddressResults }) | null;
+  readonly about: (Readonly<Record<string, unknown>> & { readonly addresses?: SendResultsByAddress }) | null;
   readonly attempts: number;
   /** Unix milliseconds. */
   readonly wanted_ms: number;
@@ -53,7 +53,7 @@ export async function loadOutboxMessage(
   const [found] = rows;
   if (found === undefined) return undefined;
   const { sealed, ...row } = found;
-  const accountId = accountIdOf(row.recipient);
+  const accountId = accountIdOfRecipient(row.recipient);
   const [person] = await loadAccounts(database, keyRing, accountId === undefined ? [] : [accountId]);
   return {
     ...row,

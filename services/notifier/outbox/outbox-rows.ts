@@ -6,7 +6,7 @@ import type { OutboxMessage } from './load-outbox-message.ts';
 
 const BATCH_SIZE = 500;
 
-export interface OutboxEntry {
+export interface ClaimedOutboxMessage {
   readonly id: string;
   readonly channel: string;
   readonly isPublic: boolean;
@@ -19,8 +19,11 @@ export interface OutboxEntry {
  * Claims the due outbox messages, including those left by a dead process.
  * @param held ids that this process has already claimed
  */
-export async function claimOutboxMessages(database: Pool, held: readonly string[]): Promise<readonly OutboxEntry[]> {
-  const { rows } = await database.query<OutboxEntry>(
+export async function claimOutboxMessages(
+  database: Pool,
+  held: readonly string[],
+): Promise<readonly ClaimedOutboxMessage[]> {
+  const { rows } = await database.query<ClaimedOutboxMessage>(
     `UPDATE deliveries SET queued_at = now() WHERE id IN (
        SELECT id FROM deliveries WHERE state = 'waiting' AND alert_id IS NULL AND due_at <= now() AND id <> ALL($1::uuid[])
          AND (queued_at IS NULL OR queued_at < now() - interval '5 seconds')
@@ -32,7 +35,7 @@ export async function claimOutboxMessages(database: Pool, held: readonly string[
   return rows;
 }
 
-export async function finishWithoutSending(
+export async function markOutboxMessageUnsent(
   database: Pool,
   id: string,
   state: 'skipped' | 'failed',

@@ -9,9 +9,9 @@ import {
   type ChannelStores,
   type StoredChannel,
 } from '../../../control/notifications/channels/stored-channel.ts';
-import { createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
+import { createDrillReceiptToken } from '../../../control/notifications/drills/receipts.ts';
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
-import { romanNumeral } from '../../../core/seismology/intensity.ts';
+import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import { sendFailure } from '../../../platform/sending/sent.ts';
 import { ACCOUNT_EMAIL_TEXTS } from '../messages/account-texts.ts';
 import { intensityLabel } from '../messages/describe-shaking.ts';
@@ -21,7 +21,7 @@ import type { SystemNotice } from '../messages/notice.ts';
 import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
 import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
-import { queueOnFallbackChannel, finishWithoutSending, recordOutboxAttempt } from './outbox-rows.ts';
+import { queueOnFallbackChannel, markOutboxMessageUnsent, recordOutboxAttempt } from './outbox-rows.ts';
 
 const HOUR_S = 3600;
 
@@ -83,13 +83,13 @@ export async function sendOutboxMessage(context: OutboxContext, id: string): Pro
   if (message === undefined || channel === undefined) return undefined;
   const obsolete = explainObsolete(message);
   if (obsolete !== undefined) {
-    await finishWithoutSending(database, id, 'skipped', obsolete);
+    await markOutboxMessageUnsent(database, id, 'skipped', obsolete);
     return undefined;
   }
   // Start the fallback immediately; a failing channel is still tried in parallel.
   if (channel.disabled || channel.failing_since !== null) await queueOnFallbackChannel(database, message);
   if (channel.disabled) {
-    await finishWithoutSending(database, id, 'failed', 'the channel is disabled');
+    await markOutboxMessageUnsent(database, id, 'failed', 'the channel is disabled');
     return undefined;
   }
   const attempt =
@@ -154,7 +154,7 @@ async function writeNotice(stores: ChannelStores, message: OutboxMessage, public
     case 'account':
       return await writeAccountNotice(stores, message, publicUrl);
     case 'drill': {
-      const url = `${publicUrl}/drills/${String(about?.['drill'])}#got=${createDrillReceipt(stores.keyRing, id)}`;
+      const url = `${publicUrl}/drills/${String(about?.['drill'])}#got=${createDrillReceiptToken(stores.keyRing, id)}`;
       const title = String(about?.['name']);
       return { status: 'Exercise', title, text: texts.drill, action: { text: texts.confirmReceipt, url } };
     }
@@ -179,6 +179,6 @@ function describeCondition(place: string, { about, language }: OutboxMessage): s
   const texts = EARTHQUAKE_TEXTS[language];
   const [minimum, radiusKm] = [about?.['min_intensity'], about?.['radius_km']];
   if (typeof minimum === 'number')
-    return texts.whenAtLeast(place, intensityLabel(minimum, language), romanNumeral(minimum));
+    return texts.whenAtLeast(place, intensityLabel(minimum, language), intensityToRomanNumeral(minimum));
   return typeof radiusKm === 'number' ? texts.whenInArea(place, radiusKm) : undefined;
 }

@@ -6,7 +6,7 @@ import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/pro
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import { IS_CHANNEL_FAILING_SQL } from '../../../control/notifications/channels/channel-scope.ts';
-import { openProbeIdentity, type ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
+import { openProbeIdentity, type ProbeCredentials } from '../../../control/system/health/probe-identity.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
 import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { SERVICE_SIGNATURE_HEADER, signServiceRequest } from '../../../platform/http/service-signature.ts';
@@ -108,7 +108,7 @@ export class HealthProbe {
   #graceUntilMs: number;
   readonly #log: ProbeLog;
   /** The last identity loaded from PostgreSQL, cached so that probing continues during a database outage. */
-  #identity: ProbeIdentity | undefined;
+  #identity: ProbeCredentials | undefined;
   /** Consecutive probes for which the probe's API key was missing from Redis. */
   #keyMisses = 0;
   /** The key is replaced after this many misses. The threshold doubles each time that does not help. */

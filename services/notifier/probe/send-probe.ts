@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { PROBE_METRIC, PROBE_UNIT } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { ProbeIdentity } from '../../../control/system/health/probe-identity.ts';
+import type { ProbeCredentials } from '../../../control/system/health/probe-identity.ts';
 import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -12,7 +12,7 @@ const ACCEPTED = 202;
 const problemSchema = z.object({ code: z.string() });
 
 export interface ProbeTarget {
-  readonly identity: ProbeIdentity;
+  readonly identity: ProbeCredentials;
   readonly redis: Redis;
   readonly ingestUrl: string;
 }

@@ -7,7 +7,7 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { expectedFootprints, intensityInArea, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { expectedFootprints, maxIntensityInArea, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import type { ZoneShape } from '../directory/registry-cache.ts';
 import type { EarthquakeDetails, AffectedPlace } from '../messages/notification-details.ts';
 
@@ -52,7 +52,7 @@ export function buildEarthquakeDetails(
   const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
   /** An area has the intensity and the arrival time of its nearest point. */
   const ownPlace = (name: string | undefined, distanceToM: (from: Position) => number): AffectedPlace => {
-    const intensity = footprints.length === 0 ? undefined : intensityInArea(footprints, distanceToM);
+    const intensity = footprints.length === 0 ? undefined : maxIntensityInArea(footprints, distanceToM);
     // Without a magnitude, the intensity is known only near the sites that measured shaking.
     const isKnown = shaking?.source !== undefined || (intensity ?? 0) >= MIN_WARNING_INTENSITY;
     return {
@@ -89,7 +89,7 @@ export function buildEarthquakeDetails(
   return {
     raisedMs,
     magnitude: shaking?.magnitude,
-    peakIntensity: shaking?.source && intensityInArea(footprints, () => 0),
+    peakIntensity: shaking?.source && maxIntensityInArea(footprints, () => 0),
     isEstimated: shaking !== undefined,
     isLocated: origin !== undefined,
     lastArrivalMs: reachM && arrivalMs(Math.max(0, ...reachM)),

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { coversZones } from '../../../control/zone-scope.ts';
-import { accountIdOf, FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
+import { accountIdOfRecipient, FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
@@ -102,7 +102,7 @@ export class SendJobRunner {
       const sent = sendFailure('the channel was removed, or this process lacks the key to read it', 'recipient');
       return { sent, tookMs: 0, channelVersion: 0 };
     }
-    const account = accounts.get(accountIdOf(message.recipient) ?? '');
+    const account = accounts.get(accountIdOfRecipient(message.recipient) ?? '');
     const subscriber = directory.findSubscriber(message.recipient.replace('subscriber:', ''));
     if (message.recipient !== FIXED_RECIPIENT_KEY && account === undefined && subscriber === undefined) {
       const sent = sendFailure('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });

@@ -1,5 +1,5 @@
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
-import { decryptPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import {
@@ -11,9 +11,13 @@ import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import { accountIdOf, recipientLocationZones } from '../../../core/notifications/routing.ts';
-import { snapshotAt, type TrackedAlertVersion, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import { visiblePlaces } from '../../../core/places/place.ts';
+import { accountIdOfRecipient, recipientLocationZones } from '../../../core/notifications/routing.ts';
+import {
+  alertVersionOrLatest,
+  type TrackedAlertVersion,
+  type TrackedAlert,
+} from '../../../core/notifications/tracked-alert.ts';
+import { filterPlacesByZones } from '../../../core/places/place.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
 import type { NotifierRegistryCache, ZoneShape } from '../directory/registry-cache.ts';
@@ -21,7 +25,7 @@ import type { AlertMapCache } from '../map/alert-map-cache.ts';
 import { intensityClassesWithRings, toMapRenderRequest } from '../map/map-request.ts';
 import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
 import type { AlertEndDetails, NotificationDetails, DeviceAlertEvidence } from '../messages/notification-details.ts';
-import type { Locale } from '../messages/format.ts';
+import type { LanguageAndTimeZone } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
@@ -29,8 +33,8 @@ import {
   deviceIdsOfAlert,
   findTriggeredStations,
   publicViewOf,
-  toSubscriberView,
-  toWarnedAreaView,
+  toPublicSubscriberAlert,
+  toRedactedAlert,
   toZoneRestrictedAlert,
   type AlertViewContext,
 } from './recipient-view.ts';
@@ -50,7 +54,7 @@ interface RecipientZones {
   readonly ownZones: readonly string[];
 }
 
-interface Recipient extends Locale, RecipientZones {
+interface Recipient extends LanguageAndTimeZone, RecipientZones {
   readonly isSubscriber: boolean;
   /** A subscriber's own location. */
   readonly home: Position | undefined;
@@ -99,7 +103,7 @@ export class MessageComposer {
   compose(message: SendJobDelivery, channel: StoredChannel): OutgoingMessage {
     const { directory, keyRing, publicUrl } = this.#context;
     const { id, purpose, dueMs, recipient, addresses } = message;
-    const account = directory.accounts.get(accountIdOf(recipient) ?? '');
+    const account = directory.accounts.get(accountIdOfRecipient(recipient) ?? '');
     const isSubscriber = recipient.startsWith('subscriber:');
     const subscriber = isSubscriber ? directory.findSubscriber(recipient.slice('subscriber:'.length)) : undefined;
     const route = directory.routes.get(message.route ?? '');
@@ -128,7 +132,7 @@ export class MessageComposer {
           : null,
       pushTargets:
         channel.configuration.kind === 'push'
-          ? (account?.push ?? []).map((row) => decryptPushTarget(row, keyRing))
+          ? (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing))
           : [],
       contents: rendered.map(({ content }) => content),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
@@ -140,7 +144,7 @@ export class MessageComposer {
     const { kind, reason, version, hasOtherEarthquake } = item;
     const alert = this.#alerts[item.alert];
     if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
-    const snapshot = snapshotAt(alert, version);
+    const snapshot = alertVersionOrLatest(alert, version);
     const nowMs = this.#nowMs;
     const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs);
     const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, viewer]);
@@ -149,14 +153,14 @@ export class MessageComposer {
     const { directory, registry, maps, publicUrl } = this.#context;
     const { rights, ownZones, isSubscriber, language, timeZone, home } = viewer;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
-    const named = visiblePlaces(registry.places, isSubscriber ? null : rights);
+    const named = filterPlacesByZones(registry.places, isSubscriber ? null : rights);
     const around = { ...this.#registry, rule, parsedRule, named, cause: directory.causes.get(alert.id) ?? null };
     const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
     const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
     const view = isSubscriber
-      ? toSubscriberView(alert, snapshot, around)
+      ? toPublicSubscriberAlert(alert, snapshot, around)
       : isOnlyWarned
-        ? toWarnedAreaView(alert, snapshot, around)
+        ? toRedactedAlert(alert, snapshot, around)
         : toZoneRestrictedAlert(alert, snapshot, around, rights);
     const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
     const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
@@ -192,12 +196,12 @@ function zonesOf(
   const alert = alerts[id];
   if (alert === undefined || channel === undefined || message.recipient.startsWith('subscriber:'))
     return { rights: [], ownZones: [] };
-  const account = accounts.get(accountIdOf(message.recipient) ?? '');
+  const account = accounts.get(accountIdOfRecipient(message.recipient) ?? '');
   const rights = intersectZones(account === undefined ? reach : account.zones, channel.zones);
   const routeZones = routes.get(message.route ?? '')?.route.zones ?? reach;
   return {
     rights,
-    ownZones: selectRecipientZones(snapshotAt(alert, version), recipientLocationZones(rights, routeZones)),
+    ownZones: selectRecipientZones(alertVersionOrLatest(alert, version), recipientLocationZones(rights, routeZones)),
   };
 }
 

@@ -1,11 +1,11 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { toAlertResponse } from '../../../control/alerting/alerts/to-alert-response.ts';
+import { toApiAlert } from '../../../control/alerting/alerts/to-alert-response.ts';
 import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
 import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
-import { toPublicView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
+import { toPublicEarthquakeView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import {
   toAlertChange,
@@ -52,7 +52,7 @@ export function toZoneRestrictedAlert(
   const coordinate = (value: number | undefined): number | null =>
     value === undefined ? null : isCoarse ? Math.round(value * 10) / 10 : value;
   const isExpired = state === 'active' && (acknowledged?.untilMs ?? Infinity) <= Date.now();
-  return toAlertResponse(
+  return toApiAlert(
     {
       id: alert.id,
       version: snapshot.version,
@@ -99,7 +99,7 @@ export function toZoneRestrictedAlert(
 }
 
 /** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
-export function toWarnedAreaView(alert: TrackedAlert, snapshot: TrackedAlertVersion, around: AlertViewContext): Alert {
+export function toRedactedAlert(alert: TrackedAlert, snapshot: TrackedAlertVersion, around: AlertViewContext): Alert {
   const { position, evidence, subject } = publicViewOf(alert, snapshot);
   const view = toZoneRestrictedAlert(
     { ...alert, position, subject },
@@ -111,9 +111,9 @@ export function toWarnedAreaView(alert: TrackedAlert, snapshot: TrackedAlertVers
 }
 
 export const publicViewOf = (alert: TrackedAlert, snapshot: TrackedAlertVersion): PublicEarthquakeView =>
-  toPublicView({ ...toAlertChange(alert, snapshot), zones: [] });
+  toPublicEarthquakeView({ ...toAlertChange(alert, snapshot), zones: [] });
 
-export const toSubscriberView = (
+export const toPublicSubscriberAlert = (
   alert: TrackedAlert,
   snapshot: TrackedAlertVersion,
   around: AlertViewContext,

@@ -24,7 +24,7 @@ export const notificationLogFields = {
   claim: (job: string) => `claim|${job}`,
 } as const;
 
-export interface HeartbeatResult {
+export interface CoordinatorHeartbeatResult {
   /** Undefined unless the lease was acquired. `vacantMs`: how long it had been vacant. */
   readonly lease: { readonly revision: number; readonly vacantMs: number } | undefined;
   readonly liveProcesses: ReadonlySet<string>;
@@ -66,7 +66,7 @@ export class NotifierStore {
   }
 
   /** @param term id for a new term, if this process wants the lease */
-  async heartbeat(term = ''): Promise<HeartbeatResult> {
+  async heartbeat(term = ''): Promise<CoordinatorHeartbeatResult> {
     const keys = [redisKeys.notifyLease, redisKeys.notifyProcesses];
     const reply = await this.#heartbeat(keys, [this.process, PROCESS_TTL_MS, term, COORDINATOR_LEASE_MS]);
     const [revision, vacantMs, live, latest] = heartbeatSchema.parse(reply);

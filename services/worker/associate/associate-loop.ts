@@ -1,12 +1,12 @@
 import {
   QUORUM_CURSOR_FIELD,
-  formatQuorumStates,
+  serialiseQuorumStates,
   parseQuorumCheckpoint,
 } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
-import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
+import type { ReadingLogPosition } from '../../../core/alerts/alert-state.ts';
 import { QuorumEngine, type QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -146,7 +146,7 @@ export class TriggerAssociationLoop {
     const { token, position, quorums } = association;
     const saved = await this.#saveCheckpoint(
       [redisKeys.associate, redisKeys.lease(LEASE)],
-      [token, QUORUM_CURSOR_FIELD, position, ...Object.entries(formatQuorumStates(quorums.takeChanged())).flat()],
+      [token, QUORUM_CURSOR_FIELD, position, ...Object.entries(serialiseQuorumStates(quorums.takeChanged())).flat()],
     );
     this.#checkpointDueMs = performance.now() + TICK_INTERVAL_MS;
     if (saved === 0) {
@@ -210,7 +210,7 @@ export class TriggerAssociationLoop {
   async #advance(association: AssociationState, rules: readonly QuorumRule[]): Promise<void> {
     if (performance.now() < this.#advanceDueMs) return;
     this.#advanceDueMs = performance.now() + TICK_INTERVAL_MS;
-    const causeOf = (index: number): TransitionCause =>
+    const causeOf = (index: number): ReadingLogPosition =>
       transitionCauseOf(association.position, TIMER_CAUSE_OFFSET + index);
     if (!association.isSettled) await this.#cancelOrphans(association, rules);
     await this.#publish(association, association.quorums.advance(rules, Date.now() * 1000), causeOf, undefined);
@@ -239,7 +239,7 @@ export class TriggerAssociationLoop {
   async #publish(
     { token }: AssociationState,
     decisions: readonly QuorumDecision[],
-    causeOf: (index: number) => TransitionCause,
+    causeOf: (index: number) => ReadingLogPosition,
     receivedUs: number | undefined,
   ): Promise<void> {
     for (const [index, decision] of decisions.entries()) {

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { addClockSample, estimateClockOffset, sampleClockOffset } from '../../../core/telemetry/clock-offset.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
-import { newestTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { newestReadingTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
 
 /** Clock samples of one device, aggregated since the last flush. */
 interface Interval {
@@ -26,7 +26,7 @@ export class ClockOffsetTracker {
 
   observe(packs: readonly AdmittedPack[]): void {
     for (const pack of packs) {
-      const newestReadingUs = newestTimeUs(pack);
+      const newestReadingUs = newestReadingTimeUs(pack);
       const sampleMs = sampleClockOffset({ createdUs: pack.created_us, receivedUs: pack.received_us, newestReadingUs });
       if (sampleMs !== undefined) this.#add(pack.device, { sampleMs, envelopes: 1, receivedUs: pack.received_us });
     }

@@ -3,9 +3,9 @@ import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import { changeRegistry } from '../../../control/change-registry.ts';
 import {
   listDemoRules,
-  loadDemoRecord,
+  loadDemoInstallation,
   setDemoState,
-  type DemoRecord,
+  type DemoInstallation,
 } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import type { Stores } from '../../../control/stores.ts';
@@ -31,7 +31,7 @@ const DEVICE_TABLES = [
 ];
 
 /** Caps the demo's data while it is installed, and deletes it once removal is requested. Every step is idempotent. */
-export class DemoCleaner {
+export class DemoDataCleaner {
   readonly #stores: Stores;
   readonly #shards: readonly number[];
   readonly #storedUpTo: StorageWatermark;
@@ -46,12 +46,12 @@ export class DemoCleaner {
   }
 
   async pass(nowMs: number, signal: AbortSignal): Promise<void> {
-    const demo = await loadDemoRecord(this.#stores.database);
+    const demo = await loadDemoInstallation(this.#stores.database);
     if (demo?.state === 'installed' && demo.devices.length > 0) await this.#trim(demo, nowMs - this.#capMs, signal);
     if (demo?.state === 'removing') await this.#remove(demo, nowMs, signal);
   }
 
-  async #trim({ stateChangedAt: installedAt }: DemoRecord, toMs: number, signal: AbortSignal): Promise<void> {
+  async #trim({ stateChangedAt: installedAt }: DemoInstallation, toMs: number, signal: AbortSignal): Promise<void> {
     if (toMs <= installedAt.getTime() || toMs - this.#trimmedToMs < TRIM_INTERVAL_MS) return;
     const from = new Date(Math.max(installedAt.getTime(), this.#trimmedToMs - TRIM_OVERLAP_MS));
     await trimDemoAlerts(this.#stores, installedAt, new Date(toMs), signal);
@@ -60,7 +60,7 @@ export class DemoCleaner {
   }
 
   async #remove(
-    { stateChangedAt: requestedAt, devices }: DemoRecord,
+    { stateChangedAt: requestedAt, devices }: DemoInstallation,
     nowMs: number,
     signal: AbortSignal,
   ): Promise<void> {

@@ -20,7 +20,7 @@ import { parsePackEntries, type PackLogEntry } from './parse-pack-entries.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
 import { isEnabledDevice, EMPTY_DETECTION_OUTPUT, type ShardDetector } from './shard-detector.ts';
-import { settleAllOrThrow, TransitionPublisher, type PublisherOutputs } from './transition-publisher.ts';
+import { settleAllOrThrow, TransitionPublisher, type TransitionPublisherDependencies } from './transition-publisher.ts';
 
 const READ_COUNT = 128;
 /** Maximum rule time per shard and pass (plus one entry), so that an expensive shard cannot starve the others. */
@@ -63,7 +63,7 @@ export class DetectionLoop {
   readonly #connections: DetectionRedisConnections;
   readonly #ackProbeScript: RedisScript;
   readonly #registry: DetectionRegistryCache;
-  readonly #outputs: PublisherOutputs;
+  readonly #outputs: TransitionPublisherDependencies;
   readonly #times: RuleCostTracker;
   readonly #metrics: WorkerMetrics;
   readonly #shards: OwnedShards;

@@ -1,5 +1,5 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
-import { formatSensorProblems, formatSensorState } from '../../../contracts/redis/sensor-health.ts';
+import { serialiseSensorProblems, serialiseSensorState } from '../../../contracts/redis/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIngestStats } from './shard-ingest-stats.ts';
 
@@ -7,7 +7,7 @@ import type { ShardIngestStats } from './shard-ingest-stats.ts';
  * The hash fields of a shard that have changed since its last checkpoint. They are held until the transitions that
  * caused them are durable.
  */
-export class DirtyState {
+export class DirtyShardState {
   #position = '0';
   readonly #states = new Map<string, string>();
   readonly #contacts = new Map<string, string>();
@@ -24,8 +24,8 @@ export class DirtyState {
     add(this.#contacts, contacts);
     add(this.#statistics, figures);
     for (const [device, state] of detector.sensors.takeChanged()) {
-      this.#sensors.set(device, formatSensorState(state));
-      this.#sensorProblems.set(device, formatSensorProblems(state));
+      this.#sensors.set(device, serialiseSensorState(state));
+      this.#sensorProblems.set(device, serialiseSensorProblems(state));
     }
   }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { formatRuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
+import { serialiseRuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { batchShards } from '../../../platform/redis/shard-batches.ts';
+import { groupShardsBySlot } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
@@ -46,7 +46,7 @@ export class DetectionLagReporter {
     const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
     this.#times.sample();
     const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
-    const lags = await Promise.all(batchShards(this.#redis, positions).map((part) => this.#reportBatch(part)));
+    const lags = await Promise.all(groupShardsBySlot(this.#redis, positions).map((part) => this.#reportBatch(part)));
     this.#maxLagMs = Math.max(0, ...lags.flat());
   }
 
@@ -55,7 +55,7 @@ export class DetectionLagReporter {
       positions.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
       [
         REPORT_TTL_MS,
-        ...positions.flatMap(({ shard, position }) => [position, formatRuleEngineLoad(this.#times.of(shard))]),
+        ...positions.flatMap(({ shard, position }) => [position, serialiseRuleEngineLoad(this.#times.of(shard))]),
       ],
     );
     return lagsSchema.parse(reply);

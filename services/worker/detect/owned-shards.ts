@@ -1,4 +1,4 @@
-import { parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { parseDetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
 import { PresenceHashParser } from '../../../contracts/redis/presence.ts';
 import { parseLastSeenByDevice, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -14,7 +14,7 @@ import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
 import { ShardDetector } from './shard-detector.ts';
 import { ShardIngestStats } from './shard-ingest-stats.ts';
-import { DirtyState } from './dirty-state.ts';
+import { DirtyShardState } from './dirty-state.ts';
 
 /** Dependencies shared by the detection of all shards. */
 export interface DetectDependencies {
@@ -28,7 +28,7 @@ export interface DetectDependencies {
 export interface OwnedShard {
   readonly detector: ShardDetector;
   readonly intake: ShardIngestStats;
-  readonly dirty: DirtyState;
+  readonly dirty: DirtyShardState;
   /** Fencing token of this worker's lease on the shard. */
   readonly token: number;
   /** Value of `DetectionRegistryCache.changes` when the devices with raised alerts were last checked. */
@@ -189,7 +189,7 @@ export class OwnedShards {
     const [active, cancelled] = [this.#byShard(alertStatus.active), this.#byShard(alertStatus.cancelled)];
     await Promise.all(
       shards.map(async ([shard, token]) => {
-        const checkpoint = parseDetectCheckpoint(await this.#redis.hgetall(redisKeys.detect(shard)));
+        const checkpoint = parseDetectionCheckpoint(await this.#redis.hgetall(redisKeys.detect(shard)));
         for (const field of checkpoint.unreadable ?? []) {
           this.#log.error({ shard, field }, 'a rule state cannot be parsed; resetting it');
         }
@@ -208,7 +208,7 @@ export class OwnedShards {
           parseLastSeenByDevice(await this.#redis.hgetall(redisKeys.contacts(shard))),
           parseIngestCounts(await this.#redis.hgetall(redisKeys.ingestCounts(shard))),
         );
-        this.#shards.set(shard, { detector, intake, dirty: new DirtyState(), token });
+        this.#shards.set(shard, { detector, intake, dirty: new DirtyShardState(), token });
       }),
     );
   }

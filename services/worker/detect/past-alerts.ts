@@ -1,11 +1,11 @@
 import type { PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { alertIdOf } from '../../../core/alerts/alert.ts';
-import type { FoundPastAlert } from '../../../core/detection/engine/evaluate-record.ts';
+import type { DevicePastAlert } from '../../../core/detection/engine/evaluate-record.ts';
 import { toAlertTransition } from './shard-detector.ts';
 
 /** The id depends only on the readings, so an excursion that is found twice yields the same alert. */
-export function toPastAlertEntry(found: FoundPastAlert, device: DeviceRecord, decidedUs: number): PastAlertEntry {
+export function toPastAlertEntry(found: DevicePastAlert, device: DeviceRecord, decidedUs: number): PastAlertEntry {
   const { rule, raised, cleared } = found;
   const identity = { alert_id: alertIdOf(rule.id, device.id, `past:${raised.atUs}`), decided_us: decidedUs };
   return [

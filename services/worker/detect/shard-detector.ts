@@ -1,11 +1,11 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import { formatDetectCheckpoint, type DetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { formatPresence, presenceHashField } from '../../../contracts/redis/presence.ts';
-import { loadPackReadings, nonNumericMetricsOf, booleanMetricsOf } from '../../../contracts/redis/pack-readings.ts';
+import { serialiseDetectionCheckpoint, type DetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { serialisePresence, presenceHashField } from '../../../contracts/redis/presence.ts';
+import { fillReadingColumns, nonNumericMetricsOf, booleanMetricsOf } from '../../../contracts/redis/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { leastSeriousStatus } from '../../../core/alerts/alert.ts';
-import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
+import type { ReadingLogPosition } from '../../../core/alerts/alert-state.ts';
 import {
   Detector,
   triggerActivityOf,
@@ -16,7 +16,7 @@ import type { RuleMotionReport } from '../../../core/detection/signal/ground-mot
 import { withoutRetainedReadings } from '../../../core/detection/engine/clock-correction.ts';
 import type { LocatedDevice, DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import {
-  motionMessageOf,
+  toMotionTriggerMessage,
   triggerMessageOf,
   type VotingDevice,
 } from '../../../core/detection/quorum/trigger-messages.ts';
@@ -26,7 +26,7 @@ import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
 import type { SavedRuleState } from '../../../core/detection/engine/rule-state-store.ts';
 import type { RuleIndex, RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine, type TimerCausedTransition } from '../../../core/detection/engine/device-rule-engine.ts';
-import type { CausedTransition } from '../../../core/detection/engine/evaluate-message.ts';
+import type { TransitionWithReadingIndex } from '../../../core/detection/engine/evaluate-message.ts';
 import type { SenderClock } from '../../../core/detection/engine/sender-clock.ts';
 import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
 import { SensorHealthMonitors } from '../../../core/sensor-health/sensor-monitors.ts';
@@ -84,7 +84,7 @@ export class ShardDetector {
   #evaluatedUpToUs = -Infinity;
 
   constructor(
-    checkpoint: DetectCheckpoint,
+    checkpoint: DetectionCheckpoint,
     { active, cancelled, emitsTriggers, presence, sensors }: ShardTakeoverState,
   ) {
     this.#presence = new Map(presence);
@@ -133,7 +133,7 @@ export class ShardDetector {
       seenUs: Math.max(pack.received_us, nowUs),
       createdUs: pack.created_us,
       clock: clockOf(pack),
-      readings: loadPackReadings(pack, this.#readings),
+      readings: fillReadingColumns(pack, this.#readings),
       nonNumeric: nonNumericMetricsOf(pack),
       switches: booleanMetricsOf(pack),
       isMobile: device.class === 'mobile',
@@ -211,7 +211,7 @@ export class ShardDetector {
   }
 
   /** The cause of a timer-driven transition, which sorts after everything that the last evaluated entry caused. */
-  #timerCause({ place, dueUs }: TimerCausedTransition): TransitionCause {
+  #timerCause({ place, dueUs }: TimerCausedTransition): ReadingLogPosition {
     const { entryMs, entrySeq } = transitionCauseOf(this.#position, 0);
     // The entry may be up to a second newer than the due time, or more after a rule change. Each due time still gets
     // its own index.
@@ -226,7 +226,7 @@ export class ShardDetector {
 
   /** Returns the checkpoint fields that have changed since the last call. */
   takeCheckpoint(): Record<string, string> {
-    return formatDetectCheckpoint({
+    return serialiseDetectionCheckpoint({
       position: this.#position,
       states: this.#detector.states.takeChanged(),
       clocks: this.#detector.takeChangedClocks(),
@@ -239,7 +239,7 @@ export class ShardDetector {
     const fields: Record<string, string> = {};
     for (const field of this.#changedPresence) {
       const presence = this.#presence.get(field);
-      if (presence !== undefined) fields[field] = formatPresence(presence);
+      if (presence !== undefined) fields[field] = serialisePresence(presence);
     }
     this.#changedPresence.clear();
     return fields;
@@ -287,7 +287,7 @@ function motionRequests(
   if (voter === undefined) return [];
   return reports.map(({ rule, motion }) => ({
     cause: transitionCauseOf(entryId, 0),
-    logged: { news: motionMessageOf('', rule, voter, motion), receivedUs },
+    logged: { news: toMotionTriggerMessage('', rule, voter, motion), receivedUs },
   }));
 }
 
@@ -300,9 +300,9 @@ function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTargetDevice {
   return { device: id, zones, tags, status };
 }
 
-interface TransitionWithCause extends Pick<CausedTransition, 'rule' | 'transition'> {
+interface TransitionWithCause extends Pick<TransitionWithReadingIndex, 'rule' | 'transition'> {
   readonly device: DeviceRecord;
-  readonly cause: TransitionCause;
+  readonly cause: ReadingLogPosition;
 }
 
 /** @param receivedUs when the causing message was received, Unix microseconds */

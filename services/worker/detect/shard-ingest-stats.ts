@@ -1,13 +1,13 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import {
-  formatLastSeen,
-  formatIngestCounts,
+  serialiseLastSeen,
+  serialiseIngestCounts,
   ingestCountsField,
   quarterHourStartS,
   type IngestCounts,
 } from '../../../contracts/redis/ingest-counts.ts';
 import { updateLastSeen, type LastSeen } from '../../../core/telemetry/last-seen.ts';
-import { countReadings, newestTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { countReadings, newestReadingTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
 
 /**
  * A message that waited longer is counted as if it had arrived this long ago, because older quarter-hours are closed.
@@ -43,7 +43,7 @@ export class ShardIngestStats {
    */
   count(pack: AdmittedPack, zones: readonly string[], nowMs: number, periodUs: number | undefined): void {
     const { device, received_us: receivedUs } = pack;
-    const newestUs = newestTimeUs(pack);
+    const newestUs = newestReadingTimeUs(pack);
     const readings = countReadings(pack);
     this.#contacts.set(
       device,
@@ -69,12 +69,12 @@ export class ShardIngestStats {
     const contacts = new Map<string, string>();
     for (const device of this.#changedContacts) {
       const contact = this.#contacts.get(device);
-      if (contact !== undefined) contacts.set(device, formatLastSeen(contact));
+      if (contact !== undefined) contacts.set(device, serialiseLastSeen(contact));
     }
     const statistics = new Map<string, string>();
     for (const field of this.#changedStatistics) {
       const intake = this.#statistics.get(field);
-      if (intake !== undefined) statistics.set(field, formatIngestCounts(intake));
+      if (intake !== undefined) statistics.set(field, serialiseIngestCounts(intake));
     }
     this.#changedContacts.clear();
     this.#changedStatistics.clear();

@@ -3,7 +3,7 @@ import { observeTransition, type WorkerMetrics } from '../metrics.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
 import type { DetectionOutput } from './shard-detector.ts';
 
-export interface PublisherOutputs {
+export interface TransitionPublisherDependencies {
   readonly alerts: Pick<AlertLog, 'append'>;
   readonly triggers: Pick<TriggerLog, 'append'>;
   readonly metrics: WorkerMetrics;
@@ -14,10 +14,10 @@ export interface PublisherOutputs {
  * per device and concurrent across devices.
  */
 export class TransitionPublisher {
-  readonly #outputs: PublisherOutputs;
+  readonly #outputs: TransitionPublisherDependencies;
   readonly #last = new Map<string, Promise<void>>();
 
-  constructor(outputs: PublisherOutputs) {
+  constructor(outputs: TransitionPublisherDependencies) {
     this.#outputs = outputs;
   }
 

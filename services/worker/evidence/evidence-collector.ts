@@ -6,7 +6,7 @@ import type { FalseTriggerTimesByDevice } from '../../../core/detection/quorum/q
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { loadNearbyDevices } from './nearby-devices.ts';
 import { buildWaveform, type PlottedMetrics } from './build-waveform.ts';
-import { ruleMetricsOf, type QuorumAlertEvent } from './quorum-event.ts';
+import { ruleMetricNamesOf, type QuorumAlertEvent } from './quorum-event.ts';
 import { explainMissingTriggers } from './explain-missing-triggers.ts';
 import { EvidenceReader } from './evidence-reader.ts';
 import { StationEvidenceStore } from './station-evidence-store.ts';
@@ -17,8 +17,8 @@ const RADIUS_FACTOR = 1.5;
 const MAX_WAVEFORMS = 48;
 
 /** Default time window around a single-device alert. */
-const DEVICE_WINDOW_BEFORE_MS = 60_000;
-export const DEVICE_WINDOW_AFTER_MS = 30_000;
+const DEVICE_EVIDENCE_BEFORE_MS = 60_000;
+export const DEVICE_EVIDENCE_AFTER_MS = 30_000;
 const PERIODS_BEFORE = 60;
 const PERIODS_AFTER = 5;
 const MAX_BEFORE_MS = 3_600_000;
@@ -83,12 +83,12 @@ export class EvidenceCollector {
 
   /** Saves the waveform of a single-device alert. The window is wider for devices that report rarely. */
   async collectForDevice({ id, subject, rule, began_ms: beganMs }: StoredAlert, storedMs: number): Promise<void> {
-    const plottedMetrics = await this.#selectPlottedMetrics(subject, ruleMetricsOf(rule));
+    const plottedMetrics = await this.#selectPlottedMetrics(subject, ruleMetricNamesOf(rule));
     const [metric] = plottedMetrics.metrics;
     const periodMs = metric === undefined ? 0 : ((await this.#reader.readPeriodMs(subject, metric, beganMs)) ?? 0);
     const span = {
-      fromMs: beganMs - Math.min(MAX_BEFORE_MS, Math.max(DEVICE_WINDOW_BEFORE_MS, periodMs * PERIODS_BEFORE)),
-      toMs: beganMs + Math.min(MAX_AFTER_MS, Math.max(DEVICE_WINDOW_AFTER_MS, periodMs * PERIODS_AFTER)),
+      fromMs: beganMs - Math.min(MAX_BEFORE_MS, Math.max(DEVICE_EVIDENCE_BEFORE_MS, periodMs * PERIODS_BEFORE)),
+      toMs: beganMs + Math.min(MAX_AFTER_MS, Math.max(DEVICE_EVIDENCE_AFTER_MS, periodMs * PERIODS_AFTER)),
     };
     if (storedMs < span.toMs) return;
     const waveform = await buildWaveform(this.#reader, plottedMetrics, { span, eventMs: beganMs });
@@ -105,7 +105,7 @@ export class EvidenceCollector {
       [rule.triggers],
     );
     const reported = evidence.readings.map(({ metric }) => metric);
-    return [...new Set([...rows.flatMap(({ definition }) => ruleMetricsOf(definition)), ...reported])];
+    return [...new Set([...rows.flatMap(({ definition }) => ruleMetricNamesOf(definition)), ...reported])];
   }
 
   /** Selects the metrics that share the first metric's unit, since a plot has only one. */

@@ -1,6 +1,6 @@
-import { alertVisibleSql, SELECT_ALERT, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
+import { alertVisibleSql, SELECT_ALERT_SQL, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { quorumEventOf } from './quorum-event.ts';
-import { DEVICE_WINDOW_AFTER_MS, EvidenceCollector, type EvidenceStores } from './evidence-collector.ts';
+import { DEVICE_EVIDENCE_AFTER_MS, EvidenceCollector, type EvidenceStores } from './evidence-collector.ts';
 import { StorageWatermark } from '../persist/storage-watermark.ts';
 
 /** Allowance for readings that devices have buffered but not sent yet. */
@@ -28,7 +28,7 @@ export class EvidenceLoop {
 
   async pass(stop?: AbortSignal): Promise<void> {
     const { rows } = await this.#stores.read.query<StoredAlert>(
-      `${SELECT_ALERT} WHERE a.evidence IN ('due', 'begun') AND ${alertVisibleSql('$1')} ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`,
+      `${SELECT_ALERT_SQL} WHERE a.evidence IN ('due', 'begun') AND ${alertVisibleSql('$1')} ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`,
       [null],
     );
     if (rows.length === 0) return;
@@ -45,7 +45,8 @@ export class EvidenceLoop {
   async #process(alert: StoredAlert, storedMs: number): Promise<void> {
     const event = quorumEventOf(alert);
     if (event === undefined) {
-      if (storedMs >= alert.began_ms + DEVICE_WINDOW_AFTER_MS) await this.#collector.collectForDevice(alert, storedMs);
+      if (storedMs >= alert.began_ms + DEVICE_EVIDENCE_AFTER_MS)
+        await this.#collector.collectForDevice(alert, storedMs);
       return;
     }
     const isOver = alert.state !== 'active' || storedMs >= alert.raised_ms + MAX_ACTIVE_MS;

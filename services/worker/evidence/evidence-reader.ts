@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import type { MetricBucket, WaveformSample } from '../../../core/alerts/waveform.ts';
 import {
   countReceivedReadings,
-  readBuckets,
+  readSeriesBuckets,
   type ReceivedReadingCounts,
 } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { listSeries, readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -48,7 +48,7 @@ export class EvidenceReader {
     for (let partMs = fromMs; partMs < toMs; partMs += spanMs) {
       const range = rangeOf({ fromMs: partMs, toMs: Math.min(toMs, partMs + spanMs) });
       const query = { ...range, originUs: toUs(fromMs), widthUs: toUs(stepMs) };
-      const buckets = await throttled(readBuckets(this.#database, series, query));
+      const buckets = await throttled(readSeriesBuckets(this.#database, series, query));
       for (const [at, { name: metric }] of series.entries()) {
         for (const { index: step, ...aggregates } of buckets[at] ?? []) steps.push({ metric, step, ...aggregates });
       }

@@ -15,7 +15,7 @@ const TRIGGER_MARGIN_MS = 5000;
 /** Readings older than this on arrival cannot cause a trigger. */
 const MAX_TRIGGER_AGE_S = 60;
 
-export interface MissingTriggers {
+export interface MissingTriggerAnalysis {
   /** Why each station did not trigger, by device id. Triggered stations have no entry. */
   readonly noVotes: ReadonlyMap<string, NonNullable<StationEvidence['no_vote']>>;
   readonly delay: OfflineStationDelay | undefined;
@@ -36,7 +36,7 @@ export async function explainMissingTriggers(
     readonly raisedMs: number;
     readonly falseTriggers: FalseTriggerTimesByDevice;
   },
-): Promise<MissingTriggers> {
+): Promise<MissingTriggerAnalysis> {
   const onsets = new Map(event.votes.map(({ device, ms }) => [device, ms]));
   const voters = devices.filter(({ device }) => onsets.has(device));
   const voted: QuorumOutcome = {

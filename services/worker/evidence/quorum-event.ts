@@ -53,5 +53,5 @@ export function quorumEventOf({
 const scopeSchema = z.looseObject({ scope: z.looseObject({ metrics: z.array(z.string()).optional() }).optional() });
 
 /** Returns the metric names in a rule definition's scope. */
-export const ruleMetricsOf = (definition: unknown): readonly string[] =>
+export const ruleMetricNamesOf = (definition: unknown): readonly string[] =>
   scopeSchema.safeParse(definition).data?.scope?.metrics ?? [];

@@ -1,7 +1,7 @@
 import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { openBacklogReader, type BacklogReader, type StreamBacklog } from '../../../platform/redis/stream-backlog.ts';
+import { createBacklogReader, type BacklogReader, type StreamBacklog } from '../../../platform/redis/stream-backlog.ts';
 import type { HeldLeases } from '../lease/leases.ts';
 
 interface WatchedStream {
@@ -12,7 +12,7 @@ interface WatchedStream {
 }
 
 /** Periodically measures the backlog of the streams that this worker holds, for metrics and throttling. */
-export class BacklogMonitor {
+export class StreamBacklogMonitor {
   readonly #redis: Redis;
   readonly #held: HeldLeases;
   readonly #readBacklog: BacklogReader;
@@ -24,7 +24,7 @@ export class BacklogMonitor {
   constructor(redis: Redis, held: HeldLeases, shards: readonly number[]) {
     this.#redis = redis;
     this.#held = held;
-    this.#readBacklog = openBacklogReader(redis);
+    this.#readBacklog = createBacklogReader(redis);
     this.#shards = shards;
     const { persist, storeAlerts, executeRequests: carryOut, storeSecurityEvents } = consumerGroups;
     this.#streams = [

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { MAX_CLOCK_AHEAD_MS, formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { MAX_CLOCK_AHEAD_MS, serialiseShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { mgetAcrossShards } from '../../../platform/redis/shard-batches.ts';
@@ -48,7 +48,7 @@ export class ShardLogInitialiser {
       const refuseAtOrBeforeMs = first.has(shard) ? 0 : createdMs + MAX_CLOCK_AHEAD_MS;
       await this.#redis.setnx(
         redisKeys.epoch(shard),
-        formatShardEpoch({ createdMs, rejectAtOrBeforeMs: refuseAtOrBeforeMs }),
+        serialiseShardEpoch({ createdMs, rejectAtOrBeforeMs: refuseAtOrBeforeMs }),
       );
       if (first.has(shard)) this.#log.debug({ shard }, 'initialised the log of a shard');
       else this.#log.warn({ shard }, 'the log of a shard was lost; the new log rejects older envelopes');

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { batchShards } from '../../../platform/redis/shard-batches.ts';
+import { groupShardsBySlot } from '../../../platform/redis/shard-batches.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { WorkerMetrics } from '../metrics.ts';
@@ -39,7 +39,7 @@ export class ShardLogLossDetector {
     const owned = new Set(held);
     const lost: { readonly shard: number; readonly waiting: number; readonly ageMs: number }[] = [];
     const results = await Promise.allSettled(
-      batchShards(this.#redis, [...new Set([...owned, ...this.#snapshots.keys()])]).map(async (shards) => {
+      groupShardsBySlot(this.#redis, [...new Set([...owned, ...this.#snapshots.keys()])]).map(async (shards) => {
         for (const [shard, epoch, waiting] of await this.#inspect(shards)) {
           const before = this.#snapshots.get(shard);
           if (before !== undefined && before.epoch !== epoch) {

@@ -4,7 +4,7 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
-import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import { createBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservability } from '../observers.ts';
 
@@ -27,7 +27,7 @@ export class ShardLogTrimmer {
 
   constructor(redis: Redis, { metrics, log }: Pick<WorkerObservability, 'metrics' | 'log'>) {
     this.#log = log;
-    this.#readBacklog = openBacklogReader(redis);
+    this.#readBacklog = createBacklogReader(redis);
     this.#trim = defineLuaScript(redis, 'ttTrim', 'trim.lua', import.meta.url);
     this.#correctLag = defineLuaScript(redis, 'ttCorrectLag', 'correct-lag.lua', import.meta.url);
     this.#metrics = metrics;

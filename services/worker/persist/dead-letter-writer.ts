@@ -1,4 +1,8 @@
-import { deadLetterFields, type DeadLetter, type DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
+import {
+  toDeadLetterStreamFields,
+  type DeadLetter,
+  type DeadLetterReason,
+} from '../../../contracts/redis/dead-letter.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -50,6 +54,8 @@ export class DeadLetterWriter {
   /** Returns false if the entry was already acknowledged. */
   async #writeOne({ shard, ...letter }: ShardDeadLetter): Promise<boolean> {
     const keys = [redisKeys.deadLetters(shard), redisKeys.readings(shard)];
-    return (await this.#script(keys, [consumerGroups.persist, letter.entry, ...deadLetterFields(letter)])) === 1;
+    return (
+      (await this.#script(keys, [consumerGroups.persist, letter.entry, ...toDeadLetterStreamFields(letter)])) === 1
+    );
   }
 }

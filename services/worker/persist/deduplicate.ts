@@ -2,7 +2,7 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import {
   countReadings,
   expandChunks,
-  extractChunks,
+  compressIntoChunks,
   pickReadings,
   type PackChunk,
 } from '../../../core/telemetry/chunk/pack-columns.ts';
@@ -50,7 +50,7 @@ function deduplicateChunk(
   const kept = selectNew(samples, [inChunks, inRows], firstIndex, onConflict);
   const rest = keep(samples, kept, firstIndex);
   // Packing the rest again keeps a device whose messages always overlap a little from filling the table of rows.
-  const packed = kept.length === countReadings(alone) ? alone : extractChunks(rest.pack);
+  const packed = kept.length === countReadings(alone) ? alone : compressIntoChunks(rest.pack);
   if (packed.metric.length > 0) return register(rest, inRows);
   register(rest, inChunks);
   return { ...resolved, pack: packed };

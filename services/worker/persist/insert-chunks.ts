@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { decodeChunkTimestamps, decodeChunkValues, type Chunk } from '../../../core/telemetry/chunk/chunk.ts';
+import { decodeChunkTimestamps, decodeChunkValues, type SampleChunk } from '../../../core/telemetry/chunk/chunk.ts';
 import { MAX_READINGS_PER_PACK, isDelayedEnvelope, isLateReading } from '../../../core/telemetry/reading.ts';
 import {
   encodeBoolArray,
@@ -15,7 +15,7 @@ import { HOUR_US, MINUTE_US, RollupAccumulator, aggregateValues, type RollupAggr
 interface ChunkRow {
   readonly device: string;
   readonly metricIds: Uint8Array;
-  readonly chunk: Chunk;
+  readonly chunk: SampleChunk;
   readonly receivedUs: number;
   readonly lateSamples: number;
   readonly held: boolean;
@@ -135,7 +135,7 @@ interface MinuteSummary {
 }
 
 /** Expects the chunk's times in `timesUs`. A chunk spans at most 60 s, so it touches at most two minutes. */
-function summariseMinutes(chunk: Chunk, metricIds: Uint8Array, out: MinuteSummary[]): void {
+function summariseMinutes(chunk: SampleChunk, metricIds: Uint8Array, out: MinuteSummary[]): void {
   const nextMinuteUs = (Math.floor(chunk.firstUs / MINUTE_US) + 1) * MINUTE_US;
   let split = chunk.samples;
   while ((timesUs[split - 1] ?? 0) >= nextMinuteUs) split -= 1;

@@ -33,7 +33,7 @@ const FIELDS = 10;
 const BYTES_PER_ROW = 112;
 
 /** Inserts rows and their rollups, and fails if any row exists. The rollups can thus be computed from the batch. */
-export async function copyNewRows(client: PoolClient, batch: SortedReadingBatch): Promise<number> {
+export async function copyNewReadingRows(client: PoolClient, batch: SortedReadingBatch): Promise<number> {
   const rollups = new RollupAccumulator();
   await copyRows(client, COPY, encodeRows(batch, rollups));
   await rollups.store(client);
@@ -41,11 +41,11 @@ export async function copyNewRows(client: PoolClient, batch: SortedReadingBatch)
 }
 
 /** Like `copyNewRows`, for a database without COPY. */
-export const insertNewRows = (client: PoolClient, batch: SortedReadingBatch): Promise<number> =>
+export const insertNewReadingRows = (client: PoolClient, batch: SortedReadingBatch): Promise<number> =>
   insert(client, INSERT_NEW, batch);
 
 /** Inserts the rows that do not exist and returns their number. Reports those that exist with a different value. */
-export async function insertMissingRows(
+export async function insertReadingRowsIfAbsent(
   client: PoolClient,
   batch: SortedReadingBatch,
   onConflict: ReadingConflictHandler,

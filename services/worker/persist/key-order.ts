@@ -29,7 +29,9 @@ export interface SortedReadingBatch {
 }
 
 /** Groups packs by device, in the order of the device ids. Each device's packs stay in log order. */
-export function groupByDevice(packs: readonly PackWithMetricIds[]): ReadonlyMap<string, readonly PackWithMetricIds[]> {
+export function groupPacksByDevice(
+  packs: readonly PackWithMetricIds[],
+): ReadonlyMap<string, readonly PackWithMetricIds[]> {
   const byDevice = new Map<string, PackWithMetricIds[]>();
   for (const resolved of packs) {
     const known = byDevice.get(resolved.pack.device);

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   ADMITTED_PACK_FIELD,
-  formatAdmittedPack,
+  serialiseAdmittedPack,
   parsePackLogEntry,
   type AdmittedPack,
 } from '../../../contracts/redis/admitted-pack.ts';
@@ -172,7 +172,7 @@ export class PersistLoop {
       const readings = conflicts.get(index);
       if (reason !== undefined) letters.push({ shard, reason, entry, error: '', pack: formatDeadLetter(pack) });
       else if (readings !== undefined) {
-        const differing = formatAdmittedPack(pickReadings(expandChunks(pack), readings));
+        const differing = serialiseAdmittedPack(pickReadings(expandChunks(pack), readings));
         letters.push({ shard, reason: 'reading-conflict', entry, error: '', pack: differing });
       }
     }
@@ -223,7 +223,7 @@ function weightOf({ pack, length }: Entry): number {
 }
 
 /** Dead letters have no chunks, so that people can read their values and every release can replay them. */
-const formatDeadLetter = (pack: AdmittedPack): string => formatAdmittedPack(expandChunks(pack));
+const formatDeadLetter = (pack: AdmittedPack): string => serialiseAdmittedPack(expandChunks(pack));
 
 function groupIds(entries: readonly Entry[]): Map<number, string[]> {
   const ids = new Map<number, string[]>();

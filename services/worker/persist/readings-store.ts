@@ -8,10 +8,10 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { deduplicateReadings, type ReadingConflictHandler } from './deduplicate.ts';
 import { findOverlappingReadings } from './find-overlaps.ts';
 import { ChunkWriter } from './insert-chunks.ts';
-import { copyNewRows, insertMissingRows, insertNewRows } from './insert-rows.ts';
+import { copyNewReadingRows, insertReadingRowsIfAbsent, insertNewReadingRows } from './insert-rows.ts';
 import {
   utcDayStartsOf,
-  groupByDevice,
+  groupPacksByDevice,
   sortReadingsByPrimaryKey,
   type SortedReadingBatch,
   type PackWithMetricIds,
@@ -89,7 +89,7 @@ export class ReadingsStore {
     if (offered === 0) return { stored: 0, offered, unstorable, conflicts: new Map() };
     await this.#createPartitions(storable);
     this.#isEmbedded ??= await isEmbedded(this.#database);
-    return { ...(await this.#writeOptimistically(groupByDevice(storable))), offered, unstorable };
+    return { ...(await this.#writeOptimistically(groupPacksByDevice(storable))), offered, unstorable };
   }
 
   async #createPartitions(packs: readonly PackWithMetricIds[]): Promise<void> {
@@ -108,14 +108,14 @@ export class ReadingsStore {
     if (this.#deduplicatingBatches > 0) this.#deduplicatingBatches -= 1;
     else {
       try {
-        return await this.#write(byDevice, this.#isEmbedded === true ? insertNewRows : copyNewRows);
+        return await this.#write(byDevice, this.#isEmbedded === true ? insertNewReadingRows : copyNewReadingRows);
       } catch (error) {
         if (!(error instanceof DatabaseError && error.code === '23505')) throw error;
         this.#deduplicatingBatches = DEDUPLICATING_BATCHES;
         this.#chunks.clearCache();
       }
     }
-    return await this.#write(byDevice, insertMissingRows);
+    return await this.#write(byDevice, insertReadingRowsIfAbsent);
   }
 
   async #write(

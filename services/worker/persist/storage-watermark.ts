@@ -1,6 +1,6 @@
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { openBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import { createBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 
 /** Computes the time up to which all accepted readings have been stored, across all workers. */
 export class StorageWatermark {
@@ -11,7 +11,7 @@ export class StorageWatermark {
   constructor(redis: Redis, shards: readonly number[]) {
     this.#redis = redis;
     this.#shards = shards;
-    this.#readBacklog = openBacklogReader(redis);
+    this.#readBacklog = createBacklogReader(redis);
   }
 
   /** Returns the watermark in Unix milliseconds on the Redis clock, which timestamps log entries. */

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-export interface LagSources {
+export interface WorkerLagGetters {
   /** Current detection lag in milliseconds. */
   readonly detectLagMs: () => number;
   /** Age in seconds of the oldest unstored reading. */
@@ -25,9 +25,9 @@ export function throttlePauseMs(workedMs: number, detectLagMs: number, storeLagS
  * Wraps a storage pass so that it yields CPU and disk while detection is lagging: a late alert is worse than a late
  * row.
  */
-export function throttleForDetection<Work>(
+export function throttleWhileDetectionLags<Work>(
   pass: (work: Work, stop: AbortSignal) => Promise<void>,
-  { detectLagMs, storeLagS }: LagSources,
+  { detectLagMs, storeLagS }: WorkerLagGetters,
 ): (work: Work, stop: AbortSignal) => Promise<void> {
   return async (work, stop) => {
     const startedMs = performance.now();

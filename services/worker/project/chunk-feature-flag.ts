@@ -12,7 +12,7 @@ const KEY_TTL_MS = 5000;
  * Keeps the Redis key alive that lets ingest write chunks. An older worker would skip chunks in its rules, so the key
  * is deleted while one is running, and it expires when no current worker is left.
  */
-export class ChunkFeatureFlag {
+export class ChunkFeatureFlagPublisher {
   readonly #redis: Redis;
   readonly #database: Pool;
   readonly #log: Logger;

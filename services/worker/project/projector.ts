@@ -10,9 +10,9 @@ import { ProjectionWriter, PROJECTION_HASH_KEYS, type HashFieldUpdate } from './
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
   loadRegistryRows,
-  loadRegistrySizes,
+  loadRegistryRecordCounts,
   loadRegistryVersions,
-  loadReportIntervals,
+  loadReportIntervalsJson,
   type RegistryRows,
 } from './registry-source.ts';
 
@@ -81,7 +81,7 @@ export class RegistryProjector {
     // Raise the trust version after the records and before the version, so that a process that sees it finds the new
     // records.
     if (isNew || trust !== this.#trust) await this.#raiseTrust(trust, isNew);
-    await this.#redis.set(redisKeys.reportIntervals, await loadReportIntervals(this.#database));
+    await this.#redis.set(redisKeys.reportIntervals, await loadReportIntervalsJson(this.#database));
     const isDone = await write.finish(version);
     if (isDone) {
       await this.#redis.set(redisKeys.registryNamedVersion, version);
@@ -94,7 +94,7 @@ export class RegistryProjector {
   /** Detects deleted rows, which leave no trace in the database, by comparing record counts. */
   async #hasStaleRecords(): Promise<boolean> {
     const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions } =
-      await loadRegistrySizes(this.#database);
+      await loadRegistryRecordCounts(this.#database);
     const held = await Promise.all(PROJECTION_HASH_KEYS.map((hash) => this.#redis.hlen(hash)));
     return [devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions].some(
       (size, index) => (held[index] ?? 0) > size,

@@ -9,7 +9,7 @@ import type {
   ZoneRecord,
 } from '../../../contracts/redis/registry.ts';
 import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensions.ts';
-import { SELECT_NAMED_PLACES } from '../../../control/alerting/places/list-places.ts';
+import { SELECT_NAMED_PLACES_SQL } from '../../../control/alerting/places/list-places.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -43,7 +43,7 @@ export async function loadRegistryVersions(database: Pool): Promise<RegistryVers
 }
 
 /** Loads the devices' report intervals as the JSON stored under `redisKeys.reportIntervals`. */
-export async function loadReportIntervals(database: Pool): Promise<string> {
+export async function loadReportIntervalsJson(database: Pool): Promise<string> {
   const { rows } = await database.query({
     text: 'SELECT id, report_interval_s FROM devices WHERE report_interval_s IS NOT NULL',
     rowMode: 'array',
@@ -54,7 +54,7 @@ export async function loadReportIntervals(database: Pool): Promise<string> {
 /** Number of records in each part of the registry. */
 export type RegistryRecordCounts = Readonly<Record<keyof RegistryRows, number>>;
 
-export async function loadRegistrySizes(database: Pool): Promise<RegistryRecordCounts> {
+export async function loadRegistryRecordCounts(database: Pool): Promise<RegistryRecordCounts> {
   const { rows } = await database.query<RegistryRecordCounts>(
     `SELECT (SELECT count(*)::int FROM devices) + provers AS devices, (SELECT count(*)::int FROM api_keys) + provers AS "apiKeys",
             (SELECT count(DISTINCT id)::int FROM rules) AS rules, (SELECT count(*)::int FROM zones) AS zones,
@@ -94,7 +94,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
     afterVersion,
   ]);
   const ipBlocks = await database.query<{ network: string; record: IpBlockRecord | null }>(IP_BLOCKS, [afterVersion]);
-  const places = await database.query<PlaceRecord>(SELECT_NAMED_PLACES);
+  const places = await database.query<PlaceRecord>(SELECT_NAMED_PLACES_SQL);
   return {
     places: new Map(places.rows.map((record) => [record.id, record])),
     ipBlocks: new Map(ipBlocks.rows.map(({ network, record }) => [network, record])),

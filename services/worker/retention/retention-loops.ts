@@ -1,8 +1,8 @@
 import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/storage-growth.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import { reportRetention, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
-import { DemoCleaner } from '../demo/demo-cleaner.ts';
+import { publishRetentionSettings, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
+import { DemoDataCleaner } from '../demo/demo-cleaner.ts';
 import { whileLeaseHeld } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { RowRetention } from './row-retention.ts';
@@ -21,13 +21,13 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
   const demoCapMinutes = config.TELLTALE_WORKER_KEEP_DEMO_MINUTES;
   const partitions = new PartitionRetention(database, new PartitionCreator(database), retentionDays, context);
   const rows = new RowRetention(database, retentionDays, context);
-  const demo = new DemoCleaner({ database, redis }, shards, demoCapMinutes);
+  const demo = new DemoDataCleaner({ database, redis }, shards, demoCapMinutes);
   return [
     { name: 'retention', pauseMs: RETENTION_INTERVAL_MS, pass: () => partitions.check(Date.now()) },
     {
       name: 'report retention',
       pauseMs: RETENTION_REPORT_INTERVAL_MS,
-      pass: () => reportRetention(redis, retentionDays),
+      pass: () => publishRetentionSettings(redis, retentionDays),
     },
     { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
     {

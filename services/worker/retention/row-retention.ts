@@ -1,7 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
-import { GROWING_TABLES, type GrowingTable, type RetentionDays } from '../../../control/system/retention/policies.ts';
+import {
+  RETENTION_TABLES,
+  type RetentionTable,
+  type RetentionDays,
+} from '../../../control/system/retention/policies.ts';
 import type { WorkerObservability } from '../observers.ts';
 
 const DAY_MS = 86_400_000;
@@ -9,12 +13,12 @@ const DAY_MS = 86_400_000;
 const ROWS_PER_BATCH = 5000;
 const PAUSE_MS = 100;
 
-const deleteRowsWhere = (table: GrowingTable, condition: string): string =>
+const deleteRowsWhere = (table: RetentionTable, condition: string): string =>
   `DELETE FROM ${table} WHERE ctid = ANY(ARRAY(
      SELECT ctid FROM ${table} t WHERE ${condition} LIMIT ${ROWS_PER_BATCH} FOR UPDATE SKIP LOCKED))`;
 
 /** Each statement deletes one batch older than `$1`. Child tables follow their parent. */
-const STATEMENTS: Partial<Record<GrowingTable, string>> = {
+const STATEMENTS: Partial<Record<RetentionTable, string>> = {
   security_events: deleteRowsWhere('security_events', 'at < $1'),
   registry_requests: deleteRowsWhere('registry_requests', 'decided_at < $1'),
   refused_quarters: deleteRowsWhere('refused_quarters', 'time < $1'),
@@ -49,14 +53,14 @@ export class RowRetention {
   }
 
   async check(nowMs: number, signal: AbortSignal): Promise<void> {
-    for (const table of GROWING_TABLES) {
+    for (const table of RETENTION_TABLES) {
       const [statement, retentionDays] = [STATEMENTS[table], this.#retentionDays[table]];
       if (statement === undefined || retentionDays === undefined) continue;
       await this.#delete(table, statement, new Date(nowMs - retentionDays * DAY_MS), signal);
     }
   }
 
-  async #delete(table: GrowingTable, statement: string, cutoff: Date, signal: AbortSignal): Promise<void> {
+  async #delete(table: RetentionTable, statement: string, cutoff: Date, signal: AbortSignal): Promise<void> {
     let deleted = 0;
     while (!signal.aborted) {
       const rows = (await this.#database.query(statement, [cutoff])).rowCount ?? 0;

@@ -8,7 +8,7 @@ import {
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { connectionStatusOf } from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readExpectedReporting } from '../../../platform/redis/read-expected-reporting.ts';
+import { loadExpectedReportingLookup } from '../../../platform/redis/read-expected-reporting.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import type { StatisticsStore, DeviceUptimeSample } from './statistics-store.ts';
 
@@ -71,7 +71,7 @@ export class StatisticsLoop {
 
   async #sample(nowMs: number): Promise<void> {
     const hashes = await Promise.all(this.#shards.map((shard) => this.#redis.hgetall(redisKeys.contacts(shard))));
-    const expected = await readExpectedReporting(this.#redis);
+    const expected = await loadExpectedReportingLookup(this.#redis);
     const sampled = hashes.flatMap((hash) =>
       [...parseLastSeenByDevice(hash)].map(([device, contact]): DeviceUptimeSample => {
         return {

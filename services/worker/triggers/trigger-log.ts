@@ -1,12 +1,12 @@
-import { formatTriggerLogEntry, type TriggerLogEntry } from '../../../contracts/redis/trigger.ts';
+import { serialiseTriggerLogEntry, type TriggerLogEntry } from '../../../contracts/redis/trigger.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { TransitionCause } from '../../../core/alerts/alert-state.ts';
+import type { ReadingLogPosition } from '../../../core/alerts/alert-state.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { StaleFencingTokenError, type LeaseFence } from '../../../platform/redis/alert-log/alert-log.ts';
 
 export interface TriggerAppendRequest {
-  readonly cause: TransitionCause;
+  readonly cause: ReadingLogPosition;
   readonly logged: TriggerLogEntry;
 }
 
@@ -41,7 +41,7 @@ export class TriggerLog {
         cause.entryMs,
         cause.entrySeq,
         cause.index,
-        formatTriggerLogEntry(logged),
+        serialiseTriggerLogEntry(logged),
         fence.lease,
         fence.token,
       ],

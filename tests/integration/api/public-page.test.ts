@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { publicPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
+import { publicStatusPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -48,7 +48,7 @@ async function loadPage(at = origin): Promise<PublicStatusPage> {
   const text = await response.text();
   assert.equal(response.status, 200, text);
   assert.doesNotMatch(text, DEVICE_DATA);
-  return publicPageSchema.parse(JSON.parse(text));
+  return publicStatusPageSchema.parse(JSON.parse(text));
 }
 
 const statesOf = ({ alerts }: PublicStatusPage): readonly string[] => alerts.map(({ id, state }) => `${id} ${state}`);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rejectWith, type Outcome } from '../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { RateLimitScript } from '../../../platform/redis/limit-script.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
@@ -16,7 +16,7 @@ async function openStores(stores: WorkerStores) {
   return { redis, keyRing: KeyRing.parse(KeyRing.createKey('test')), [Symbol.dispose]: () => redis.disconnect() };
 }
 
-const wrong = () => Promise.resolve<Outcome<null>>(rejectWith('unauthorized', 'wrong'));
+const wrong = () => Promise.resolve<Outcome<null>>(errorOutcome('unauthorized', 'wrong'));
 const right = () => Promise.resolve<Outcome<null>>({ ok: true, value: null });
 const codeOf = (outcome: Outcome<null>): string => (outcome.ok ? 'right' : outcome.error.code);
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { checkChannels } from '../../../cli/system/doctor/health-check.ts';
+import { checkUnconfirmedChannels } from '../../../cli/system/doctor/health-check.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { sendInvitationEmail } from '../../../control/identity/accounts/account-email.ts';
@@ -57,7 +57,7 @@ test('the migration finds channels whose destination a zone admin set', async ()
     ['widely-used-hook', null, true],
   ]);
   assert.equal((await database.query('SELECT FROM sign_in_links')).rowCount, 0);
-  assert.equal((await checkChannels(database)).filter(({ level }) => level === 'warning').length, 4);
+  assert.equal((await checkUnconfirmedChannels(database)).filter(({ level }) => level === 'warning').length, 4);
   assert.equal(refusalOf(await sendInvitationEmail(stores, ADMIN, 'bo')).code, 'no-mail');
   valueOf(await changeChannel(stores, ADMIN, 'repointed-mail', { port: 25, zones: null }));
   valueOf(await sendInvitationEmail(stores, ADMIN, 'bo'));

@@ -13,7 +13,7 @@ import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts
 import { auditAlerts, auditAlertStream, readNewestAlertCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
 import { auditReadings } from '../../../measure/chaos/audit/compare-readings.ts';
 import type { LedgerReading } from '../../../measure/chaos/load/chaos-load-ledger.ts';
-import { PROBE_LIMIT, PROBE_METRIC, PROBE_RULE } from '../../../measure/chaos/load/probe-rule.ts';
+import { PROBE_THRESHOLD, PROBE_METRIC, PROBE_RULE } from '../../../measure/chaos/load/probe-rule.ts';
 
 const START_US = Date.now() * 1000;
 const READINGS: readonly LedgerReading[] = [0, 1, 2, 3].map((index) => ({
@@ -76,7 +76,7 @@ for (const { what, change, undo, duplicated } of [
 }
 
 test('alerts that were not raised or cleared are found', async () => {
-  const probes: readonly LedgerReading[] = [PROBE_LIMIT + 1, 0, PROBE_LIMIT + 1].map((value, index) => ({
+  const probes: readonly LedgerReading[] = [PROBE_THRESHOLD + 1, 0, PROBE_THRESHOLD + 1].map((value, index) => ({
     device: 'dev-1',
     metric: PROBE_METRIC,
     timeUs: START_US + index,
@@ -109,7 +109,7 @@ test('a transition that went out twice is found on the stream, and one that no r
     );
   await add('raised', START_US - 9);
   const cursor = await readNewestAlertCursor(redis);
-  const probes = [PROBE_LIMIT + 1, 0].map((value, index) => ({
+  const probes = [PROBE_THRESHOLD + 1, 0].map((value, index) => ({
     ...{ device: 'dev-1', metric: PROBE_METRIC },
     ...{ timeUs: START_US + index, value },
   }));

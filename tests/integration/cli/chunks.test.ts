@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { checkChunks } from '../../../cli/system/doctor/storage-check.ts';
-import { formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { checkChunkStorage } from '../../../cli/system/doctor/storage-check.ts';
+import { serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import { CHUNK_CAPABLE_WORKER_PREFIX } from '../../../control/system/chunks/older-processes.ts';
-import { ChunkFeatureFlag } from '../../../services/worker/project/chunk-feature-flag.ts';
+import { ChunkFeatureFlagPublisher } from '../../../services/worker/project/chunk-feature-flag.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -44,7 +44,7 @@ test('chunks cannot be enabled while a process of an older release is connected'
 test('ingest may write chunks only while they are enabled and every worker can read them', async () => {
   await using stores = await openWorkerStores();
   const { redis } = stores;
-  const chunkSwitch = new ChunkFeatureFlag(redis, stores.database, stores.log);
+  const chunkSwitch = new ChunkFeatureFlagPublisher(redis, stores.database, stores.log);
   const expiresInMs = async (): Promise<number> => {
     await chunkSwitch.readSetting();
     await chunkSwitch.publish();
@@ -71,7 +71,7 @@ test('disabling waits for the log, and expanding leaves every reading as a row',
     createdUs: MIDNIGHT_US + 70e6,
   });
   await createReadingsStore(database).store(Array.from({ length: 100 }, (_, index) => chunkPack(second(index))));
-  await appendEntry(redis, shardOf('dev-1', SHARD_COUNT), formatAdmittedPack(chunkPack(second(100))));
+  await appendEntry(redis, shardOf('dev-1', SHARD_COUNT), serialiseAdmittedPack(chunkPack(second(100))));
   assert.match((await telltale(stores, 'chunks', 'expand', '--yes')).stderr, /run "telltale chunks disable" first/);
 
   const disabling = telltale(stores, 'chunks', 'disable');
@@ -100,9 +100,12 @@ test('doctor estimates what chunks would save from the stored waveforms', async 
   await store.store(
     evenTimes(startUs, 30, 1e6).map((us) => rowPack({ device: 'slow', metrics: { x: noise }, timesUs: [us] })),
   );
-  assert.match((await checkChunks(stores.database)).found, /would save little/);
+  assert.match((await checkChunkStorage(stores.database)).found, /would save little/);
   await store.store(
     evenTimes(startUs, 30, 1e6).map((us) => rowPack({ device: 'fast', metrics: AXES, timesUs: evenTimes(us, 100) })),
   );
-  assert.match((await checkChunks(stores.database)).found, /about 1\.3 MB as rows, or about 1\d\.\d kB with chunks/);
+  assert.match(
+    (await checkChunkStorage(stores.database)).found,
+    /about 1\.3 MB as rows, or about 1\d\.\d kB with chunks/,
+  );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { deadLetterFields } from '../../../contracts/redis/dead-letter.ts';
+import { toDeadLetterStreamFields } from '../../../contracts/redis/dead-letter.ts';
 import { serialiseNextAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { encodePack, numberReading } from '../../support/admitted-packs.ts';
@@ -20,7 +20,7 @@ before(async () => {
   await redis.set(redisKeys.shardCount, String(SHARD_COUNT));
   const pack = encodePack({ device: HOSTILE, readings: [numberReading('x', Date.now() * 1000, 1)] });
   const letter = { reason: 'unreadable', entry: '1-0', error: HOSTILE, pack } as const;
-  await redis.xadd(redisKeys.deadLetters(0), '*', ...deadLetterFields(letter));
+  await redis.xadd(redisKeys.deadLetters(0), '*', ...toDeadLetterStreamFields(letter));
   const transition = { ...createTransition('raised', { rule: 'r', alert: 1, version: 1, atUs: 1 }), headline: HOSTILE };
   await redis.hset(
     redisKeys.alertRecords,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { formatLastSeen } from '../../../contracts/redis/ingest-counts.ts';
+import { serialiseLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
@@ -231,7 +231,7 @@ async function hear(device: string): Promise<void> {
   const atUs = Date.now() * 1000;
   const contact = { atUs, newestUs: atUs, periodUs: 600e6, packs: 9, readings: 9 };
   await redis.set(redisKeys.shardCount, '1');
-  await redis.hset(redisKeys.contacts(0), device, formatLastSeen(contact));
+  await redis.hset(redisKeys.contacts(0), device, serialiseLastSeen(contact));
 }
 
 test('pages about telling people are for everybody', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
-import { deviceChangeSchema, newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
+import { deviceUpdateSchema, newDeviceSchema, type NewDevice } from '../../../contracts/operations/device.ts';
 import { addDevice, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
 import {
   updateDevice,
@@ -37,7 +37,7 @@ const ELSEWHERE = { lat: 10, lon: 10 };
 const HARBOUR_MASTER = actorWith({ role: 'operator', zones: ['harbour'] });
 
 const device = (input: object): NewDevice => valueOf(parseInput(newDeviceSchema, input));
-const change = (input: object) => valueOf(parseInput(deviceChangeSchema, input));
+const change = (input: object) => valueOf(parseInput(deviceUpdateSchema, input));
 
 test('a device is added once; added again, it is changed, and says what is different', async () => {
   const added = resultOf(await addDevice({ database }, ADMIN, device({ device: 'dev-1', site: 'roof', ...HARBOUR })));

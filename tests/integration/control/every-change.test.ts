@@ -4,13 +4,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseRegistryRequest } from '../../../contracts/redis/registry-request.ts';
-import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
+import { deviceUpdateSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
-import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
+import { newApiTokenSchema } from '../../../contracts/operations/tokens.ts';
 import { newAccountSchema } from '../../../contracts/operations/account.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
-import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
+import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { addAccount } from '../../../control/identity/accounts/register-account.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
@@ -50,7 +50,7 @@ import {
 import { addPushTarget, removePushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import { resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
-import { confirmDrillReceipt, createDrillReceipt } from '../../../control/notifications/drills/receipts.ts';
+import { confirmDrillReceipt, createDrillReceiptToken } from '../../../control/notifications/drills/receipts.ts';
 import { endDrill } from '../../../control/notifications/drills/end-drill.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { openProbeIdentity } from '../../../control/system/health/probe-identity.ts';
@@ -61,7 +61,7 @@ import { listAudit, readAudit } from '../../../control/security/audit/list-audit
 import {
   blockNetwork,
   parseBlockedNetwork,
-  parseNewBlock,
+  parseIpBlockInput,
   unblockNetwork,
 } from '../../../control/security/blocks/block-network.ts';
 import { auditDeviceExport } from '../../../control/fleet/device-files/export-devices.ts';
@@ -180,7 +180,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     resultOf(await addPendingDevice(stores, ADMIN, valueOf(parseInput(newDeviceSchema, { device: 'dev-3' })))),
   registerDevices: async () => resultOf(await registerDevices(stores, ADMIN, [deviceRegistration('dev-2')])),
   updateDevice: async () =>
-    resultOf(await updateDevice(stores, ADMIN, 'dev-1', valueOf(parseInput(deviceChangeSchema, { status: 'Test' })))),
+    resultOf(await updateDevice(stores, ADMIN, 'dev-1', valueOf(parseInput(deviceUpdateSchema, { status: 'Test' })))),
   disableDevice: async () => resultOf(await disableDevice(stores, ADMIN, 'dev-1')),
   enableDevice: async () => resultOf(await enableDevice(stores, ADMIN, 'dev-1')),
   addKey: async () => resultOf(await addKey(stores, ADMIN, 'dev-1', newKey('a'))),
@@ -249,7 +249,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   deleteRule: async () => resultOf(await deleteRule(stores, ADMIN, 'strong-motion')),
   blockNetwork: async () =>
-    resultOf(await blockNetwork(stores, ADMIN, valueOf(parseNewBlock({ network: '192.0.2.7' })))),
+    resultOf(await blockNetwork(stores, ADMIN, valueOf(parseIpBlockInput({ network: '192.0.2.7' })))),
   unblockNetwork: async () => resultOf(await unblockNetwork(stores, ADMIN, valueOf(parseBlockedNetwork('192.0.2.7')))),
   adoptDemo: async () => {
     const rules = [thresholdRule({ id: 'demo' })];
@@ -277,7 +277,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   signInByPassword: async () => valueOf(await signInByPassword(people, { name: 'maria', password: PASSWORD }, SOURCE)),
   addToken: async () => {
-    const input = valueOf(parseInput(newTokenSchema, { name: 'export', account: 'maria' }));
+    const input = valueOf(parseInput(newApiTokenSchema, { name: 'export', account: 'maria' }));
     tokenId = valueOf(await addToken(people, ADMIN, input)).token.id;
   },
   revokeToken: async () => valueOf(await revokeToken(people, ADMIN, tokenId)),
@@ -381,13 +381,13 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   confirmDrillReceipt: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM deliveries WHERE purpose = 'drill'`);
-    valueOf(await confirmDrillReceipt(people, createDrillReceipt(people.keyRing, rows[0]?.id ?? ''), null));
+    valueOf(await confirmDrillReceipt(people, createDrillReceiptToken(people.keyRing, rows[0]?.id ?? ''), null));
   },
   endDrill: async () => valueOf(await endDrill(people, ADMIN, drillId)),
   requestEmailSubscription: async () => {
     const place = { place: 'Ometepec', position: { type: 'Point', coordinates: [-98.41, 16.69] }, radius_km: 50 };
     const input = { email: 'eva@example.org', time_zone: 'UTC', ...place };
-    valueOf(await requestEmailSubscription(people, valueOf(parseInput(newSubscriptionSchema, input)), null));
+    valueOf(await requestEmailSubscription(people, valueOf(parseInput(newEmailSubscriptionSchema, input)), null));
     const { rows } = await stores.database.query<{ id: string }>('SELECT id FROM subscribers');
     subscription = createSubscriberToken(people.keyRing, rows[0]?.id ?? '');
   },

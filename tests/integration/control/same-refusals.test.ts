@@ -6,19 +6,23 @@ import { after, before, test } from 'node:test';
 import { createProgram } from '../../../cli/program.ts';
 import { runWithCommandIo } from '../../../cli/terminal.ts';
 import type { OperationErrorCode } from '../../../contracts/operations/error-codes.ts';
-import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
+import { deviceUpdateSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
 import { acknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { revokeApiKey } from '../../../control/fleet/credentials/change-api-keys.ts';
-import { parseBlockedNetwork, parseNewBlock, unblockNetwork } from '../../../control/security/blocks/block-network.ts';
+import {
+  parseBlockedNetwork,
+  parseIpBlockInput,
+  unblockNetwork,
+} from '../../../control/security/blocks/block-network.ts';
 import { updateDevice, enableDevice } from '../../../control/fleet/devices/change-device.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { findDeviceRecord } from '../../../control/fleet/devices/device-directory.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { addKey, revokeKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
-import { parseNewRules } from '../../../control/alerting/rules/parse-rules.ts';
+import { parseRulesStrict } from '../../../control/alerting/rules/parse-rules.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { ADMIN, refusalOf, valueOf } from '../../support/control.ts';
 import { deviceRegistration, newDeviceKey } from '../../support/registrations.ts';
@@ -70,12 +74,12 @@ const MISTAKES: readonly (readonly [
   [
     'schema-invalid',
     () => ['devices', 'describe', 'dev-1', '--status', 'Tset'],
-    () => parseInput(deviceChangeSchema, { status: 'Tset' }),
+    () => parseInput(deviceUpdateSchema, { status: 'Tset' }),
   ],
   [
     'schema-invalid',
     () => ['devices', 'describe', 'dev-1', '--tag', 'a b'],
-    () => parseInput(deviceChangeSchema, { tags: ['a b'] }),
+    () => parseInput(deviceUpdateSchema, { tags: ['a b'] }),
   ],
   [
     'not-found',
@@ -111,14 +115,14 @@ const MISTAKES: readonly (readonly [
     () => ['enrol-token', '--ttl', '31d'],
     () => parseInput(newEnrolmentTokenSchema, { ttl_s: 31 * 86_400 }),
   ],
-  ['schema-invalid', () => ['block', 'nobody'], () => parseNewBlock({ network: 'nobody' })],
-  ['network-too-wide', () => ['block', '10.0.0.0/7'], () => parseNewBlock({ network: '10.0.0.0/7' })],
+  ['schema-invalid', () => ['block', 'nobody'], () => parseIpBlockInput({ network: 'nobody' })],
+  ['network-too-wide', () => ['block', '10.0.0.0/7'], () => parseIpBlockInput({ network: '10.0.0.0/7' })],
   [
     'not-found',
     () => ['unblock', '192.0.2.7'],
     () => unblockNetwork(stores, ADMIN, valueOf(parseBlockedNetwork('192.0.2.7'))),
   ],
-  ['schema-invalid', () => ['rules', 'apply', join(folder, 'rule.json')], () => parseNewRules(BAD_RULE)],
+  ['schema-invalid', () => ['rules', 'apply', join(folder, 'rule.json')], () => parseRulesStrict(BAD_RULE)],
   ['not-found', () => ['mute', 'none', '--for', '1h'], () => muteRule(stores, ADMIN, 'none', { for_s: 3600 })],
   [
     'schema-invalid',

@@ -12,12 +12,12 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { assertSafeRedisConfig } from '../../../platform/redis/check-redis.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
-import { prepareInstallation } from '../../../cli/system/installation/prepare-installation.ts';
+import { initComposeInstallation } from '../../../cli/system/installation/prepare-installation.ts';
 import { CONTAINER_UIDS } from '../../../cli/system/installation/secret-files.ts';
-import { choosePostgres } from '../../../scripts/postgres/find-postgres.ts';
+import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { openProcessGuard } from '../../../runtime/process/guard.ts';
+import { startOrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { loadComposeFile, loadOverriddenComposeFile } from '../../support/compose-file.ts';
@@ -50,7 +50,7 @@ function commandOf(variables: Readonly<Record<string, string>>, at: string): rea
 }
 
 function init(variables: Readonly<Record<string, string>> = {}, at = folder): Promise<string> {
-  return prepareInstallation(commandOf(variables, at).slice(1));
+  return initComposeInstallation(commandOf(variables, at).slice(1));
 }
 
 /** What lies there: content, owner, rights and when it was changed. */
@@ -322,14 +322,14 @@ async function documentedCommand(start: string, environment: Readonly<Record<str
   const page = await readFile('docs/backup.md', 'utf8');
   const line = page.split('\n').find((each) => each.startsWith(start));
   assert.ok(line !== undefined, start);
-  const PATH = `${choosePostgres().bin}:${process.env['PATH'] ?? ''}`;
+  const PATH = `${choosePostgresInstallation().bin}:${process.env['PATH'] ?? ''}`;
   const command = line.replace(/^docker compose exec -T postgres /, '');
   await run('bash', ['-c', command], { cwd: folder, env: { ...process.env, ...environment, PATH } });
 }
 
 test('a new database belongs to Telltale, who is no superuser, and shows dashboards neither API keys nor tokens', async () => {
-  await using guard = openProcessGuard();
-  await using cluster = await openTemporaryPostgres(choosePostgres(), guard);
+  await using guard = startOrphanProcessGuard();
+  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
   const superuser = new URL(cluster.url('telltale'));
   const as = (role: string, password: string): string => {
     const url = new URL(superuser);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { ADMITTED_PACK_FIELD, formatReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
@@ -48,7 +48,7 @@ function packOf(index: number, readings: number): string {
       Math.sin(index + each),
     ),
   );
-  return formatReadingsAsPack(origin, taken);
+  return serialiseReadingsAsPack(origin, taken);
 }
 
 async function usedMemory(): Promise<number> {

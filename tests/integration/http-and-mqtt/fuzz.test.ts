@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { mutated } from '../../../measure/fuzz/arbitraries/mutated.ts';
+import { mutatedBytes } from '../../../measure/fuzz/arbitraries/mutated.ts';
 import { assertNoStack } from '../../support/assert-nothing-unusual.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
@@ -135,7 +135,7 @@ test('requests damaged in every way leave the process as it was, and nothing in 
   });
   const before = await rssMb();
   const attempts = fc.record({
-    bytes: mutated([...requests, Buffer.concat(requests.slice(0, 3))], PIECES),
+    bytes: mutatedBytes([...requests, Buffer.concat(requests.slice(0, 3))], PIECES),
     cuts: fc.oneof(fc.constant([]), fc.array(fc.nat(2000), { maxLength: 8 })),
     halfClosed: fc.boolean(),
   });
@@ -167,7 +167,7 @@ test('every message that is damaged in any way has a receipt, and the process st
     return sealed.payload;
   });
   const before = await rssMb();
-  const payloads = fc.sample(fc.oneof(mutated(envelopes), fc.uint8Array({ maxLength: 60 })), {
+  const payloads = fc.sample(fc.oneof(mutatedBytes(envelopes), fc.uint8Array({ maxLength: 60 })), {
     seed: SEED,
     numRuns: MESSAGES,
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import { serialiseShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
@@ -29,7 +29,7 @@ after(async () => {
 });
 
 async function beginLog(shard: number, createdMs: number): Promise<void> {
-  await redis.set(redisKeys.epoch(shard), formatShardEpoch({ createdMs, rejectAtOrBeforeMs: 0 }));
+  await redis.set(redisKeys.epoch(shard), serialiseShardEpoch({ createdMs, rejectAtOrBeforeMs: 0 }));
 }
 
 const admit = (device: string, nonce: number) =>

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
-import type { AdmitReply, AdmitScript, AdmissibleEnvelope } from '../../../services/ingest/admit/admit-script.ts';
+import { serialiseShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import type { AdmitReply, AdmitScript, EnvelopeToAdmit } from '../../../services/ingest/admit/admit-script.ts';
 import {
   admitAll,
   createAdmitScript,
@@ -19,7 +19,7 @@ async function run(
   script: AdmitScript,
   shard: number,
   epoch: string,
-  envelopes: readonly AdmissibleEnvelope[],
+  envelopes: readonly EnvelopeToAdmit[],
 ): Promise<AdmitReply | undefined> {
   const [reply] = await script.run([{ shard, epoch, envelopes }]);
   return reply;
@@ -44,7 +44,7 @@ test('a log that nobody has begun, and another one than the caller knows, admit 
 
 test('a log refuses what was created up to its border, and nothing after it', async () => {
   const script = createAdmitScript(logs, 64);
-  const epoch = formatShardEpoch({ createdMs: CREATED_MS, rejectAtOrBeforeMs: CREATED_MS });
+  const epoch = serialiseShardEpoch({ createdMs: CREATED_MS, rejectAtOrBeforeMs: CREATED_MS });
   const shard = await logs.begin(epoch);
   const envelopes = [-1, 0, 1].map((offsetMs) => createAdmittable(10 + offsetMs, { createdMs: CREATED_MS + offsetMs }));
   const reply = await run(script, shard, epoch, envelopes);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { AdmissionResult, AdmissibleEnvelope } from '../../../services/ingest/admit/admit-script.ts';
+import type { AdmissionResult, EnvelopeToAdmit } from '../../../services/ingest/admit/admit-script.ts';
 import {
   admitAll,
   createAdmitScript,
@@ -11,7 +11,7 @@ import {
   type AdmissionLogs,
 } from '../../support/admission-logs.ts';
 import { ReplayModel } from '../../support/replay-model.ts';
-import { anyText } from '../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../measure/fuzz/arbitraries/any-text.ts';
 
 const WINDOWS = [8, 16, 64, 2048] as const;
 const MAX_NONCE = 2 ** 53 - 1;
@@ -28,7 +28,7 @@ const step = fc.record({
   key: fc.nat({ max: 2 }),
   from: fc.constantFrom('highest', 'lower border', 'upper border', 'zero', 'end', 'boot'),
   offset: fc.integer({ min: -20, max: 20 }),
-  pack: anyText({ maxLength: 20 }),
+  pack: unicodeStringArbitrary({ maxLength: 20 }),
 });
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
@@ -55,7 +55,7 @@ for (const window of WINDOWS) {
         const log: string[] = [];
         for (const steps of run) {
           const expected: AdmissionResult[] = [];
-          const envelopes = steps.map((each): AdmissibleEnvelope => {
+          const envelopes = steps.map((each): EnvelopeToAdmit => {
             const model = models[each.key]!;
             const nonce = nonceOf(each, model.highest, window);
             const decision = model.admit(nonce);

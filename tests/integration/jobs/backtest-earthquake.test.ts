@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ADMITTED_PACK_FIELD, formatAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';
-import { shakingAt } from '../../../firmware-sim/ground-motion/shaking.ts';
+import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
-import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { encodePack, numberReading, packOf, type DevicePack } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
@@ -47,7 +47,7 @@ function simulateNetwork(deviceClass: 'fixed' | 'mobile', stations: number, lon:
         { length: SAMPLES_PER_S },
         (_, sample) => startUs + second * 1e6 + sample * sampleUs,
       ).flatMap((timeUs) =>
-        shakingAt(site, quake, timeUs).map((value, axis) =>
+        groundAccelerationAt(site, quake, timeUs).map((value, axis) =>
           numberReading(ACCELERATION_METRICS[axis] ?? '', timeUs, value),
         ),
       ),
@@ -63,7 +63,9 @@ async function appendAsReceived({ redis }: WorkerStores, pack: DevicePack): Prom
   const receivedMs = Math.floor((pack.receivedUs ?? 0) / 1000);
   // Every third second is stored as rows, the others as chunks.
   const json =
-    Math.floor(receivedMs / 1000) % 3 === 0 ? encodePack(pack) : formatAdmittedPack(extractChunks(packOf(pack)));
+    Math.floor(receivedMs / 1000) % 3 === 0
+      ? encodePack(pack)
+      : serialiseAdmittedPack(compressIntoChunks(packOf(pack)));
   await redis.xadd(key, `${receivedMs}-*`, ADMITTED_PACK_FIELD, json);
 }
 

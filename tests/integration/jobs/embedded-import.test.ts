@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMBEDDED_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
+import { EMBEDDED_DATABASE_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
 import { importDevices } from '../../../control/fleet/device-files/import-devices.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -33,7 +33,7 @@ test('a table of devices comes into the embedded database, and storing does not 
   const { signal } = new AbortController();
   const imported = valueOf(
     (await importDevices({ database }, ADMIN, Buffer.from(['id,name,lat,lon', ...lines].join('\n')), {
-      ...{ signal, shutdown: signal, pace: EMBEDDED_BUDGET, savedPlan: undefined },
+      ...{ signal, shutdown: signal, pace: EMBEDDED_DATABASE_BUDGET, savedPlan: undefined },
       reportProgress: () => Promise.resolve(),
       savePlan: () => Promise.resolve(),
     })) ?? assert.fail('it was stopped'),

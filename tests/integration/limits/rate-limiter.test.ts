@@ -5,7 +5,11 @@ import { emissionIntervalUs, type RateLimitPolicy } from '../../../core/limits/g
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
-import { RateLimiter, type RateLimits, type RateLimitSubject } from '../../../services/ingest/limit/rate-limiter.ts';
+import {
+  RateLimiter,
+  type IngestRateLimitPolicies,
+  type RateLimitSubject,
+} from '../../../services/ingest/limit/rate-limiter.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -38,7 +42,7 @@ const policies = (burst: number, sustained: number): readonly RateLimitPolicy[] 
 ];
 
 /** Each is a process of its own. The device's policies are one array, as the limiter wants them. */
-function openLimiter(limits: Partial<RateLimits>, store = redis): RateLimiter {
+function openLimiter(limits: Partial<IngestRateLimitPolicies>, store = redis): RateLimiter {
   const usual = policies(1000, 1000);
   const all = { device: () => usual, address: [WIDE], overall: [WIDE], ...limits };
   const limiter = new RateLimiter({ redis: store, shardCount: 16, limits: all, log });
@@ -46,7 +50,9 @@ function openLimiter(limits: Partial<RateLimits>, store = redis): RateLimiter {
   return limiter;
 }
 
-const ofDevice = (...device: readonly RateLimitPolicy[]): Partial<RateLimits> => ({ device: () => device });
+const ofDevice = (...device: readonly RateLimitPolicy[]): Partial<IngestRateLimitPolicies> => ({
+  device: () => device,
+});
 const requesterOf = (deviceId: string, address?: string): RateLimitSubject => ({
   deviceId,
   deviceClass: 'fixed',

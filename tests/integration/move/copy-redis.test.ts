@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { copyRedis } from '../../../runtime/move/copy-redis.ts';
-import { reserveRedis } from '../../../runtime/move/targets.ts';
+import { markRedisMoveInProgress } from '../../../runtime/move/targets.ts';
 import { startRedis } from '../../support/redis.ts';
 
 /** Several pages of values that are not UTF-8. */
@@ -67,10 +67,10 @@ test('only a repeated move of the same folder deletes keys, and only those of Te
   await using server = await startRedis();
   using target = connect(server.url);
   await target.set('another-application', '1');
-  await reserveRedis(target, '/data/a');
+  await markRedisMoveInProgress(target, '/data/a');
   await target.mset('tt:{0}:epoch', '1', '{tt:jobs}:id', '1');
-  await assert.rejects(reserveRedis(target, '/data/b'), /already contains Telltale data/);
+  await assert.rejects(markRedisMoveInProgress(target, '/data/b'), /already contains Telltale data/);
   assert.equal(await target.dbsize(), 4);
-  await reserveRedis(target, '/data/a');
+  await markRedisMoveInProgress(target, '/data/a');
   assert.deepEqual((await target.keys('*')).sort(), ['another-application', 'tt:{registry}:shards']);
 });

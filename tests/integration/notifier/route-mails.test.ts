@@ -3,7 +3,7 @@ import { after, before, beforeEach, test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
 import { setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
-import { openBacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
@@ -66,7 +66,7 @@ test('a mail about an earthquake has a map of it', async () => {
 /** How many messages an alert makes that is raised now. */
 async function countPlanned(subject: string): Promise<number> {
   const { alert_id: id } = await platform.tell('raised', { subject });
-  const readBacklog = openBacklogReader(platform.stores.redis);
+  const readBacklog = createBacklogReader(platform.stores.redis);
   await eventually(async () =>
     assert.equal((await readBacklog(redisKeys.alerts, consumerGroups.notify))?.entries, 0, 'not all is planned'),
   );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { publicPageSchema } from '../../../contracts/api/public.ts';
+import { publicStatusPageSchema } from '../../../contracts/api/public.ts';
 import { drawMapSvg } from '../../../services/notifier/map/draw-map.ts';
 import { svgToPng } from '../../../services/notifier/map/paint.ts';
 import { DEVICE_DATA, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
@@ -75,7 +75,7 @@ test('a subscriber gets only earthquakes, with no device in the text or on the m
   assert.match(headerOf(subscriber, 'subject'), /^Earthquake near Ometepec/);
 
   const wave = await eventually(async () => {
-    const [alert] = publicPageSchema.parse(await (await fetch(`${origin}/v1/public`)).json()).alerts;
+    const [alert] = publicStatusPageSchema.parse(await (await fetch(`${origin}/v1/public`)).json()).alerts;
     assert.ok(alert?.wave, 'the page has no earthquake');
     return alert.wave;
   });

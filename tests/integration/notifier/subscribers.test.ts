@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
+import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import {
   confirmSubscription,
   endSubscription,
@@ -59,7 +59,11 @@ async function shake(
 
 test('a stranger confirms, hears of earthquakes there and of none elsewhere, and leaves by one click', async () => {
   const area = { place: 'Acapulco', position: { type: 'Point', coordinates: [-99.88, 16.86] }, radius_km: 100 };
-  const wanted = newSubscriptionSchema.parse({ email: 'eva@example.org', time_zone: 'America/Mexico_City', ...area });
+  const wanted = newEmailSubscriptionSchema.parse({
+    email: 'eva@example.org',
+    time_zone: 'America/Mexico_City',
+    ...area,
+  });
   valueOf(await requestEmailSubscription(platform.accounts, wanted, null));
   const first = await nextMail();
   assert.deepEqual(first.recipients, ['eva@example.org']);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { placeInputSchema } from '../../../contracts/operations/places.ts';
-import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
+import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { addPlace } from '../../../control/alerting/places/change-places.ts';
@@ -53,7 +53,7 @@ test('a growing earthquake reaches a zone without sensors, its staff and its sub
       return partOf(server.mails.splice(index, 1)[0]!, 'text/plain');
     });
   const area = { email: 'eva@example.org', position, radius_km: 5, min_intensity: 4, time_zone: 'UTC' };
-  valueOf(await requestEmailSubscription(platform.accounts, newSubscriptionSchema.parse(area), null));
+  valueOf(await requestEmailSubscription(platform.accounts, newEmailSubscriptionSchema.parse(area), null));
   const request = await takeMail('eva');
   assert.match(request, /^Earthquakes near Old town.*when light shaking \(IV\) or more is expected in Old town\./s);
   assert.deepEqual(

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
 import { COMMANDS } from '../../../scripts/bootstrap/commands.mjs';
 import { programIn } from '../../../scripts/bootstrap/sources.mjs';
-import { parseStackSettings, stackSettings } from '../../../runtime/settings/settings.ts';
+import { parseStackSettings, stackSettingsShape } from '../../../runtime/settings/settings.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { fixturePath, loadFixture, RELEASES } from '../../support/compat/fixtures.ts';
 import { composeVariables } from '../../support/compose-file.ts';
@@ -36,7 +36,7 @@ for (const { release, programs } of releases) {
     assert.equal(services.length, programs.filter((program) => program.startsWith('dist/services/')).length);
     for (const { load } of services) load(all);
     parseStackSettings(all);
-    const shapes = [...configurations.map((each) => each.settings), commandLineSettings, stackSettings];
+    const shapes = [...configurations.map((each) => each.settings), commandLineSettings, stackSettingsShape];
     assert.deepEqual(
       Object.keys(all).filter((name) => !shapes.some((shape) => name in shape)),
       [],

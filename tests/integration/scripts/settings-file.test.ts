@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { withSettingsFile } from '../../../platform/config/settings-file.ts';
-import { recordMove, assertDataNotMoved } from '../../../runtime/settings/moved-marker.ts';
+import { mergeSettingsFile } from '../../../platform/config/settings-file.ts';
+import { writeMovedMarker, assertDataNotMoved } from '../../../runtime/settings/moved-marker.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { runDeadLetters, runTelltale } from '../../support/command-line.ts';
 
@@ -17,17 +17,17 @@ async function createDataFolder(t: TestContext, settings: string) {
 
 test('the settings file may have a BOM, CRLF, comments, quotes and export', async (t) => {
   const env = await createDataFolder(t, '\uFEFFA=1\r\n\r\n# comment\r\nexport B="x#y"\r\n C = 3 # days\r\nD=\r\n');
-  assert.deepEqual(withSettingsFile(env), { ...env, A: '1', B: 'x#y', C: '3', D: '' });
+  assert.deepEqual(mergeSettingsFile(env), { ...env, A: '1', B: 'x#y', C: '3', D: '' });
 });
 
 test('a comment ends at a carriage return, so the settings after it are read', async (t) => {
   const env = await createDataFolder(t, '# comment\rA=1\rB=2\r');
-  assert.deepEqual(withSettingsFile(env), { ...env, A: '1', B: '2' });
+  assert.deepEqual(mergeSettingsFile(env), { ...env, A: '1', B: '2' });
 });
 
 test('the environment wins, whether a setting is given as NAME or NAME_FILE', async (t) => {
   const env = { ...(await createDataFolder(t, 'A=file\nB_FILE=/b\nC=file\n')), A: 'env', B: 'env', C_FILE: '/c' };
-  assert.deepEqual(withSettingsFile(env), env);
+  assert.deepEqual(mergeSettingsFile(env), env);
 });
 
 test('a malformed line is refused by its number, without showing its secret', async (t) => {
@@ -50,7 +50,7 @@ test('a moved installation starts only with both URLs, until the marker is delet
   const env = await createDataFolder(t, '');
   const urls = { DATABASE_URL: 'postgres://127.0.0.1/telltale', REDIS_URL: 'redis://127.0.0.1' };
   const start = (given: object) => () => assertDataNotMoved(parseStackSettings({ ...env, ...given }));
-  await recordMove(env.TELLTALE_DEV_DIR);
+  await writeMovedMarker(env.TELLTALE_DEV_DIR);
   assert.throws(start({}), /DATABASE_URL and REDIS_URL are not set[^]*settings\.env[^]*delete .*moved/);
   assert.throws(start({ DATABASE_URL: urls.DATABASE_URL }), /but REDIS_URL is not set/);
   assert.doesNotThrow(start(urls));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { requireFreePorts } from '../../../runtime/servers/check-ports.ts';
 import { lockFolder } from '../../../runtime/settings/lock-folder.ts';
-import { loadSecret } from '../../../runtime/settings/secrets.ts';
+import { loadOrCreateSecret } from '../../../runtime/settings/secrets.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { findPlatformPorts } from '../../support/platform-ports.ts';
 
@@ -65,8 +65,8 @@ test('a lock that a dead process left is no obstacle', () =>
 
 test('a secret is made once, kept, and read by its owner only', () =>
   withFolder(async (folder) => {
-    const first = await loadSecret(folder, 'redis-password');
+    const first = await loadOrCreateSecret(folder, 'redis-password');
     assert.ok(first.length >= 32);
-    assert.equal(await loadSecret(folder, 'redis-password'), first);
+    assert.equal(await loadOrCreateSecret(folder, 'redis-password'), first);
     assert.equal((await stat(join(folder, 'redis-password'))).mode & 0o777, 0o600);
   }));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import pg from 'pg';
-import { countStoredReadings } from '../../../runtime/audit/rolling-audit.ts';
+import { pollStoredReadingCount } from '../../../runtime/audit/rolling-audit.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 
 const FIRST_US = 1_795_250_000_123_456;
@@ -26,7 +26,7 @@ test('stored readings are found by device, metric name and microsecond', async (
   const timesOf = (offset: number) => new Set(Array.from({ length: STORED }, (_, index) => FIRST_US + offset + index));
   const count = (device: string, metric: string, offset: number) => {
     const keys = new Map([[device, new Map([[metric, timesOf(offset)]])]]);
-    return countStoredReadings(database.url, { count: STORED, distinct: STORED, keys }, 0);
+    return pollStoredReadingCount(database.url, { count: STORED, distinct: STORED, keys }, 0);
   };
   assert.equal(await count('a', 'acc_x', 0), STORED);
   assert.equal(await count('a', 'acc_x', -3), STORED - 3);

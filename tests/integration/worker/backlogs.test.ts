@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { BacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
+import { StreamBacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 
 let server: TestRedis;
@@ -36,7 +36,7 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
   for (const shard of [0, 1]) {
     await redis.xgroup('CREATE', redisKeys.readings(shard), consumerGroups.persist, '0', 'MKSTREAM');
   }
-  const backlogs = new BacklogMonitor(redis, holding(0, 'alerts'), [0, 1]);
+  const backlogs = new StreamBacklogMonitor(redis, holding(0, 'alerts'), [0, 1]);
   await backlogs.refresh();
   assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 0 });
   assert.deepEqual(samplesOf(backlogs.lagSeconds), { 'readings/0': 0 });
@@ -70,7 +70,7 @@ test('the other streams and the dead letters are counted by whoever has them', a
   await redis.xadd(redisKeys.requests, '*', 'request', '1');
   await redis.xadd(redisKeys.deadLetters(1), '*', 'reason', 'unreadable');
   await redis.xadd(redisKeys.deadLetters(1), '*', 'reason', 'unreadable');
-  const backlogs = new BacklogMonitor(redis, holding(1, 'registry'), [0, 1]);
+  const backlogs = new StreamBacklogMonitor(redis, holding(1, 'registry'), [0, 1]);
   await backlogs.refresh();
   assert.equal(samplesOf(backlogs.pendingEntries)['requests/'], 1);
   assert.deepEqual(samplesOf(backlogs.deadLetters), { '/1': 2 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { readNewRules } from '../../../cli/rules-file.ts';
+import { readRulesToApply } from '../../../cli/rules-file.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { loadDemoRecord } from '../../../control/system/demo/demo-manifest.ts';
+import { loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
 import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
@@ -14,7 +14,7 @@ import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
-import { DemoCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
+import { DemoDataCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -32,7 +32,7 @@ const RUNNING = new AbortController().signal;
 const DEMO_IDS = ['sim-0001', 'sim-0002'];
 const DEMO = {
   devices: DEMO_IDS.map((id) => deviceRegistration(id, { status: 'Exercise' })),
-  rules: readNewRules('deploy/demo/rules.json'),
+  rules: readRulesToApply('deploy/demo/rules.json'),
 };
 /** The user's own device, with the name and status of a simulated one. */
 const LOOKALIKE = deviceRegistration('sim-0003', { status: 'Exercise' });
@@ -74,8 +74,8 @@ function quake(subject: string, voters: readonly string[], atMs = Date.now() + 1
 async function finishRemoval(stores: WorkerStores): Promise<void> {
   await eventually(async () => {
     await storeAlerts(stores);
-    await new DemoCleaner(stores, [0], 30).pass(Date.now() + MINUTE_MS, RUNNING);
-    assert.equal((await loadDemoRecord(stores.database))?.state, 'removed');
+    await new DemoDataCleaner(stores, [0], 30).pass(Date.now() + MINUTE_MS, RUNNING);
+    assert.equal((await loadDemoInstallation(stores.database))?.state, 'removed');
   });
 }
 
@@ -106,7 +106,7 @@ test('removal deletes what the manifest lists, and keeps lookalikes and alerts w
   });
   assert.match((await runTelltale(['demo', 'remove'], urls)).stderr, /simulated devices: 2[^]*Add --yes/);
   assert.equal(refusalOf(await removeDemo(stores, actorWith({ role: 'admin', zones: ['north'] }))).code, 'forbidden');
-  assert.equal((await loadDemoRecord(stores.database))?.state, 'installed');
+  assert.equal((await loadDemoInstallation(stores.database))?.state, 'installed');
 
   valueOf(await removeDemo(stores, ADMIN));
   await finishRemoval(stores);
@@ -153,7 +153,7 @@ test('the demo neither joins an installation that has devices nor takes over a d
   valueOf(await registerDevices(stores, ADMIN, [deviceRegistration('sim-0001')]));
   assert.match((await findReasonToSkipDemo(stores, 'auto')) ?? '', /has its own devices/);
   assert.equal(refusalOf(await installDemo(stores, ADMIN, DEMO)).code, 'device-exists');
-  assert.equal(await loadDemoRecord(stores.database), undefined);
+  assert.equal(await loadDemoInstallation(stores.database), undefined);
 });
 
 test('the demo of an earlier release is recognised by its keys, and its rules stop watching other devices', async () => {
@@ -222,7 +222,7 @@ test("the cap expires simulated data and frees finished days, and spares the use
   await storeAlerts(stores);
   await stores.database.query(`UPDATE alerts SET cause = 'Training' WHERE subject = 'annotated'`);
 
-  await new DemoCleaner(stores, [0], 30).pass(nowMs, RUNNING);
+  await new DemoDataCleaner(stores, [0], 30).pass(nowMs, RUNNING);
   const times = [beforeUpgradeMs, tomorrowMs, nowMs - 29 * MINUTE_MS].map((ms) => new Date(ms));
   assert.deepEqual(await column(stores, 'SELECT time FROM readings'), times);
   assert.deepEqual(await column(stores, 'SELECT last_at FROM chunks'), times);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { maintainDatabase } from '../../../runtime/database/database-maintenance.ts';
+import { runPgliteMaintenance } from '../../../runtime/database/database-maintenance.ts';
 import { Registry } from '../../support/registry.ts';
 import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
@@ -35,7 +35,7 @@ test('maintenance vacuums, analyzes and checkpoints the embedded database', asyn
   const state = `SELECT pg_relation_size('churn') < 1e6 AS vacuumed, EXISTS (SELECT FROM pg_stats WHERE tablename = 'churn') AS analyzed,
                         pg_current_wal_insert_lsn() - redo_lsn < 1e6 AS checkpointed FROM pg_control_checkpoint()`;
   assert.deepEqual((await database.query(state)).rows, [{ vacuumed: false, analyzed: false, checkpointed: false }]);
-  await maintainDatabase(database, new AbortController().signal);
+  await runPgliteMaintenance(database, new AbortController().signal);
   assert.deepEqual((await database.query(state)).rows, [{ vacuumed: true, analyzed: true, checkpointed: true }]);
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPresence, presenceHashField } from '../../../contracts/redis/presence.ts';
+import { serialisePresence, presenceHashField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
@@ -43,7 +43,7 @@ test('what is read again and again is what is there, and another place or device
       const position =
         before !== undefined && below(3) > 0 ? before.position : { lat: 40 + below(5), lon: 19 + below(5) };
       const heard: DevicePresence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
-      await redis.hset(redisKeys.presence(shard), key, formatPresence(heard));
+      await redis.hset(redisKeys.presence(shard), key, serialisePresence(heard));
       if (atUs < NOW_US - DAY_US) written.delete(key);
       else written.set(key, heard);
     }
@@ -77,7 +77,7 @@ test('a record that does not change is read once', async () => {
   const position = { lat: 47.5, lon: 19 };
   const hear = async (device: string, atUs: number) => {
     const heard: DevicePresence = { device, site: null, owner: null, position, untilUs: atUs, atUs };
-    await redis.hset(redisKeys.presence(1), presenceHashField('shaken', device), formatPresence(heard));
+    await redis.hset(redisKeys.presence(1), presenceHashField('shaken', device), serialisePresence(heard));
   };
   await hear('dev-1', NOW_US);
   await hear('dev-2', NOW_US);
@@ -98,7 +98,7 @@ test('a shard whose version stays is not read again at once, and one without a v
   const hear = async (device: string, shard: number) => {
     const position = { lat: 47.5, lon: 19 };
     const heard: DevicePresence = { device, site: null, owner: null, position, untilUs: NOW_US, atUs: NOW_US };
-    await redis.hset(redisKeys.presence(shard), presenceHashField('shaken', device), formatPresence(heard));
+    await redis.hset(redisKeys.presence(shard), presenceHashField('shaken', device), serialisePresence(heard));
   };
   const read = async () => [...((await devices.read(NOW_US)).get('shaken')?.keys() ?? [])].sort();
   await redis.incr(redisKeys.presenceVersion(1));

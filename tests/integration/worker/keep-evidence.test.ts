@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import type { AlertDetails, Waveforms } from '../../../contracts/api/alerts.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
-import { waitForStoredAlerts } from '../../../control/alerting/alerts/wait-for-stored-alerts.ts';
+import { waitUntilAlertsPersisted } from '../../../control/alerting/alerts/wait-for-stored-alerts.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { EvidenceLoop } from '../../../services/worker/evidence/evidence-loop.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PartitionRetention } from '../../../services/worker/retention/partition-retention.ts';
-import { extractChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { quorumRule } from '../../support/associating.ts';
@@ -54,7 +54,7 @@ async function measure(stores: WorkerStores, name: Name, beganMs: number): Promi
   });
   // Evidence is read from both tables.
   await createReadingsStore(stores.database).store(
-    packs.map((pack, index) => (index % 3 === 0 ? pack : extractChunks(pack))),
+    packs.map((pack, index) => (index % 3 === 0 ? pack : compressIntoChunks(pack))),
   );
 }
 
@@ -109,7 +109,7 @@ async function shake(): Promise<Shaken> {
   const log = new AlertLog(stores.redis);
   const raised = await log.append(transitionRequest('raised', 1, quake(beganMs)), FENCE);
   assert.ok(raised);
-  await waitForStoredAlerts(stores);
+  await waitUntilAlertsPersisted(stores);
   const dispose = async (): Promise<void> => {
     await storing[Symbol.asyncDispose]();
     await stores[Symbol.asyncDispose]();

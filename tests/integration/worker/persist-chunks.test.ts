@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Pool } from 'pg';
-import { formatAdmittedPack, parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { serialiseAdmittedPack, parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { expandChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
@@ -143,7 +143,7 @@ test('from the log, a repeated chunk changes nothing, and differing samples beco
   const otherUnit = { ...chunkPack(waveform), units: ['m', 'm', 'm'] };
   const { loop, metrics } = createPersisting(stores);
   for (const pack of [chunkPack(waveform), chunkPack(waveform), chunkPack(differing), otherUnit]) {
-    await appendEntry(stores.redis, shardOf('dev-1', SHARD_COUNT), formatAdmittedPack(pack));
+    await appendEntry(stores.redis, shardOf('dev-1', SHARD_COUNT), serialiseAdmittedPack(pack));
     await persistAll(loop, stores.redis);
   }
   assert.deepEqual(await countByTable(stores.database, 'dev-1'), { chunks: 1, rows: 0 });

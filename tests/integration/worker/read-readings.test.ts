@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc from 'fast-check';
 import type { QueryResult } from 'pg';
-import { countReceivedReadings, readBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
+import { countReceivedReadings, readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import {
   listSeries,
   readLatestReadings,
@@ -103,8 +103,8 @@ test('buckets and arrival counts are the same from chunks and rows', async () =>
     fc.asyncProperty(rangeArbitrary, async (range) => {
       const [chunked, rows] = [series.slice(0, 3), series.slice(3)];
       const query = { ...range, originUs: at(3), widthUs: 7 * SECOND_US };
-      const buckets = await readBuckets(stores.database, chunked, query);
-      assert.deepEqual(buckets, await readBuckets(stores.database, rows, query));
+      const buckets = await readSeriesBuckets(stores.database, chunked, query);
+      assert.deepEqual(buckets, await readSeriesBuckets(stores.database, rows, query));
       const expected = chunked.flatMap(expectedReadings).filter(({ timeUs }) => isWithin(timeUs, range));
       const sum = expected.reduce((total, { value }) => total + (typeof value === 'number' ? value : 0), 0);
       assert.equal(

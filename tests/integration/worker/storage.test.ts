@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { checkStorage, forecastStorage } from '../../../cli/system/doctor/storage-check.ts';
-import { GROWING_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
+import { checkStorage, checkDiskFullForecast } from '../../../cli/system/doctor/storage-check.ts';
+import { RETENTION_TABLES, retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { RowRetention } from '../../../services/worker/retention/row-retention.ts';
 import { recordDatabaseSize } from '../../../services/worker/retention/record-database-size.ts';
@@ -21,7 +21,7 @@ test('every table has a retention policy or is bounded', async () => {
   const { rows } = await stores.database.query(
     `SELECT relname FROM pg_class
      WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition AND relname <> ALL($1)`,
-    [[...GROWING_TABLES, ...BOUNDED]],
+    [[...RETENTION_TABLES, ...BOUNDED]],
   );
   assert.deepEqual(rows, []);
 });
@@ -95,7 +95,7 @@ test('doctor reports growth per day of uptime, and the days left on a disk that 
 
 test('a filling disk is a warning and then a problem, but a demo below its cap is neither', () => {
   const level = (freeGb: number, rate = {}) =>
-    forecastStorage(
+    checkDiskFullForecast(
       { bytes: 1, rate: { bytesPerDay: 1e9, measuredS: 86_400, isTemporary: false, ...rate } },
       freeGb * 1e9,
     ).level;
@@ -107,7 +107,7 @@ test('a filling disk is a warning and then a problem, but a demo below its cap i
 });
 
 test('doctor advises a retention period only if readings have none', () => {
-  const advise = (days?: number) => JSON.stringify(forecastStorage({ bytes: 1, rate: undefined }, 0, days));
+  const advise = (days?: number) => JSON.stringify(checkDiskFullForecast({ bytes: 1, rate: undefined }, 0, days));
   assert.match(advise(), /set a retention period/);
   assert.match(advise(2), /shorten the retention periods: readings are kept for 2 days/);
 });

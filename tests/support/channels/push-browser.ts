@@ -1,5 +1,5 @@
 import { createDecipheriv, createECDH, hkdfSync, randomBytes } from 'node:crypto';
-import type { StoredPushTarget } from '../../../control/notifications/channels/push-subscriptions.ts';
+import type { StoredPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { WebPushPayload } from '../../../services/notifier/channels/push-body.ts';
 import type { ReceivedPost } from '../hook-receiver.ts';
 
@@ -12,7 +12,7 @@ export class PushBrowser {
     this.#keys.generateKeys();
   }
 
-  target(endpoint: string): StoredPushTarget {
+  target(endpoint: string): StoredPushSubscription {
     const keys = { p256dh: this.#keys.getPublicKey('base64url'), auth: this.#auth.toString('base64url') };
     return { id: endpoint, endpoint, keys };
   }

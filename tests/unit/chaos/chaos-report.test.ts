@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isChaosRunPassed, reportChaos, type FaultReport } from '../../../measure/chaos/chaos-report.ts';
+import { isChaosRunPassed, buildChaosReport, type FaultReport } from '../../../measure/chaos/chaos-report.ts';
 
 const SOUND: FaultReport = {
   fault: 'kill-redis',
@@ -12,7 +12,7 @@ const SOUND: FaultReport = {
   recovered_s: 2,
   problems: [],
 };
-const proven = (...faults: readonly FaultReport[]) => isChaosRunPassed(reportChaos(faults, 1, {}));
+const proven = (...faults: readonly FaultReport[]) => isChaosRunPassed(buildChaosReport(faults, 1, {}));
 
 test('a run holds when nothing is lost, doubled, altered or missed under any fault', () => {
   assert.ok(proven(SOUND, SOUND));
@@ -23,13 +23,13 @@ test('a run holds when nothing is lost, doubled, altered or missed under any fau
 
 test('a run without faults, without load, without alerts or with something unexplained proves nothing', () => {
   assert.ok(!proven());
-  assert.ok(!isChaosRunPassed(reportChaos([SOUND], 1, {}, ['1 lost in the end'])));
+  assert.ok(!isChaosRunPassed(buildChaosReport([SOUND], 1, {}, ['1 lost in the end'])));
   assert.ok(!proven(SOUND, { ...SOUND, acknowledged: 0 }));
   assert.ok(!proven(SOUND, { ...SOUND, alerts: 0 }));
   assert.ok(!proven(SOUND, { ...SOUND, problems: ['worker ended by itself'] }));
 });
 
 test('what is counted twice stays in the store and is one defect, not one for each fault after it', () => {
-  const report = reportChaos([SOUND, { ...SOUND, duplicated: 3 }, { ...SOUND, duplicated: 3 }], 1, {});
+  const report = buildChaosReport([SOUND, { ...SOUND, duplicated: 3 }, { ...SOUND, duplicated: 3 }], 1, {});
   assert.equal(report.duplicated, 3);
 });

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatBashCompletion } from '../../../cli/completion/bash-completion.ts';
-import { walkCommands } from '../../../cli/completion/command-tree.ts';
+import { flattenCommandTree } from '../../../cli/completion/command-tree.ts';
 import { formatFishCompletion } from '../../../cli/completion/fish-completion.ts';
 import { formatZshCompletion } from '../../../cli/completion/zsh-completion.ts';
 import { createProgram } from '../../../cli/program.ts';
 
-const nodes = walkCommands(createProgram());
+const nodes = flattenCommandTree(createProgram());
 
 /** What bash offers for the last word of each line. */
 function completeEach(lines: readonly (readonly string[])[], cwd = '/'): readonly (readonly string[])[] {

@@ -11,7 +11,7 @@ import {
 import type {
   activeAlertsSchema,
   streamClientMessageSchema,
-  serverMessageSchema,
+  streamServerMessageSchema,
 } from '../../../contracts/alerts/alert-stream.ts';
 
 /** Compiles only while the first is assignable to the second. */
@@ -25,8 +25,8 @@ type DeepReadonly<T> = T extends readonly (infer Item)[]
 
 test('the types of the client are those of the contract, in both directions', () => {
   const proofs: [
-    Is<DeepReadonly<z.infer<typeof serverMessageSchema>>, ServerMessage>,
-    Is<ServerMessage, DeepReadonly<z.infer<typeof serverMessageSchema>>>,
+    Is<DeepReadonly<z.infer<typeof streamServerMessageSchema>>, ServerMessage>,
+    Is<ServerMessage, DeepReadonly<z.infer<typeof streamServerMessageSchema>>>,
     Is<ClientMessage['type'], z.input<typeof streamClientMessageSchema>['type']>,
     Is<DeepReadonly<z.infer<typeof activeAlertsSchema>>, ActiveAlerts>,
   ] = [true, true, true, true];

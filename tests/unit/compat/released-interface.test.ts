@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createApiDocument } from '../../../generate/docs/api-document.ts';
-import { createAsyncApi } from '../../../generate/docs/asyncapi.ts';
-import { listPublicNames, type PublicApiSurface } from '../../../generate/release/public-names.ts';
+import { createOpenApiDocument } from '../../../generate/docs/api-document.ts';
+import { createAsyncApiDocument } from '../../../generate/docs/asyncapi.ts';
+import { collectPublicApiSurface, type PublicApiSurface } from '../../../generate/release/public-names.ts';
 import { compareAsyncApi, listMessages } from '../../support/compat/compare-asyncapi.ts';
 import { compareNames } from '../../support/compat/compare-names.ts';
 import { compareOpenApi } from '../../support/compat/compare-openapi.ts';
 import { loadFixture } from '../../support/compat/fixtures.ts';
 
-const openApi = await createApiDocument();
+const openApi = await createOpenApiDocument();
 const isClosed = (schema: unknown): boolean => JSON.stringify(schema).includes('"additionalProperties":false');
 
 test('the OpenAPI document has no breaking change since 38b2dba', () => {
@@ -16,18 +16,18 @@ test('the OpenAPI document has no breaking change since 38b2dba', () => {
 });
 
 test('the AsyncAPI document has no breaking change since 38b2dba', () => {
-  assert.deepEqual(compareAsyncApi(loadFixture('38b2dba', 'asyncapi.json.gz'), createAsyncApi()), []);
+  assert.deepEqual(compareAsyncApi(loadFixture('38b2dba', 'asyncapi.json.gz'), createAsyncApiDocument()), []);
 });
 
 test('every command, flag, setting, metric, npm script and client method of 38b2dba still exists', () => {
   assert.deepEqual(
-    compareNames(loadFixture('38b2dba', 'public-names.json') as PublicApiSurface, listPublicNames()),
+    compareNames(loadFixture('38b2dba', 'public-names.json') as PublicApiSurface, collectPublicApiSurface()),
     [],
   );
 });
 
 test('AsyncAPI allows unknown fields in server messages, and not in client messages', () => {
-  for (const { id, direction, payload } of listMessages(createAsyncApi())) {
+  for (const { id, direction, payload } of listMessages(createAsyncApiDocument())) {
     assert.equal(isClosed(payload), direction === 'input', id);
   }
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  resolveArea,
-  countWarnings,
+  toSubscriptionArea,
+  countAlertsForArea,
   sortPlacesForMenu,
-  withSubscriberPlace,
+  warnedPlacesForSubscriber,
 } from '../../../console/pages/public/area.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { shakingOfSites } from '../../support/shaking.ts';
@@ -17,14 +17,14 @@ const TOWNS = [
 const away = (km: number, town: string): string => `${km} km from ${town}`;
 
 test('an area is named by the town in which its middle is, or by the nearest one', () => {
-  const nameOf = (choice: Parameters<typeof resolveArea>[0]): string | undefined =>
-    resolveArea(choice, TOWNS, away)?.name;
+  const nameOf = (choice: Parameters<typeof toSubscriptionArea>[0]): string | undefined =>
+    toSubscriptionArea(choice, TOWNS, away)?.name;
   assert.equal(nameOf({ radiusKm: 100 }), 'Acapulco');
   assert.equal(nameOf({ radiusKm: 100, townId: 'ometepec' }), 'Ometepec');
   assert.equal(nameOf({ radiusKm: 100, townId: 'acapulco', spot: { lat: 16.7, lon: -98.4 } }), 'Ometepec');
-  const between = resolveArea({ radiusKm: 30, spot: { lat: 16.69, lon: -98.9 } }, TOWNS, away);
+  const between = toSubscriptionArea({ radiusKm: 30, spot: { lat: 16.69, lon: -98.9 } }, TOWNS, away);
   assert.deepEqual([between?.name, between?.townId], ['52 km from Ometepec', undefined]);
-  assert.equal(resolveArea({ radiusKm: 100 }, [], away), undefined);
+  assert.equal(toSubscriptionArea({ radiusKm: 100 }, [], away), undefined);
 });
 
 /** Intensity IV within 30 km of a site at this longitude, at the latitude of Acapulco. */
@@ -43,15 +43,15 @@ const quake = (lon: number): PublicAlert => ({
 });
 
 test('an alert counts for an area if it warned any part of it, or its centre with the chosen intensity', () => {
-  const area = resolveArea({ radiusKm: 30 }, TOWNS, away) ?? assert.fail();
+  const area = toSubscriptionArea({ radiusKm: 30 }, TOWNS, away) ?? assert.fail();
   // 51 and 72 km from the middle.
   const [near, far] = [quake(-99.4), quake(-99.2)];
-  assert.equal(countWarnings([near, far], area), 1);
-  assert.equal(countWarnings([near, far], { ...area, radiusKm: 60 }), 2);
-  assert.equal(countWarnings([near], area, 5), 0);
-  assert.equal(countWarnings([near, quake(-99.8)], area, 4), 1);
-  assert.equal(countWarnings([{ ...near, shaking: undefined }], area), 0);
-  assert.equal(countWarnings([{ ...near, state: 'cancelled' }], area), 0);
+  assert.equal(countAlertsForArea([near, far], area), 1);
+  assert.equal(countAlertsForArea([near, far], { ...area, radiusKm: 60 }), 2);
+  assert.equal(countAlertsForArea([near], area, 5), 0);
+  assert.equal(countAlertsForArea([near, quake(-99.8)], area, 4), 1);
+  assert.equal(countAlertsForArea([{ ...near, shaking: undefined }], area), 0);
+  assert.equal(countAlertsForArea([{ ...near, state: 'cancelled' }], area), 0);
 });
 
 test('the menu lists named places first, then towns alphabetically', () => {
@@ -63,6 +63,6 @@ test('the menu lists named places first, then towns alphabetically', () => {
 });
 
 test("the visitor's place comes first, also if it is not warned", () => {
-  const [own] = withSubscriberPlace(quake(-98.4), resolveArea({ radiusKm: 30 }, TOWNS, away));
+  const [own] = warnedPlacesForSubscriber(quake(-98.4), toSubscriptionArea({ radiusKm: 30 }, TOWNS, away));
   assert.deepEqual([own?.name, own?.intensity], ['Acapulco', 1]);
 });

@@ -8,13 +8,13 @@ import {
   sWaveRadiusM,
   pointToPosition,
   countdownSeconds,
-  type SeismicWave,
+  type WavePropagation,
 } from '../../../console/components/arrivals.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 
 const BEGAN = Date.parse('2018-02-16T23:39:39Z');
 const point = (lat: number, lon: number) => ({ type: 'Point' as const, coordinates: [lon, lat] as [number, number] });
-const WAVE: SeismicWave = {
+const WAVE: WavePropagation = {
   origin: point(16.218, -98.013),
   at: new Date(BEGAN).toISOString(),
   depth_m: 16_000,

@@ -6,7 +6,7 @@ import {
   formatAuditAction,
   listAuditChanges,
   isConfigurationChange,
-  auditSubjectPath,
+  auditSubjectHref,
   formatAuditSubject,
   formatAuditValue,
 } from '../../../console/pages/security/describe-change.ts';
@@ -16,8 +16,8 @@ test('a change says what was changed, and where it is changed again', () => {
   assert.equal(formatAuditSubject('rule:strong-motion', en.security.resourceTypes), 'Rule strong-motion');
   assert.equal(formatAuditSubject('rule:strong-motion', es.security.resourceTypes), 'Regla strong-motion');
   assert.equal(formatAuditSubject('something:else', en.security.resourceTypes), 'something else');
-  assert.equal(auditSubjectPath('device:mx-001'), '/devices/mx-001');
-  assert.equal(auditSubjectPath('partition:readings_p20260101'), undefined);
+  assert.equal(auditSubjectHref('device:mx-001'), '/devices/mx-001');
+  assert.equal(auditSubjectHref('partition:readings_p20260101'), undefined);
 });
 
 test('who signs in or reads has changed nothing', () => {

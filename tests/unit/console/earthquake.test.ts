@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import { readWorldLayers } from '../../../console/build/world-tiles.ts';
 import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
-import { intensityAreas, labelledRings } from '../../../console/map/intensity-rings.ts';
+import { intensityAreas, intensityContours } from '../../../console/map/intensity-rings.ts';
 import { isDuplicateLabel } from '../../../console/map/duplicate-label.ts';
-import { firstWarning } from '../../../console/pages/alert/warning-times.ts';
+import { findFirstWarningForPlace } from '../../../console/pages/alert/warning-times.ts';
 import { coverageOutline } from '../../../console/pages/coverage/coverage-shapes.ts';
 import { summariseEarthquake, type EarthquakeAlert } from '../../../console/components/earthquake.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import type { AlertTransition } from '../../../contracts/api/alerts.ts';
-import { describeShaking } from '../../../control/alerting/places/alert-places.ts';
+import { toApiShaking } from '../../../control/alerting/places/alert-places.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
 
 const EPICENTRE = { lat: 16.22, lon: -98.01 };
@@ -23,7 +23,7 @@ function earthquake(magnitude: number): EarthquakeAlert {
   return {
     state: 'active',
     wave: { ...wave, origin: { type: 'Point', coordinates: [EPICENTRE.lon, EPICENTRE.lat] } },
-    ...describeShaking({ origin, shaking: shakingOfMagnitude(EPICENTRE, magnitude) }, [OMETEPEC]),
+    ...toApiShaking({ origin, shaking: shakingOfMagnitude(EPICENTRE, magnitude) }, [OMETEPEC]),
   };
 }
 const summary = (alert: EarthquakeAlert, atS: number, t = en, locale = 'en-GB'): string =>
@@ -46,7 +46,7 @@ test('nothing is claimed for an alert without an estimate, or for a false alarm'
 
 test('an alert without an origin has an area around its sites and no countdown', () => {
   const shaking = shakingOfSites([OMETEPEC.position, EPICENTRE], 4.2);
-  const alert: EarthquakeAlert = { state: 'active', wave: null, ...describeShaking({ shaking }, [OMETEPEC]) };
+  const alert: EarthquakeAlert = { state: 'active', wave: null, ...toApiShaking({ shaking }, [OMETEPEC]) };
   assert.equal(summary(alert, 5), 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
   const areas = intensityAreas(shaking).map(({ intensityClass, discs }) => `${intensityClass}: ${discs.length}`);
   assert.deepEqual(areas, ['3: 2', '4: 2']);
@@ -54,7 +54,7 @@ test('an alert without an origin has an area around its sites and no countdown',
 
 test('each circle is labelled once, with its highest class', () => {
   const classesOf = (shaking: EarthquakeAlert['shaking']) =>
-    labelledRings(intensityAreas(shaking)).map(({ intensityClass }) => intensityClass);
+    intensityContours(intensityAreas(shaking)).map(({ intensityClass }) => intensityClass);
   const sites = [...shakingOfSites([OMETEPEC.position], 7.2).sites, ...shakingOfSites([EPICENTRE], 5.1).sites];
   assert.deepEqual(classesOf({ sites, warned: sites, s_wave_m_s: 3700 }), [7, 5]);
   assert.deepEqual(classesOf(shakingOfMagnitude(EPICENTRE, 6.2)), [3, 4, 5, 6]);
@@ -77,9 +77,9 @@ test('a warning time comes with the class that was expected then, if that was lo
     }) as AlertTransition;
   const place = earthquake(7.2).places?.[0] ?? assert.fail();
   const arrivesS = Date.parse(place.arrives_at ?? '') / 1000;
-  const early = firstWarning({ transitions: [version(4, 5), version(5, 8), version(7.2, 15)] }, place);
+  const early = findFirstWarningForPlace({ transitions: [version(4, 5), version(5, 8), version(7.2, 15)] }, place);
   assert.deepEqual([Math.round(early?.seconds ?? 0), early?.lowerClass], [Math.round(arrivesS - 8), 3]);
-  assert.equal(firstWarning({ transitions: [version(7.2, 15)] }, place)?.lowerClass, undefined);
+  assert.equal(findFirstWarningForPlace({ transitions: [version(7.2, 15)] }, place)?.lowerClass, undefined);
 });
 
 test('the map does not move with every revision of the magnitude', () => {

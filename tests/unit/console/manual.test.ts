@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { z } from 'zod';
 import { findManualUrl } from '../../../console/app/manual.ts';
 import { findManualPath, renderManualPage } from '../../../console/build/manual-pages.ts';
-import { createApiDocument } from '../../../generate/docs/api-document.ts';
+import { createOpenApiDocument } from '../../../generate/docs/api-document.ts';
 import { findPages } from '../../support/pages.ts';
 
 /** Documents of the manual, by their address. */
@@ -55,7 +55,7 @@ test('what is written as an example stays text', () => {
 test('each page of the console, and each group of the API, names a page of the manual that there is', async () => {
   const { tags } = z
     .object({ tags: z.array(z.object({ externalDocs: z.object({ url: z.string() }) })) })
-    .parse(await createApiDocument());
+    .parse(await createOpenApiDocument());
   // The list of pages needs a browser.
   const paths = [...readFileSync('console/app/pages.tsx', 'utf8').matchAll(/path: '([^']+)'/g)].map(
     ([, path = '']) => path,

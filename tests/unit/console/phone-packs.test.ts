@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { generatePhoneKey, signSamples } from '../../../console/live/phone-packs.ts';
+import { generatePhoneKeyPair, signSamples } from '../../../console/live/phone-packs.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import { parsePack } from '../../support/parse-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
@@ -8,7 +8,7 @@ import { parseDeviceId } from '../../../core/identity/ids.ts';
 const AT_MS = 1_795_252_273_499;
 
 test('what a phone signs in a browser is an envelope of the device protocol, with what was measured', async () => {
-  const { signer, publicKey } = await generatePhoneKey();
+  const { signer, publicKey } = await generatePhoneKeyPair();
   const samples = [0, 32].map((after) => ({ atMs: AT_MS - 100 + after, values: [0.12345, -1, 9.81] as const }));
   const nonce = 1_795_252_273 * 2 ** 20 + 1;
   const envelope = await signSamples(samples, { device: 'phone-1', signer, nonce, atMs: AT_MS });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { derivePublicStatus, findCancellation } from '../../../console/pages/public/public-status.ts';
+import { derivePublicStatus, findRecentAlertCancellation } from '../../../console/pages/public/public-status.ts';
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
 
 const page: PublicStatusPage = {
@@ -38,12 +38,12 @@ test('a cancellation is announced for 15 minutes, but never over a real earthqua
   const alert = (state: PublicAlert['state'], fromS: number, toS?: number) =>
     ({ state, began_at: at(fromS), ended_at: toS === undefined ? null : at(toS), reason: 'Blasting' }) as PublicAlert;
   const cancelled = alert('cancelled', 100, 130);
-  assert.deepEqual(findCancellation([cancelled, alert('cleared', 0, 60)], 140_000), {
+  assert.deepEqual(findRecentAlertCancellation([cancelled, alert('cleared', 0, 60)], 140_000), {
     atMs: 130_000,
     reason: 'Blasting',
   });
-  assert.equal(findCancellation([cancelled], 131_000 + 900_000), undefined);
+  assert.equal(findRecentAlertCancellation([cancelled], 131_000 + 900_000), undefined);
   for (const real of [alert('active', 90), alert('cleared', 60, 120), alert('cleared', 135, 200)]) {
-    assert.equal(findCancellation([cancelled, real], 210_000), undefined);
+    assert.equal(findRecentAlertCancellation([cancelled, real], 210_000), undefined);
   }
 });

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diffFields, getField, mergeChanges, withField } from '../../../console/pages/rule/definition.ts';
+import { diffFields, getAtPath, mergeRuleDrafts, withValueAtPath } from '../../../console/pages/rule/definition.ts';
 import { withUniqueRuleIds } from '../../../console/pages/rules/unique-ids.ts';
 import { createThresholdScale } from '../../../console/pages/rule/threshold-scale.ts';
 
 const RULE = { id: 'too-warm', limit: 8, scope: { metrics: ['t'], zones: ['a'] }, levels: [] };
 
 test('a member is read and changed wherever it is, and the others stay as they are', () => {
-  assert.equal(getField(RULE, 'scope/metrics/0'), 't');
-  assert.equal(getField(RULE, 'cap/event'), undefined);
-  assert.deepEqual(withField(RULE, 'scope/zones', undefined).scope, { metrics: ['t'] });
-  assert.deepEqual(withField(RULE, 'cap/event', 'Heat').cap, { event: 'Heat' });
-  assert.deepEqual(Object.keys(withField(RULE, 'limit', 9)), Object.keys(RULE));
+  assert.equal(getAtPath(RULE, 'scope/metrics/0'), 't');
+  assert.equal(getAtPath(RULE, 'cap/event'), undefined);
+  assert.deepEqual(withValueAtPath(RULE, 'scope/zones', undefined).scope, { metrics: ['t'] });
+  assert.deepEqual(withValueAtPath(RULE, 'cap/event', 'Heat').cap, { event: 'Heat' });
+  assert.deepEqual(Object.keys(withValueAtPath(RULE, 'limit', 9)), Object.keys(RULE));
 });
 
 test('a difference names the member; the order of members is none', () => {
@@ -25,7 +25,7 @@ test('a difference names the member; the order of members is none', () => {
 test('what was typed is kept on top of what somebody else has saved', () => {
   const mine = { ...RULE, limit: 9 };
   const theirs = { ...RULE, headline: 'Hot', limit: 7, levels: [{ severity: 'Extreme' }] };
-  assert.deepEqual(mergeChanges(RULE, mine, theirs), { ...theirs, limit: 9 });
+  assert.deepEqual(mergeRuleDrafts(RULE, mine, theirs), { ...theirs, limit: 9 });
 });
 
 test('a limit is found again where it was put, on both scales', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { formatQuorumStates, parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
+import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import { serialiseQuorumStates, parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
 const US = 1_795_252_273_000_000;
@@ -46,7 +46,7 @@ const MAY_BE_MISSING = [
   ...['settled', 'reported', 'baseline', 'burst'],
 ];
 
-const readState = (state: unknown) => parseDetectCheckpoint({ 'state:flood|gauge|1': JSON.stringify(state) });
+const readState = (state: unknown) => parseDetectionCheckpoint({ 'state:flood|gauge|1': JSON.stringify(state) });
 
 for (const [state, optional] of STATES) {
   const kind = 'kind' in state ? String(state.kind) : '';
@@ -56,7 +56,10 @@ for (const [state, optional] of STATES) {
     assert.deepEqual(unreadable, []);
     const clocks = new Map([['gauge:1', { key: 'print', nonce: 7, createdUs: US }]]);
     const checkpoint = { position: '7-1', states, clocks };
-    assert.deepEqual(parseDetectCheckpoint(formatDetectCheckpoint(checkpoint)), { ...checkpoint, unreadable: [] });
+    assert.deepEqual(parseDetectionCheckpoint(serialiseDetectionCheckpoint(checkpoint)), {
+      ...checkpoint,
+      unreadable: [],
+    });
     for (const { what, record } of damageEach(state, [...MAY_BE_MISSING, ...optional])) {
       if (what === 'kind: left out') continue;
       assert.deepEqual(readState(record).unreadable, ['flood|gauge|1'], what);
@@ -108,7 +111,7 @@ test('what a quorum knows is read as it was written, and is named when it is dam
   const hash = { position: '9-0', 'state:quake': JSON.stringify(QUORUM), other: 'x' };
   const checkpoint = parseQuorumCheckpoint(hash);
   assert.deepEqual(checkpoint, { position: '9-0', states: new Map([['quake', QUORUM]]), unreadable: [] });
-  assert.deepEqual(formatQuorumStates(checkpoint.states), { 'state:quake': JSON.stringify(QUORUM) });
+  assert.deepEqual(serialiseQuorumStates(checkpoint.states), { 'state:quake': JSON.stringify(QUORUM) });
   assert.equal(parseQuorumCheckpoint({}).position, '0');
   for (const { what, record } of damageEach(QUORUM, ['status', 'origin', 'dev-2'])) {
     const damaged = parseQuorumCheckpoint({ 'state:bad': JSON.stringify(record), 'state:quake': hash['state:quake'] });
@@ -125,6 +128,6 @@ test('a kept trigger without a status is actual, and one of a change stays one',
 });
 
 test('the clock of a device is found where it has been stored', () => {
-  const { clocks } = parseDetectCheckpoint({ 'clock:gauge-1': `["print",7,${US}]` });
+  const { clocks } = parseDetectionCheckpoint({ 'clock:gauge-1': `["print",7,${US}]` });
   assert.deepEqual(clocks, new Map([['gauge-1', { key: 'print', nonce: 7, createdUs: US }]]));
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nextSimulatedQuakeMs, parseDemoStatus } from '../../../contracts/redis/demo.ts';
-import { formatRuleEngineLoad, parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
+import { serialiseRuleEngineLoad, parseDetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import {
-  formatLastSeen,
-  formatIngestCounts,
+  serialiseLastSeen,
+  serialiseIngestCounts,
   ingestCountsField,
   parseLastSeenByDevice,
   parseIngestCounts,
@@ -23,7 +23,7 @@ test('a quarter of an hour begins with it', () => {
 test('contacts are read as they were written; a device whose contact is damaged is counted anew', () => {
   const often = { atUs: 2, newestUs: 1, periodUs: 1.5, packs: 7, readings: 9 };
   const once = { ...often, periodUs: undefined };
-  const hash = { a: formatLastSeen(often), b: formatLastSeen(once), c: '[', d: '[1,2,null,0.5,3]' };
+  const hash = { a: serialiseLastSeen(often), b: serialiseLastSeen(once), c: '[', d: '[1,2,null,0.5,3]' };
   assert.equal(hash.b, '[2,1,null,7,9]');
   assert.deepEqual(
     parseLastSeenByDevice(hash),
@@ -39,7 +39,7 @@ test('what came in a quarter is counted by the zones that it came from, in any o
     [[], ['b'], ['b', 'a']].map((zones) => ingestCountsField(900, zones)),
     ['900|', '900|b', '900|a,b'],
   );
-  const json = formatIngestCounts({ packs: 2, readings: 30 });
+  const json = serialiseIngestCounts({ packs: 2, readings: 30 });
   assert.deepEqual(
     parseIngestCounts({ '900|': json, '1800|a,b': json, '2700|': '[1]' }),
     new Map([
@@ -69,7 +69,7 @@ test('the newest refusal comes first, and none is damaged', () => {
 });
 
 test('a worker says how far behind rules are, and who keeps them busy', () => {
-  assert.equal(formatRuleEngineLoad({ busy: 0.974, packUs: new Map([['a:b', 71_000.4]]) }), '0.97 71000:a:b');
+  assert.equal(serialiseRuleEngineLoad({ busy: 0.974, packUs: new Map([['a:b', 71_000.4]]) }), '0.97 71000:a:b');
   assert.deepEqual(parseDetectionLag('812 17-0 0.97 71000:a:b 2400:c'), {
     ...{ ms: 812, oldest: '17-0', busy: 0.97 },
     packUs: new Map([

@@ -6,8 +6,12 @@ import { mqttUserName } from '../../../contracts/protocol/mqtt-login.ts';
 import { mqttTopics, parseTelemetryTopic, mqttReceiptSchema } from '../../../contracts/protocol/mqtt-topics.ts';
 import { parseRegistryRequest } from '../../../contracts/redis/registry-request.ts';
 import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
-import { formatShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
-import { formatBlockedSource, parseBlockChange, parseBlockedSource } from '../../../contracts/redis/source-block.ts';
+import { serialiseShardEpoch } from '../../../contracts/redis/shard-epoch.ts';
+import {
+  formatBlockedSource,
+  parseSourceBlockChange,
+  parseBlockedSource,
+} from '../../../contracts/redis/source-block.ts';
 
 test('a device publishes under its name, and a topic names it', () => {
   assert.equal(mqttTopics.telemetry('dev:1'), 'telltale/v1/devices/dev:1/telemetry');
@@ -56,9 +60,9 @@ test('a block is named by its address, and by who claims to be there', () => {
     assert.equal(parseBlockedSource(text), undefined, text);
   }
   const change = { offence: 1, until_ms: 0, address: '::1', claimant: null };
-  assert.deepEqual(parseBlockChange(JSON.stringify(change)), change);
+  assert.deepEqual(parseSourceBlockChange(JSON.stringify(change)), change);
   for (const wrong of [{ offence: 0 }, { address: 'home' }, { claimant: '' }]) {
-    assert.equal(parseBlockChange(JSON.stringify({ ...change, ...wrong })), undefined);
+    assert.equal(parseSourceBlockChange(JSON.stringify({ ...change, ...wrong })), undefined);
   }
 });
 
@@ -157,5 +161,5 @@ test('a request to the registry has names and hashes of their exact form', () =>
 });
 
 test('the epoch of a log is two times', () => {
-  assert.equal(formatShardEpoch({ createdMs: 12, rejectAtOrBeforeMs: 3 }), '12:3');
+  assert.equal(serialiseShardEpoch({ createdMs: 12, rejectAtOrBeforeMs: 3 }), '12:3');
 });

@@ -4,17 +4,17 @@ import { newIpBlockSchema } from '../../../contracts/operations/blocks.ts';
 import {
   channelUpdateSchema,
   newChannelSchema,
-  newPushTargetSchema,
+  newWebPushSubscriptionSchema,
   slugSchema,
 } from '../../../contracts/operations/channels.ts';
-import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
+import { deviceUpdateSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { apiKeyRotationSchema, keyRotationSchema } from '../../../contracts/operations/keys.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { muteRequestSchema } from '../../../contracts/operations/rules.ts';
-import { newSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
-import { newTokenSchema } from '../../../contracts/operations/tokens.ts';
+import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
+import { newApiTokenSchema } from '../../../contracts/operations/tokens.ts';
 import { testSchemas } from '../../support/schema-cases.ts';
 
 const mail = { kind: 'email', name: 'Mail', host: 'smtp.example.org', from: 'alerts@example.org' };
@@ -143,7 +143,7 @@ testSchemas({
     }),
   },
   'a browser': {
-    schema: newPushTargetSchema,
+    schema: newWebPushSubscriptionSchema,
     taken: [[browser], [{ ...browser, keys: { p256dh: `${'p'.repeat(87)}=`, auth: `${'a'.repeat(22)}==` } }]],
     refused: [
       ...withEach(browser, { endpoint: ['push', 'ftp://a'], label: NO_LINES }),
@@ -183,7 +183,7 @@ testSchemas({
     ],
   },
   'a change of a device': {
-    schema: deviceChangeSchema,
+    schema: deviceUpdateSchema,
     taken: [[{}], [{ name: '' }, { name: null }], [{ lat: 0, lon: 0 }]],
     refused: [{ lat: 0 }, { device: 'a' }],
   },
@@ -289,14 +289,14 @@ testSchemas({
     refused: [{}, { for_s: 0 }, { for_s: 1, devices: [] }, { for_s: 1, devices: ['a b'] }, { for_s: 1, more: 1 }],
   },
   'a subscription': {
-    schema: newSubscriptionSchema,
+    schema: newEmailSubscriptionSchema,
     taken: [[subscription, { ...subscription, language: 'en' }]],
     refused: withEach(subscription, {
       ...{ email: ['ana'], place: [''], radius_km: [0.9, 500.1], language: ['de'], time_zone: ['Mars'], more: [1] },
     }),
   },
   'a token': {
-    schema: newTokenSchema,
+    schema: newApiTokenSchema,
     taken: [
       [{ name: ' Siren ' }, { name: 'Siren', scopes: ['read'], zones: null, expires_at: null }],
       [{ name: 'Siren', scopes: ['operate'], zones: ['a'], expires_at: '2026-11-21T09:11:14Z', account: 'ana' }],
@@ -321,7 +321,7 @@ testSchemas({
     refused: [{ url: 'httpx://example.org' }, { url: 'shttp://example.org' }, { contact: `${push.contact} or Ben` }],
   },
   'the address of a push service': {
-    schema: newPushTargetSchema.shape.endpoint,
+    schema: newWebPushSubscriptionSchema.shape.endpoint,
     taken: [['http://push.example.org/x']],
     refused: ['httpx://example.org', 'shttp://example.org'],
   },
@@ -333,7 +333,7 @@ testSchemas({
     refused: ['2026-03-02T11:00Z'],
   },
   'the language of a subscription': {
-    schema: newSubscriptionSchema.shape.language,
+    schema: newEmailSubscriptionSchema.shape.language,
     taken: [['en'], ['es']],
     refused: ['de'],
   },

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PROBLEM_CODES, problemOf } from '../../../contracts/protocol/problem.ts';
+import { PROBLEM_CODES, createProblemDetails } from '../../../contracts/protocol/problem.ts';
 
 test('each code has the status that devices know it by, in the order in which problems are looked for', () => {
   assert.deepEqual(
-    PROBLEM_CODES.map((code) => `${problemOf(code).status} ${code}`),
+    PROBLEM_CODES.map((code) => `${createProblemDetails(code).status} ${code}`),
     [
       '400 malformed-request',
       '404 not-found',
@@ -37,10 +37,10 @@ test('each code has the status that devices know it by, in the order in which pr
 });
 
 test('a problem has a title, and the type that is registered for it or one of our own', () => {
-  for (const code of PROBLEM_CODES) assert.match(problemOf(code).title, /^[A-Z][a-z ]+/);
+  for (const code of PROBLEM_CODES) assert.match(createProblemDetails(code).title, /^[A-Z][a-z ]+/);
   const registered = 'https://iana.org/assignments/http-problem-types#';
-  assert.equal(problemOf('blocked').type, 'urn:telltale:problem:blocked');
+  assert.equal(createProblemDetails('blocked').type, 'urn:telltale:problem:blocked');
   for (const code of ['quota-exceeded', 'temporary-reduced-capacity'] as const) {
-    assert.equal(problemOf(code).type, `${registered}${code}`);
+    assert.equal(createProblemDetails(code).type, `${registered}${code}`);
   }
 });

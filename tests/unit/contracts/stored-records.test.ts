@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack, parsePackLogEntry } from '../../../contracts/redis/admitted-pack.ts';
 import { parseLatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
-import { formatAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
+import { serialiseAlertState, parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import { alertMessageSchema } from '../../../contracts/alerts/alert-stream.ts';
 import { parseTransition } from '../../../contracts/alerts/alert-transition.ts';
 import { PresenceHashParser } from '../../../contracts/redis/presence.ts';
@@ -20,8 +20,8 @@ import {
   registryRequestStatusOf,
 } from '../../../contracts/redis/registry-request.ts';
 import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
-import { parseBlockChange, parseSourceBlockRecord } from '../../../contracts/redis/source-block.ts';
-import { formatTriggerLogEntry, parseTriggerLogEntry } from '../../../contracts/redis/trigger.ts';
+import { parseSourceBlockChange, parseSourceBlockRecord } from '../../../contracts/redis/source-block.ts';
+import { serialiseTriggerLogEntry, parseTriggerLogEntry } from '../../../contracts/redis/trigger.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 
 const US = 1_795_252_273_000_000;
@@ -93,7 +93,11 @@ const RECORDS: readonly (readonly [string, (json: string) => unknown, object, (r
   ['an enrolment token', parseEnrolmentTokenRecord, { device: null, expires_at_ms: MS }],
   ['a block of a network', parseIpBlockRecord, { expires_at_ms: MS }],
   ['a block', parseSourceBlockRecord, { offence: 2, until_ms: MS }],
-  ['the change of a block', parseBlockChange, { offence: 2, until_ms: MS, address: '192.0.2.1', claimant: 'gauge-1' }],
+  [
+    'the change of a block',
+    parseSourceBlockChange,
+    { offence: 2, until_ms: MS, address: '192.0.2.1', claimant: 'gauge-1' },
+  ],
   [
     'a trigger',
     (json) => parseTriggerLogEntry('1-0', json),
@@ -229,11 +233,11 @@ test('a trigger is read as it was written, under the id of its entry', () => {
     ...({ status: 'Test', isChange: true } as const),
   };
   const logged = { news: { kind: 'updated', trigger }, receivedUs: US + 1 } as const;
-  assert.deepEqual(parseTriggerLogEntry('1-0', formatTriggerLogEntry(logged)), logged);
-  const withoutStatus = formatTriggerLogEntry(logged).replace('"status":"Test",', '');
+  assert.deepEqual(parseTriggerLogEntry('1-0', serialiseTriggerLogEntry(logged)), logged);
+  const withoutStatus = serialiseTriggerLogEntry(logged).replace('"status":"Test",', '');
   assert.equal(parseTriggerLogEntry('1-0', withoutStatus)?.news.trigger.status, 'Actual');
   const cleared = { ...logged, news: { kind: 'cleared', trigger } } as const;
-  assert.deepEqual(parseTriggerLogEntry('1-0', formatTriggerLogEntry(cleared)), cleared);
+  assert.deepEqual(parseTriggerLogEntry('1-0', serialiseTriggerLogEntry(cleared)), cleared);
 });
 
 test('a damaged entry of a stream is unreadable, and does not stop its reader', () => {
@@ -244,7 +248,7 @@ test('a damaged entry of a stream is unreadable, and does not stop its reader', 
 test('an alert that was cancelled is still cancelled when its state is read', () => {
   const cause = { entryMs: MS, entrySeq: 0, index: 7 };
   const state = { alertId: 'a', version: 3, active: false, cancelled: true, cause } as const;
-  assert.deepEqual(parseAlertState(formatAlertState(state)), state);
+  assert.deepEqual(parseAlertState(serialiseAlertState(state)), state);
 });
 
 test('the state of a request names its device, its key and what became of it', () => {

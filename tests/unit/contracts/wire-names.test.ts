@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
+import { REGISTRY_REQUEST_MEDIA_TYPE } from '../../../contracts/protocol/enrolment.ts';
 import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
 import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { REGISTRY_REQUEST_FIELD } from '../../../contracts/redis/registry-request.ts';
@@ -10,7 +10,7 @@ import { TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
 
 test('media types stay those that devices in the field send', () => {
   assert.equal(JWS_MEDIA_TYPE, 'application/jose');
-  assert.equal(REQUEST_MEDIA_TYPE, 'application/json');
+  assert.equal(REGISTRY_REQUEST_MEDIA_TYPE, 'application/json');
 });
 
 test('services of two versions find the entries and proofs of each other under the same names', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deviceChangeSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
+import { deviceUpdateSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { formatAuditEntry } from '../../../control/security/audit/audit-entry.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { ADMIN } from '../../support/control.ts';
 
 test('each mistake of an input is named by its place, and told without the name of its member', () => {
-  const parsed = parseInput(deviceChangeSchema, { status: 'Tset', tags: ['roof', 'a b'], lat: 91 });
+  const parsed = parseInput(deviceUpdateSchema, { status: 'Tset', tags: ['roof', 'a b'], lat: 91 });
   assert.ok(!parsed.ok);
   assert.deepEqual(parsed.error, {
     code: 'schema-invalid',

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { describeMetrics } from '../../../generate/docs/metrics-page.ts';
-import { DASHBOARDS, formatDashboard } from '../../../generate/monitoring/grafana/dashboard-files.ts';
+import { listMetricDescriptions } from '../../../generate/docs/metrics-page.ts';
+import { DASHBOARDS, formatDashboardJson } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
 
 const FOLDER = 'deploy/grafana/dashboards';
@@ -12,7 +12,10 @@ const files = readdirSync(FOLDER).map((name) => ({ name, text: readFileSync(`${F
 const dashboards = files.map(({ text }) => dashboardSchema.parse(JSON.parse(text)));
 
 test('deploy/grafana/dashboards are what the code says; "npm run dashboards" writes them', () => {
-  const expected = Object.entries(DASHBOARDS).map(([name, dashboard]) => [`${name}.json`, formatDashboard(dashboard)]);
+  const expected = Object.entries(DASHBOARDS).map(([name, dashboard]) => [
+    `${name}.json`,
+    formatDashboardJson(dashboard),
+  ]);
   assert.deepEqual(Object.fromEntries(files.map(({ name, text }) => [name, text])), Object.fromEntries(expected));
 });
 
@@ -53,7 +56,7 @@ test('every panel says what it means, asks something, and asks a data source tha
 
 test('panels ask for metrics that there are, and use variables that the dashboard has', () => {
   const known = new Set(
-    describeMetrics().flatMap(({ name, type }) =>
+    listMetricDescriptions().flatMap(({ name, type }) =>
       type === 'histogram' ? [name, `${name}_bucket`, `${name}_count`, `${name}_sum`] : [name],
     ),
   );

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../../contracts/services.ts';
-import { describeMetrics } from '../../../generate/docs/metrics-page.ts';
+import { listMetricDescriptions } from '../../../generate/docs/metrics-page.ts';
 import { PROMETHEUS_FILES, withServiceSection } from '../../../generate/monitoring/prometheus/service-parts.ts';
 import { ALERT_CASES, type AlertCase } from './alert-cases.ts';
 
@@ -117,7 +117,7 @@ test('every alerting rule has its case and its runbook, and nothing else has one
 });
 
 test('rules and cases ask for metrics that there are', () => {
-  const metrics = describeMetrics();
+  const metrics = listMetricDescriptions();
   const known = new Set([
     'up',
     ...rules.flatMap(({ record }) => record ?? []),

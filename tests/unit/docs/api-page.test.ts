@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createApiPage } from '../../../generate/docs/api-page.ts';
+import { renderApiReferencePage } from '../../../generate/docs/api-page.ts';
 
 test('docs/api.md is what the routes of the API say; "npm run docs:api" writes it', async () => {
-  assert.equal(readFileSync('docs/api.md', 'utf8'), await createApiPage());
+  assert.equal(readFileSync('docs/api.md', 'utf8'), await renderApiReferencePage());
 });
 
 test('the page describes every group of routes that the service adds', () => {

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { Ajv } from 'ajv';
-import { createAsyncApi } from '../../../generate/docs/asyncapi.ts';
+import { createAsyncApiDocument } from '../../../generate/docs/asyncapi.ts';
 
 const written: unknown = JSON.parse(readFileSync('docs/asyncapi.json', 'utf8'));
 
 test('docs/asyncapi.json is what the contract says; "npm run docs:asyncapi" writes it', () => {
-  assert.deepEqual(written, JSON.parse(JSON.stringify(createAsyncApi())));
+  assert.deepEqual(written, JSON.parse(JSON.stringify(createAsyncApiDocument())));
 });
 
 test('docs/asyncapi.json is a document of AsyncAPI 3.0', () => {

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseEnv } from 'node:util';
 import { composeVariables } from '../../support/compose-file.ts';
-import { describeSettings, withConfigurationTable } from '../../../generate/docs/configuration-table.ts';
+import { listSettingDescriptions, withConfigurationTable } from '../../../generate/docs/configuration-table.ts';
 
-const settings = describeSettings();
+const settings = listSettingDescriptions();
 
 test('the table of settings is what the schemas say; "npm run docs:configuration" writes it', () => {
   const page = readFileSync('docs/configuration.md', 'utf8');

@@ -5,7 +5,7 @@ import { CHANNEL_TYPES, newChannelSchema } from '../../../contracts/operations/c
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
 import { createProgram } from '../../../cli/program.ts';
-import { walkCommands } from '../../../cli/completion/command-tree.ts';
+import { flattenCommandTree } from '../../../cli/completion/command-tree.ts';
 import { findPages } from '../../support/pages.ts';
 
 /** The blocks of JSON on a page. */
@@ -44,7 +44,7 @@ function findCode(page: string): readonly string[] {
 }
 
 test('the manual names no command and no option of telltale that does not exist', () => {
-  const nodes = new Map(walkCommands(createProgram()).map((node) => [node.path, node]));
+  const nodes = new Map(flattenCommandTree(createProgram()).map((node) => [node.path, node]));
   const commands = findPages()
     .flatMap((page) =>
       findCode(page).map((code) => ({

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createMetricsPage, describeMetrics } from '../../../generate/docs/metrics-page.ts';
+import { renderMetricsReferencePage, listMetricDescriptions } from '../../../generate/docs/metrics-page.ts';
 
 /** Each value of a label is a time series: these have no bound. */
 const UNBOUNDED = /^(device|device_id|address|ip|source|key|key_id|user|account|url|path|nonce|zone_id)$/;
 const UNITS = /_(seconds|bytes|ratio|total|info)$/;
 
 test('docs/metrics.md is what the code says; "npm run docs:metrics" writes it', () => {
-  assert.equal(readFileSync('docs/metrics.md', 'utf8'), createMetricsPage());
+  assert.equal(readFileSync('docs/metrics.md', 'utf8'), renderMetricsReferencePage());
 });
 
 test('metrics have names, units and labels by the conventions of Prometheus', () => {
-  const ours = describeMetrics().filter(({ name }) => !/^(nodejs|process)_/.test(name));
+  const ours = listMetricDescriptions().filter(({ name }) => !/^(nodejs|process)_/.test(name));
   assert.ok(ours.length > 60);
   assert.equal(new Set(ours.map(({ name }) => name)).size, ours.length, 'a name appears twice');
   for (const { name, type, labels, help } of ours) {

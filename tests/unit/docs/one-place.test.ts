@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { OPERATION_ERROR_STATUS } from '../../../contracts/operations/error-codes.ts';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
-import { describeSettings } from '../../../generate/docs/configuration-table.ts';
-import { describeMetrics } from '../../../generate/docs/metrics-page.ts';
+import { listSettingDescriptions } from '../../../generate/docs/configuration-table.ts';
+import { listMetricDescriptions } from '../../../generate/docs/metrics-page.ts';
 import { findPages } from '../../support/pages.ts';
 
 /** What tables explain, by the names at the head of each row, with the pages that have such a row. */
@@ -31,14 +31,14 @@ function assertOnlyOn(page: string, names: readonly string[], others: readonly s
 test('every setting is explained on one page', () => {
   assertOnlyOn(
     'docs/configuration.md',
-    describeSettings().map(({ name }) => name),
+    listSettingDescriptions().map(({ name }) => name),
   );
 });
 
 test('every metric is explained on one page', () => {
   assertOnlyOn(
     'docs/metrics.md',
-    describeMetrics().map(({ name }) => name),
+    listMetricDescriptions().map(({ name }) => name),
   );
 });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 import { ATTACK_KINDS } from '../../../firmware-sim/attack/attack-kind.ts';
-import { AttackTally } from '../../../firmware-sim/attack/attack-tally.ts';
+import { AttackCounters } from '../../../firmware-sim/attack/attack-tally.ts';
 import { RateLimitVerifier } from '../../../firmware-sim/attack/rate-limit-verifier.ts';
 import { createAttackGenerator } from '../../../firmware-sim/attack/attack-generators.ts';
 import { planAttackers } from '../../../firmware-sim/attack/plan-attackers.ts';
@@ -55,7 +55,7 @@ test('nothing is replayed before something was captured', () => {
 });
 
 test('an attack that is accepted, or refused for another reason than the required one, is counted as unexpected', () => {
-  const tally = new AttackTally();
+  const tally = new AttackCounters();
   tally.record('stale', rejectionOutcome('timestamp-skew'), [rejectionOutcome('timestamp-skew')]);
   tally.record('stale', rejectionOutcome('signature-invalid'), [rejectionOutcome('timestamp-skew')]);
   tally.record('stale', ACCEPTED_OUTCOME, [rejectionOutcome('timestamp-skew')]);
@@ -65,7 +65,7 @@ test('an attack that is accepted, or refused for another reason than the require
 });
 
 test('what a flood may send is honest, what the limit refuses is an attack, and what passes beyond the limit was accepted', () => {
-  const tally = new AttackTally();
+  const tally = new AttackCounters();
   const required = [ACCEPTED_OUTCOME, rejectionOutcome('quota-exceeded')];
   for (let sent = 0; sent < 10; sent += 1) tally.record('flood', ACCEPTED_OUTCOME, required);
   tally.record('flood', rejectionOutcome('quota-exceeded'), required);

@@ -8,12 +8,12 @@ import { test, type TestContext } from 'node:test';
 import { feature } from 'topojson-client';
 import type { GeometryCollection, Topology } from 'topojson-specification';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
-import { readNewRules } from '../../../cli/rules-file.ts';
+import { readRulesToApply } from '../../../cli/rules-file.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { prepareScenarioFleet } from '../../../firmware-sim/prepare-fleet.ts';
-import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
+import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { placeDemoFleet } from '../../../firmware-sim/fleet/place-demo-fleet.ts';
-import { DEMO_SOURCES } from '../../../firmware-sim/scenarios/demo-sources.ts';
+import { DEMO_QUAKES } from '../../../firmware-sim/scenarios/demo-sources.ts';
 
 /** Outlines of Mexico in the data that the console's map is built from. */
 function loadOutlines(): readonly (readonly number[][])[] {
@@ -44,7 +44,7 @@ async function openFolder(t: TestContext) {
   return (scenario: string, deviceCount = 2) => {
     const { fleet, devices, names } = prepareScenarioFleet({ folder, deviceCount, seed: 1, scenario, attack: 'none' });
     fleet[Symbol.dispose]();
-    return formatManifest(devices, names);
+    return formatFleetManifest(devices, names);
   };
 }
 
@@ -57,7 +57,7 @@ test('every station is at least a kilometre inland on the map, and the epicentre
   );
   assert.deepEqual(wet, []);
   assert.deepEqual(
-    DEMO_SOURCES.filter((source) => isInside(outlines, source)),
+    DEMO_QUAKES.filter((source) => isInside(outlines, source)),
     [],
   );
 });
@@ -82,6 +82,6 @@ test("an earlier release's demo keeps its devices, keys and positions", async (t
 
 test("the demo's rules are the shipped ones, with a baseline that is ready for the first earthquake", () => {
   const values = (path: string) =>
-    readNewRules(path).map((rule) => ({ ...rule, id: '', status: '', triggers: [], cap: {}, long_s: 0 }));
+    readRulesToApply(path).map((rule) => ({ ...rule, id: '', status: '', triggers: [], cap: {}, long_s: 0 }));
   assert.deepEqual(values('deploy/demo/rules.json'), values('deploy/rules/earthquake.json'));
 });

@@ -1,7 +1,7 @@
-import { createDevice } from '../../../firmware-sim/fleet/create-device.ts';
+import { createFleetDevice } from '../../../firmware-sim/fleet/create-device.ts';
 import { createAccelerationPack, type Pack } from '../../../firmware-sim/pack.ts';
 
-export const device = createDevice({ id: 'dev-1', site: 's', owner: 'o', lat: 16.85, lon: -99.88 });
+export const device = createFleetDevice({ id: 'dev-1', site: 's', owner: 'o', lat: 16.85, lon: -99.88 });
 
 export function packAt(timeUs: number): Pack {
   return createAccelerationPack(device.id, [

@@ -2,24 +2,30 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   createRealisticNetworkScenario,
-  FIELD_SCENARIO_KINDS,
-  type FieldScenarioKind,
-  type FieldScenario,
+  REALISTIC_SCENARIO_KINDS,
+  type RealisticScenarioKind,
+  type RealisticNetworkScenario,
 } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
-import { fieldSites } from '../../../measure/bench/detection/field-network.ts';
+import { createSensorGrid } from '../../../measure/bench/detection/field-network.ts';
 
 const START_US = 1_700_000_000e6;
 const DURATION_S = 48;
 const SAMPLE_US = 20_000;
 
-function create(kind: FieldScenarioKind, seed = 1): FieldScenario {
-  const options = { seed, sites: fieldSites(seed), startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_US };
+function create(kind: RealisticScenarioKind, seed = 1): RealisticNetworkScenario {
+  const options = {
+    seed,
+    sites: createSensorGrid(seed),
+    startUs: START_US,
+    durationS: DURATION_S,
+    sampleUs: SAMPLE_US,
+  };
   return createRealisticNetworkScenario(kind, options);
 }
 
 /** Largest magnitude at a site from one second to another. */
-function peakAt(scenario: FieldScenario, index: number, fromS: number, toS: number, seed = 1): number {
-  const site = fieldSites(seed)[index];
+function peakAt(scenario: RealisticNetworkScenario, index: number, fromS: number, toS: number, seed = 1): number {
+  const site = createSensorGrid(seed)[index];
   assert.ok(site !== undefined);
   let peak = 0;
   for (let us = fromS * 1e6; us < toS * 1e6; us += 2 * SAMPLE_US) {
@@ -28,10 +34,10 @@ function peakAt(scenario: FieldScenario, index: number, fromS: number, toS: numb
   return peak;
 }
 
-for (const kind of FIELD_SCENARIO_KINDS) {
+for (const kind of REALISTIC_SCENARIO_KINDS) {
   test(`${kind} is the same for the same seed, and its truth is inside the network and in its time`, () => {
     const [one, other] = [create(kind), create(kind)];
-    const site = fieldSites(1)[7];
+    const site = createSensorGrid(1)[7];
     assert.ok(site !== undefined);
     for (let s = 0; s < DURATION_S; s += 0.7) {
       assert.deepEqual(one.accelerationAt(site, START_US + s * 1e6), other.accelerationAt(site, START_US + s * 1e6));
@@ -46,7 +52,7 @@ for (const kind of FIELD_SCENARIO_KINDS) {
 }
 
 test('a quake shakes everybody, a truck one device, and thunder those around one after the other', () => {
-  const shaken = (scenario: FieldScenario, limitMs2: number) =>
+  const shaken = (scenario: RealisticNetworkScenario, limitMs2: number) =>
     Array.from({ length: 60 }, (_, index) => index).filter(
       (index) => peakAt(scenario, index, 0, DURATION_S) > limitMs2,
     );
@@ -75,11 +81,11 @@ test('ten devices of one owner tell of a quake that nobody else feels', () => {
 
 test('clocks, networks and sensors are as bad as a scenario says, and no worse', () => {
   const all = (value: (index: number) => number) => Array.from({ length: 60 }, (_, index) => value(index));
-  const errors = (kind: FieldScenarioKind) => all((index) => Math.abs(create(kind).sensorAt(index).clockErrorUs));
+  const errors = (kind: RealisticScenarioKind) => all((index) => Math.abs(create(kind).sensorAt(index).clockErrorUs));
   assert.ok(Math.max(...errors('quake')) <= 100_000);
   assert.ok(Math.max(...errors('quake-with-bad-clocks')) > 1_500_000);
   assert.ok(Math.max(...errors('quake-with-bad-clocks')) <= 2_000_000);
-  const delays = (kind: FieldScenarioKind) =>
+  const delays = (kind: RealisticScenarioKind) =>
     all((index) => (create(kind).arrivalUs(index, START_US + 5e6) ?? 0) - START_US - 5e6);
   assert.ok(Math.max(...delays('quake')) <= 120_000 && Math.min(...delays('quake')) >= 30_000);
   assert.ok(Math.max(...delays('slow-network')) > 500_000);

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { z } from 'zod';
-import { openFleet } from '../../../firmware-sim/fleet/fleet.ts';
-import { formatManifest } from '../../../firmware-sim/fleet/manifest.ts';
+import { openFleetStore } from '../../../firmware-sim/fleet/fleet.ts';
+import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { placeScenarioFleet } from '../../../firmware-sim/fleet/place-scenario-fleet.ts';
-import { reserveNonces } from '../../../firmware-sim/fleet/reserve-nonces.ts';
+import { createNonceCounters } from '../../../firmware-sim/fleet/reserve-nonces.ts';
 import { UsageError } from '../../../firmware-sim/usage-error.ts';
 
 function fleetPath(context: TestContext): string {
@@ -18,7 +18,7 @@ function fleetPath(context: TestContext): string {
 }
 
 function enlist(path: string, count: number) {
-  using fleet = openFleet(path);
+  using fleet = openFleetStore(path);
   return fleet.ensureDevices(placeScenarioFleet(count, 1)).map((device) => structuredClone(device));
 }
 
@@ -41,8 +41,8 @@ test('a nonce never comes again, not even after a crash with the clock gone back
   const path = fleetPath(context);
   const used: number[] = [];
   for (const createdS of [1_734_567_890, 1_734_567_890, 1_734_560_000, 1_734_567_891]) {
-    using fleet = openFleet(path);
-    const [counter] = reserveNonces(fleet, fleet.ensureDevices(placeScenarioFleet(1, 1)), createdS);
+    using fleet = openFleetStore(path);
+    const [counter] = createNonceCounters(fleet, fleet.ensureDevices(placeScenarioFleet(1, 1)), createdS);
     used.push(counter!.take(), counter!.take());
   }
   assert.deepEqual(
@@ -56,8 +56,8 @@ test('a nonce never comes again, not even after a crash with the clock gone back
 test('a counter that has used up its reserve stores a new mark before it goes on', (context) => {
   const path = fleetPath(context);
   {
-    using fleet = openFleet(path);
-    const [counter] = reserveNonces(fleet, fleet.ensureDevices(placeScenarioFleet(1, 1)), 1_734_567_890);
+    using fleet = openFleetStore(path);
+    const [counter] = createNonceCounters(fleet, fleet.ensureDevices(placeScenarioFleet(1, 1)), 1_734_567_890);
     counter!.skipAhead(1_734_568_000);
     assert.equal(counter!.take(), 1_734_568_000 * 2 ** 20);
   }
@@ -66,7 +66,7 @@ test('a counter that has used up its reserve stores a new mark before it goes on
 
 test('the manifest holds public keys as uncompressed points and no private key', (context) => {
   const devices = enlist(fleetPath(context), 2);
-  const manifest = formatManifest(devices);
+  const manifest = formatFleetManifest(devices);
   assert.ok(devices.every(({ key }) => !manifest.includes(key.private_key.d)));
   const key = z.object({ id: z.string(), public_key: z.string() });
   const schema = z.object({ devices: z.array(z.object({ api_key: z.string(), keys: z.array(key).length(1) })) });
@@ -83,7 +83,7 @@ test('a fleet that another process uses is refused by its name', (context) => {
   const path = fleetPath(context);
   enlist(path, 1);
   writeFileSync(`${path}.lock`, String(process.ppid));
-  assert.throws(() => openFleet(path), UsageError);
+  assert.throws(() => openFleetStore(path), UsageError);
 });
 
 test('the lock of a process that is gone does not hold', (context) => {
@@ -97,6 +97,6 @@ test('a file that is no fleet is an error and stays as it is', (context) => {
   const path = fleetPath(context);
   enlist(path, 1);
   writeFileSync(path, '{"version":1,"devices":[{}]}');
-  assert.throws(() => openFleet(path), /not a fleet file/);
+  assert.throws(() => openFleetStore(path), /not a fleet file/);
   assert.equal(readFileSync(path, 'utf8'), '{"version":1,"devices":[{}]}');
 });

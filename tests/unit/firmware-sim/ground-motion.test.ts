@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
-import { noiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
+import { sensorNoiseAt } from '../../../firmware-sim/ground-motion/noise.ts';
 import { QuakeSchedule } from '../../../firmware-sim/ground-motion/quake-schedule.ts';
 import {
-  arrivalMs,
+  waveArrivalMs,
   P_SPEED_KM_S,
   peakAccelerationMs2,
   S_SPEED_KM_S,
-  shakingAt,
+  groundAccelerationAt,
   type SensorSite,
 } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { placeScenarioFleet } from '../../../firmware-sim/fleet/place-scenario-fleet.ts';
@@ -23,7 +23,7 @@ const siteAt = (index: number, northKm: number): SensorSite => ({
 function peakBetween(site: SensorSite, fromMs: number, toMs: number): number {
   let peak = 0;
   for (let ms = fromMs; ms < toMs; ms += 10) {
-    peak = Math.max(peak, ...shakingAt(site, quake, ms * 1000).map(Math.abs));
+    peak = Math.max(peak, ...groundAccelerationAt(site, quake, ms * 1000).map(Math.abs));
   }
   return peak;
 }
@@ -32,14 +32,14 @@ test('the waves need the straight distance to the hypocentre over their speed', 
   const site = siteAt(0, 30);
   const distanceKm = Math.hypot(30, 10);
   assert.ok(Math.abs(hypocentralDistanceKm(site.position, quake) - distanceKm) < 0.1);
-  assert.equal(arrivalMs(42, quake, P_SPEED_KM_S) - quake.originMs, 7000);
-  assert.equal(arrivalMs(42, quake, S_SPEED_KM_S) - quake.originMs, 12_000);
+  assert.equal(waveArrivalMs(42, quake, P_SPEED_KM_S) - quake.originMs, 7000);
+  assert.equal(waveArrivalMs(42, quake, S_SPEED_KM_S) - quake.originMs, 12_000);
 });
 
 test('nothing moves before the P wave, little before the S wave, everything after it', () => {
   const site = siteAt(0, 20);
   const distanceKm = hypocentralDistanceKm(site.position, quake);
-  const [pMs, sMs] = [arrivalMs(distanceKm, quake, P_SPEED_KM_S), arrivalMs(distanceKm, quake, S_SPEED_KM_S)];
+  const [pMs, sMs] = [waveArrivalMs(distanceKm, quake, P_SPEED_KM_S), waveArrivalMs(distanceKm, quake, S_SPEED_KM_S)];
   assert.equal(peakBetween(site, quake.originMs - 5000, pMs), 0);
   const p = peakBetween(site, pMs + 1, sMs);
   const s = peakBetween(site, sMs, sMs + 10_000);
@@ -60,7 +60,10 @@ function typical(northKm: number, measure: (site: SensorSite) => number): number
 /** Root-mean-square Fourier amplitude of x in a band around a frequency. */
 function spectrumAt(site: SensorSite, magnitude: number, hertz: number): number {
   const source = { ...quake, magnitude };
-  const series = Array.from({ length: 2000 }, (_, i) => shakingAt(site, source, quake.originMs * 1000 + i * 20_000)[0]);
+  const series = Array.from(
+    { length: 2000 },
+    (_, i) => groundAccelerationAt(site, source, quake.originMs * 1000 + i * 20_000)[0],
+  );
   const amplitudes = [0.8, 0.9, 1, 1.1, 1.2].map((factor) => {
     const step = 2 * Math.PI * factor * hertz * 0.02;
     const project = (wave: (radians: number) => number) => series.reduce((sum, x, i) => sum + x * wave(step * i), 0);
@@ -87,7 +90,7 @@ test('a waveform depends on the seed, not on the order in which it is read', () 
   const timesUs = [5, 9, 20].map((seconds) => (quake.originMs + seconds * 1000) * 1000);
   const read = (seed: number, times: readonly number[]) => {
     const [site, source] = [siteAt(0, 20), { ...quake, seed }];
-    return times.map((timeUs) => shakingAt(site, source, timeUs));
+    return times.map((timeUs) => groundAccelerationAt(site, source, timeUs));
   };
   assert.deepEqual(read(1, timesUs.toReversed()).toReversed(), read(1, timesUs));
   assert.notDeepEqual(read(2, timesUs), read(1, timesUs));
@@ -112,11 +115,13 @@ test('a quake of the scenario brings many devices above 0.3 m/s2 and near ones a
 });
 
 test('the noise is the same for the same seed, and about 0.005 m/s2', () => {
-  const values = Array.from({ length: 3000 }, (_, i) => noiseAt(1, 4, 1_734_567_890_000_000 + i * 100_000)).flat();
+  const values = Array.from({ length: 3000 }, (_, i) =>
+    sensorNoiseAt(1, 4, 1_734_567_890_000_000 + i * 100_000),
+  ).flat();
   const rms = Math.sqrt(values.reduce((sum, value) => sum + value * value, 0) / values.length);
   assert.ok(rms > 0.0045 && rms < 0.0055, String(rms));
-  assert.deepEqual(noiseAt(1, 4, 1_734_567_890_000_000), noiseAt(1, 4, 1_734_567_890_000_000));
-  assert.notDeepEqual(noiseAt(2, 4, 1_734_567_890_000_000), noiseAt(1, 4, 1_734_567_890_000_000));
+  assert.deepEqual(sensorNoiseAt(1, 4, 1_734_567_890_000_000), sensorNoiseAt(1, 4, 1_734_567_890_000_000));
+  assert.notDeepEqual(sensorNoiseAt(2, 4, 1_734_567_890_000_000), sensorNoiseAt(1, 4, 1_734_567_890_000_000));
 });
 
 test('quakes come at their times, one or again and again', () => {

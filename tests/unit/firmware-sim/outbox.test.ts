@@ -4,7 +4,7 @@ import { DeviceClock } from '../../../firmware-sim/device/device-clock.ts';
 import { Outbox } from '../../../firmware-sim/device/outbox.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
-import { DeliveryTally } from '../../../firmware-sim/report/tally.ts';
+import { DeliveryCounters } from '../../../firmware-sim/report/tally.ts';
 import { HttpTransport } from '../../../firmware-sim/transport/open-transports.ts';
 import { REPLY_TIMEOUT_MS } from '../../../firmware-sim/transport/transport.ts';
 import { device, packAt } from './device-fixture.ts';
@@ -17,7 +17,7 @@ const OK: Answer = { status: 202 };
 const problem = (status: number, code: string, extras = {}): Answer => ({ status, body: { code, ...extras } });
 
 interface Run {
-  readonly tally: DeliveryTally;
+  readonly tally: DeliveryCounters;
   readonly received: readonly ReceivedEnvelope[];
   readonly unacknowledged: number;
   readonly clock: DeviceClock;
@@ -27,7 +27,7 @@ interface Run {
 async function deliver(answers: readonly Answer[], packs = 1, capacityPacks = 100): Promise<Run> {
   await using server = await openIngestDouble([device], (_, count) => answers[count - 1] ?? OK);
   using transport = new HttpTransport(server.url, { localAddress: '127.1.2.3' });
-  const tally = new DeliveryTally(undefined);
+  const tally = new DeliveryCounters(undefined);
   const clock = new DeviceClock();
   const parts = { signer: new HttpSignatureSigner(device), transport, clock, observer: tally, random: () => 0 };
   const nonces = new NonceCounter(clock.nowS(), -1, () => undefined);
@@ -140,7 +140,7 @@ test('an envelope that grew too old to be sent is signed again with another nonc
     return answers[count - 1] ?? OK;
   });
   using transport = new HttpTransport(server.url, {});
-  const tally = new DeliveryTally(undefined);
+  const tally = new DeliveryCounters(undefined);
   const clock = new DeviceClock(() => Date.now() + skipMs);
   const signer = new HttpSignatureSigner(device);
   const nonces = new NonceCounter(clock.nowS(), -1, () => undefined);
@@ -155,7 +155,7 @@ test('an envelope that grew too old to be sent is signed again with another nonc
 test('a reply that takes longer than a device waits for counts as none', async () => {
   await using server = await openIngestDouble([device], (_, count) => (count === 1 ? { ...OK, silent: true } : OK));
   using transport = new HttpTransport(server.url, { replyTimeoutMs: 100 });
-  const tally = new DeliveryTally(undefined);
+  const tally = new DeliveryCounters(undefined);
   const clock = new DeviceClock();
   const nonces = new NonceCounter(clock.nowS(), -1, () => undefined);
   const parts = { signer: new HttpSignatureSigner(device), transport, clock, nonces, observer: tally, random: () => 0 };
@@ -180,7 +180,7 @@ test('what has no outcome when sending is abandoned stays unacknowledged', async
   const nonces = new NonceCounter(clock.nowS(), -1, () => undefined);
   const signer = new HttpSignatureSigner(device);
   const outbox = new Outbox(
-    { signer, transport, clock, nonces, observer: new DeliveryTally(undefined), random: () => 0 },
+    { signer, transport, clock, nonces, observer: new DeliveryCounters(undefined), random: () => 0 },
     abandon.signal,
   );
   outbox.post(packAt(START_US));

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { placeScenarioFleet } from '../../../firmware-sim/fleet/place-scenario-fleet.ts';
-import { sybilSites } from '../../../firmware-sim/scenarios/field/sybil-sites.ts';
+import { sybilSiteIndexes } from '../../../firmware-sim/scenarios/field/sybil-sites.ts';
 import { createCalmScenario } from '../../../firmware-sim/scenarios/calm.ts';
-import { ScenarioSource, type FieldConditions } from '../../../firmware-sim/scenarios/scenario-source.ts';
+import { ScenarioSource, type ClockAndNetworkFaults } from '../../../firmware-sim/scenarios/scenario-source.ts';
 
 const SITES = [0, 1, 2].map((index) => ({ index, position: { lat: 47 + index / 100, lon: 19 } }));
 
@@ -14,7 +14,7 @@ interface Reported {
 }
 
 /** Half a second of ten packs a second. */
-async function reportsOf(startMs: number, conditions?: FieldConditions): Promise<readonly Reported[]> {
+async function reportsOf(startMs: number, conditions?: ClockAndNetworkFaults): Promise<readonly Reported[]> {
   const source = new ScenarioSource({
     scenario: createCalmScenario(1),
     sites: SITES,
@@ -76,7 +76,7 @@ test('a run that is stopped reports what its network still held', async () => {
 
 test('ten lying devices are others than those that stand there else, of one owner', () => {
   const honest = placeScenarioFleet(60, 3);
-  const liars = placeScenarioFleet(60, 3, sybilSites(3, 60));
+  const liars = placeScenarioFleet(60, 3, sybilSiteIndexes(3, 60));
   const lying = liars.filter(({ owner }) => owner === 'sim-liar');
   assert.equal(lying.length, 10);
   for (const { id } of lying) assert.ok(honest.every((device) => device.id !== id));
@@ -84,5 +84,5 @@ test('ten lying devices are others than those that stand there else, of one owne
     liars.map(({ lat, lon, site }) => [lat, lon, site]),
     honest.map(({ lat, lon, site }) => [lat, lon, site]),
   );
-  assert.equal(sybilSites(1, 4).size, 4, 'a small fleet lies as a whole');
+  assert.equal(sybilSiteIndexes(1, 4).size, 4, 'a small fleet lies as a whole');
 });

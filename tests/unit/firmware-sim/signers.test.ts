@@ -8,9 +8,9 @@ import { parseHttpEnvelope } from '../../../contracts/protocol/http-signature.ts
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
 import { parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
 import { createSigner } from '../../../firmware-sim/envelope/create-signer.ts';
-import { ENCODINGS, type Encoding } from '../../../firmware-sim/envelope/encoding.ts';
-import { encodeSenml, senmlRecordsOf } from '../../../firmware-sim/envelope/encode-senml.ts';
-import type { Envelope } from '../../../firmware-sim/envelope/envelope.ts';
+import { ENVELOPE_ENCODINGS, type EnvelopeEncoding } from '../../../firmware-sim/envelope/encoding.ts';
+import { encodeSenml, toSenmlRecords } from '../../../firmware-sim/envelope/encode-senml.ts';
+import type { SignedEnvelope } from '../../../firmware-sim/envelope/envelope.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { coseVector, envelopeVector } from '../../support/vectors.ts';
 import { device, packAt } from './device-fixture.ts';
@@ -18,7 +18,7 @@ import { device, packAt } from './device-fixture.ts';
 const CREATED_S = 1_734_567_891;
 const pack = packAt(CREATED_S * 1e6);
 
-function claimOf(encoding: Encoding, { headers, content }: Envelope): UnverifiedEnvelope {
+function claimOf(encoding: EnvelopeEncoding, { headers, content }: SignedEnvelope): UnverifiedEnvelope {
   const field = (name: string) => headers[name] ?? '';
   const parsed = {
     'http-signature': () =>
@@ -39,7 +39,7 @@ function claimOf(encoding: Encoding, { headers, content }: Envelope): Unverified
   return parsed.value;
 }
 
-for (const encoding of ENCODINGS) {
+for (const encoding of ENVELOPE_ENCODINGS) {
   test(`an envelope by ${encoding} is read by the platform as it was signed, and its signature proves it`, () => {
     const envelope = createSigner(encoding, device).sign(pack, CREATED_S, 77);
     const claim = claimOf(encoding, envelope);
@@ -56,7 +56,7 @@ for (const encoding of ENCODINGS) {
       claim.mediaType === 'application/senml+cbor'
         ? parseSenmlCbor(claim.content)?.json
         : (JSON.parse(Buffer.from(claim.content).toString()) as unknown);
-    assert.deepEqual(records, senmlRecordsOf(pack));
+    assert.deepEqual(records, toSenmlRecords(pack));
   });
 }
 

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { parseFuzzOptions } from '../../../measure/fuzz/fuzz-options.ts';
 import { fuzzParsers } from '../../../measure/fuzz/fuzz-parsers.ts';
-import { formatFinding, MAX_RSS_MB, reportFuzz } from '../../../measure/fuzz/fuzz-report.ts';
+import { formatFinding, MAX_RSS_MB, buildFuzzReport } from '../../../measure/fuzz/fuzz-report.ts';
 import { createFuzzTarget } from '../../../measure/fuzz/fuzz-target.ts';
 import { FUZZ_TARGETS } from '../../../measure/fuzz/targets.ts';
 
@@ -67,14 +67,14 @@ test('a parser that takes seconds of a processor for one input fails', (t) => {
 
 test('memory that grows beyond its bound is a failure', () => {
   const result = { parsers: { cbor: 10, jws: 5 }, findings: [] };
-  assert.deepEqual(reportFuzz(result, 1, MAX_RSS_MB), {
+  assert.deepEqual(buildFuzzReport(result, 1, MAX_RSS_MB), {
     cases: 15,
     parsers: result.parsers,
     failures: 0,
     seed: 1,
     peak_rss_mb: MAX_RSS_MB,
   });
-  assert.equal(reportFuzz(result, 1, MAX_RSS_MB + 1).failures, 1);
+  assert.equal(buildFuzzReport(result, 1, MAX_RSS_MB + 1).failures, 1);
 });
 
 function runFuzz(...args: readonly string[]) {

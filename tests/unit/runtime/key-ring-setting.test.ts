@@ -7,7 +7,7 @@ import { keyRingSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { serviceSettings } from '../../../runtime/settings/environment.ts';
-import { loadKeyRing } from '../../../runtime/settings/secrets.ts';
+import { loadOrCreateKeyRing } from '../../../runtime/settings/secrets.ts';
 
 test('npm start gives a configured multi-line key ring to every service that needs it', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'telltale-ring-'));
@@ -16,7 +16,7 @@ test('npm start gives a configured multi-line key ring to every service that nee
   const file = join(folder, 'own-ring');
   writeFileSync(file, ring);
   for (const env of [{ TELLTALE_API_KEY_RING: ring }, { TELLTALE_API_KEY_RING_FILE: file }]) {
-    const people = { keyRing: await loadKeyRing(folder, env), tokensFolder: folder, hasOwnDatabase: true };
+    const people = { keyRing: await loadOrCreateKeyRing(folder, env), tokensFolder: folder, hasOwnDatabase: true };
     for (const service of ['api', 'jobs', 'notifier'] as const) {
       const settings = serviceSettings(service, env, { databaseUrl: '', redisUrl: '', people });
       const config = loadConfig({ shape: keyRingSettings, foreignPrefixes: ['TELLTALE_'] }, settings);
@@ -25,5 +25,5 @@ test('npm start gives a configured multi-line key ring to every service that nee
     }
   }
   const missing = { TELLTALE_API_KEY_RING_FILE: join(folder, 'missing') };
-  await assert.rejects(loadKeyRing(folder, missing), /TELLTALE_API_KEY_RING_FILE/);
+  await assert.rejects(loadOrCreateKeyRing(folder, missing), /TELLTALE_API_KEY_RING_FILE/);
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findCoveringTests, ownTestFiles } from '../../../measure/mutation/find-test-files.ts';
+import { findCoveringTests, selectClosestTests } from '../../../measure/mutation/find-test-files.ts';
 
 test('a change in what a module loads is tried by its own tests, wherever the project lies', () => {
   const [far, near, own] = ['core/geo/units', 'core/text/other', 'core/text/units'].map(
     (name) => `tests/unit/${name}.test.ts`,
   ) as [string, string, string];
-  assert.deepEqual(ownTestFiles('/elsewhere/core/text/units.ts', [far, near, own]), [own, near]);
-  assert.deepEqual(ownTestFiles('/elsewhere/core/time/units.ts', [far, near]), [far, near]);
+  assert.deepEqual(selectClosestTests('/elsewhere/core/text/units.ts', [far, near, own]), [own, near]);
+  assert.deepEqual(selectClosestTests('/elsewhere/core/time/units.ts', [far, near]), [far, near]);
 });
 
 test('tests are found that do not stand where their sources do', () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findLeaks, reportProcess, type ProcessSamples } from '../../../measure/soak/soak-report.ts';
+import { formatLeakFindings, buildProcessLeakReport, type ProcessSamples } from '../../../measure/soak/soak-report.ts';
 
 const series = (looks: number, at: (look: number) => { heap?: number; timers?: number }): ProcessSamples =>
   Array.from({ length: looks }, (_, look) => {
     const { heap = 1000, timers = 3 } = at(look);
     return { heapUsed: heap, resources: { Timeout: timers } };
   });
-const problems = (looks: ProcessSamples) => findLeaks('worker', reportProcess(looks));
+const problems = (looks: ProcessSamples) => formatLeakFindings('worker', buildProcessLeakReport(looks));
 
 test('a heap that has grown by more than a twentieth from the second quarter to the last is not flat', () => {
   assert.deepEqual(problems(series(40, () => ({}))), []);

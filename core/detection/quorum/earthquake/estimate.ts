@@ -71,7 +71,10 @@ export function hasShakingChanged(before: ShakingEstimate | undefined, after: Sh
   return after?.magnitude !== before?.magnitude || after?.warned !== before?.warned;
 }
 
-export function isUrgentUpdate(before: ShakingEstimate | undefined, after: ShakingEstimate | undefined): boolean {
+export function hasIntensityClassRisen(
+  before: ShakingEstimate | undefined,
+  after: ShakingEstimate | undefined,
+): boolean {
   const classOf = (shaking: ShakingEstimate | undefined): number =>
     intensityClass(peakIntensity(shaking?.warned ?? []));
   return classOf(after) > classOf(before) || (after?.magnitude ?? 0) >= (before?.magnitude ?? 0) + URGENT_GROWTH;

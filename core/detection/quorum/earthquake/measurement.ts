@@ -6,7 +6,7 @@ import type { QuorumRule } from '../../rules/rule.ts';
 import { eventCentreOf, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
 import type { ShakingStation, Trigger } from '../trigger.ts';
 import {
-  eventsExplainingTrigger,
+  filterEventsByDeviceStatus,
   expectedIntensityAt,
   areWavesPassing,
   isSeismicPhaseOf,
@@ -28,7 +28,7 @@ export function findEventForMotion(
   events: readonly QuorumEvent[],
   { trigger: { position, status }, untilUs, recent }: ShakingStation,
 ): QuorumEvent | undefined {
-  const passing = eventsExplainingTrigger(rule, events, status).filter(
+  const passing = filterEventsByDeviceStatus(rule, events, status).filter(
     (event) =>
       areWavesPassing(rule, event, position, untilUs) &&
       !isMotionTooStrongForEvent(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),

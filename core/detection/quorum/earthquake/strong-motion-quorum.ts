@@ -5,11 +5,11 @@
  * Two sites can be disturbed by chance at once, so their neighbours are checked too. Quiet ones must not outnumber moving ones,
  * and a third site must be moving. Two sites alone suffice only where no other is near enough to confirm them.
  */
-import { leastSeriousStatus, quorumStatus } from '../../../alerts/alert.ts';
+import { leastSeriousStatus, mostSeriousStatusWithQuorum } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
-import { STRONG_SITES, MIN_STRONG_MOTION_DURATION_S } from '../../../seismology/strong-motion.ts';
-import { isRuleActive } from '../../rules/active-hours.ts';
+import { MIN_STRONG_MOTION_SITES, MIN_STRONG_MOTION_DURATION_S } from '../../../seismology/strong-motion.ts';
+import { isRuleScheduledAndUnmuted } from '../../rules/active-hours.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
 import {
@@ -21,7 +21,7 @@ import {
   type Trigger,
 } from '../trigger.ts';
 import {
-  eventsExplainingTrigger,
+  filterEventsByDeviceStatus,
   expectedIntensityAt,
   areWavesPassing,
   hasPWaveArrived,
@@ -67,7 +67,7 @@ export function detectStrongMotionEvent(
 ): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
   const leastExcess = (station: ShakingStation, over: keyof Excess): number =>
     Math.min(
-      ...eventsExplainingTrigger(rule, events, station.trigger.status).map(
+      ...filterEventsByDeviceStatus(rule, events, station.trigger.status).map(
         (event) => excessOver(rule, event, station)[over],
       ),
     );
@@ -83,7 +83,7 @@ export function detectStrongMotionEvent(
     (station.strong?.intensity ?? 0) >= (rule.strong_motion?.intensity ?? Infinity) &&
     Math.abs(station.untilUs - newest.untilUs) <= FRESH_US &&
     leastExcess(station, 'overPeak') >= MIN_EXCESS;
-  if (!isCandidate(newest) || !isRuleActive(rule, undefined, newest.untilUs)) return undefined;
+  if (!isCandidate(newest) || !isRuleScheduledAndUnmuted(rule, undefined, newest.untilUs)) return undefined;
   const partners = [...(network.moving?.values() ?? [])]
     .filter(
       (station) => apartM(station, newest) <= MAX_PAIR_M && areIndependent(station, newest) && isCandidate(station),
@@ -97,7 +97,7 @@ export function detectStrongMotionEvent(
       // The suffix keeps the subject unique: the same stream entry may carry a vote that starts another event.
       subject: `${newest.trigger.id}-m`,
       members: sortedByOnset(pair.map((station) => voteOf(station, events.length === 0))),
-      strongMotionStatus: quorumStatus(statuses, STRONG_SITES),
+      strongMotionStatus: mostSeriousStatusWithQuorum(statuses, MIN_STRONG_MOTION_SITES),
     };
   }
   return undefined;
@@ -106,7 +106,7 @@ export function detectStrongMotionEvent(
 /** Whether two sites measured strong motion. Such an event is never cancelled for missing onsets. */
 export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: QuorumEvent): boolean {
   const strong = measurements.filter(({ isStrong, isFixed }) => isStrong && isFixed);
-  return strongMotionStatus !== undefined || independentVoters(strong).length >= STRONG_SITES;
+  return strongMotionStatus !== undefined || independentVoters(strong).length >= MIN_STRONG_MOTION_SITES;
 }
 
 /**

@@ -37,7 +37,7 @@ export const eventMagnitudeOrDefault = ({ shaking }: QuorumEvent): number => sha
 /**
  * The events that may explain measurements of a device with this status. An exercise never explains an Actual device.
  */
-export function eventsExplainingTrigger(
+export function filterEventsByDeviceStatus(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
   status: CapStatus,

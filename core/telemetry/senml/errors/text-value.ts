@@ -1,4 +1,4 @@
-import { suggestJsonNumber, isMissingValueText, parseFormattedNumber } from '../../number-text.ts';
+import { suggestJsonNumber, isMissingValueText, parseLocalisedNumber } from '../../number-text.ts';
 
 /**
  * Explains why a string value looks like a number, which rules would ignore. Returns undefined for a genuine string.
@@ -8,7 +8,7 @@ export function explainNumericString(metric: string, text: string, unit: string 
   if (unit !== undefined && isMissingValueText(text)) {
     return `${metric} has no value (${text}): omit the record until there is one`;
   }
-  const number = parseFormattedNumber(text);
+  const number = parseLocalisedNumber(text);
   if (number === undefined || (unit === undefined && number.mayBeText)) return undefined;
   if (number.numbers[0] === text) return `"${text}" is sent as a string: write "v":${text}`;
   return `${suggestJsonNumber(text) ?? ''}, as "v"`;

@@ -56,7 +56,7 @@ export function explainUnknownUnit(unit: string): string {
 }
 
 /** Explains `C` (coulomb) or `F` (farad) on a metric that is named like a temperature. Returns undefined otherwise. */
-export function explainTemperatureUnit(metric: string, unit: string, value: unknown): string | undefined {
+export function explainWrongTemperatureUnit(metric: string, unit: string, value: unknown): string | undefined {
   const explanation = explainCoulombOrFarad(unit, value);
   return explanation !== undefined && TEMPERATURE.test(metric) ? explanation : undefined;
 }

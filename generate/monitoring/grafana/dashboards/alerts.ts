@@ -5,7 +5,7 @@ import {
   sqlStatPanel,
   sqlTimeSeriesPanel,
   statPanel,
-  tablePanel,
+  sqlTablePanel,
   timeSeriesPanel,
 } from '../panels.ts';
 
@@ -103,7 +103,7 @@ export const alertsDashboard = createDashboard({
           }),
         ],
         [
-          tablePanel({
+          sqlTablePanel({
             title: 'Alerts',
             description: 'Newest first.',
             sql: `SELECT raised_at, severity, headline, subject, rule_id AS rule, status, state, version, acknowledged_by, ended_at, id
@@ -145,14 +145,14 @@ export const alertsDashboard = createDashboard({
           }),
         ],
         [
-          tablePanel({
+          sqlTablePanel({
             title: 'Rules',
             description: 'Alerts raised per rule in the time range, and how many are still active.',
             sql: `SELECT rule_id AS rule, count(*) AS raised, count(*) FILTER (WHERE state = 'active') AS active,
        count(*) FILTER (WHERE state = 'cancelled') AS cancelled, max(raised_at) AS last_at
   FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) GROUP BY 1 ORDER BY 2 DESC`,
           }),
-          tablePanel({
+          sqlTablePanel({
             title: 'Recent transitions',
             description: 'The last 100 transitions and who caused them.',
             sql: `SELECT t.decided_at, t.kind, a.severity, a.subject, a.rule_id AS rule, t.version, t.actor, t.note

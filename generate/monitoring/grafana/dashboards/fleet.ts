@@ -4,7 +4,7 @@ import {
   quantileQueries,
   sqlStatPanel,
   sqlTimeSeriesPanel,
-  tablePanel,
+  sqlTablePanel,
   timeSeriesPanel,
 } from '../panels.ts';
 
@@ -117,14 +117,14 @@ export const fleetDashboard = createDashboard({
             unit: 's',
             queries: quantileQueries('clock_skew_seconds', undefined, [0.05, 0.5, 0.95]),
           }),
-          tablePanel({
+          sqlTablePanel({
             title: 'Largest clock skew',
             description: 'Milliseconds behind the platform, smoothed.',
             sql: `SELECT c.device_id AS device, c.offset_ms, c.lowest_ms, c.highest_ms, c.envelopes, c.updated_at
   FROM device_clocks c JOIN ${SELECTED_DEVICES} ON d.id = c.device_id
  ORDER BY abs(c.offset_ms) DESC LIMIT 50`,
           }),
-          tablePanel({
+          sqlTablePanel({
             title: 'Last seen',
             description: 'Longest offline first.',
             sql: `SELECT d.id AS device, d.site, d.owner, d.class, newest.at AS last_seen

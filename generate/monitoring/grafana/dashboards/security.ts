@@ -1,5 +1,5 @@
 import { createDashboard, labelVariable } from '../dashboard.ts';
-import { sqlTimeSeriesPanel, statPanel, tablePanel, timeSeriesPanel } from '../panels.ts';
+import { sqlTimeSeriesPanel, statPanel, sqlTablePanel, timeSeriesPanel } from '../panels.ts';
 
 export const securityDashboard = createDashboard({
   uid: 'telltale-security',
@@ -131,7 +131,7 @@ export const securityDashboard = createDashboard({
   FROM security_events WHERE $__timeFilter(at) GROUP BY 1, 2 ORDER BY 1`,
             width: 10,
           }),
-          tablePanel({
+          sqlTablePanel({
             title: 'Latest events',
             description: 'The address is null if it is unknown (MQTT).',
             sql: `SELECT at, kind, device_id AS device, host(address) AS address, code, actor, detail::text AS detail
@@ -140,14 +140,14 @@ export const securityDashboard = createDashboard({
           }),
         ],
         [
-          tablePanel({
+          sqlTablePanel({
             title: 'Sources',
             description: 'Addresses by number of failures.',
             sql: `SELECT host(address) AS address, sum(coalesce((detail->>'count')::bigint, 1)) AS failures,
        count(DISTINCT device_id) AS devices, array_to_string(array_agg(DISTINCT kind), ', ') AS kinds, max(at) AS last_at
   FROM security_events WHERE $__timeFilter(at) AND address IS NOT NULL GROUP BY 1 ORDER BY 2 DESC LIMIT 50`,
           }),
-          tablePanel({
+          sqlTablePanel({
             title: 'Devices',
             description: 'Devices with the most failures. The sender may have been impersonating the device.',
             sql: `SELECT device_id AS device, sum(coalesce((detail->>'count')::bigint, 1)) AS failures,

@@ -12,7 +12,7 @@ import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import { RelayedSocket } from './relayed-socket.ts';
 import { checkAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
 
-export const ALERTS_PATH = '/ws/alerts';
+export const ALERTS_WEBSOCKET_PATH = '/ws/alerts';
 /** Upgrades bypass Fastify's hooks. The broadcaster filters by the zones in the token. */
 const ACCESS: RouteAccessPolicy = { needs: 'viewer', scope: 'zone' };
 
@@ -29,7 +29,7 @@ interface Subscriber extends AdmittedBearer {
   renewAtMs: number;
 }
 
-export interface AlertRelayOptions {
+export interface AlertWebSocketProxyOptions {
   /** Broadcaster URL: `http://host:port`, or `https:` for mutual TLS. */
   readonly broadcaster: URL;
   readonly certificate: ServiceCertificate | undefined;
@@ -69,12 +69,12 @@ const STRIPPED_HEADERS = new Set([
  * Proxies `/ws/alerts` from the console to a broadcaster after authenticating the client. Closes a connection when its
  * account's permissions change.
  */
-export class AlertRelay {
-  readonly #options: AlertRelayOptions;
+export class AlertWebSocketProxy {
+  readonly #options: AlertWebSocketProxyOptions;
   readonly #sockets = new Map<RelayedSocket, Subscriber>();
   readonly #timer: NodeJS.Timeout;
 
-  constructor(options: AlertRelayOptions) {
+  constructor(options: AlertWebSocketProxyOptions) {
     this.#options = options;
     this.#timer = setInterval(() => {
       void this.#recheckPermissions();
@@ -107,7 +107,8 @@ export class AlertRelay {
     const { explainDenial, tokens, findPermissions } = this.#options;
     const denial = explainDenial(request);
     if (denial !== undefined) return rejectUpgrade(client, denial.status, denial.detail);
-    if (request.url !== ALERTS_PATH) return rejectUpgrade(client, 404, `subscribers connect to ${ALERTS_PATH}`);
+    if (request.url !== ALERTS_WEBSOCKET_PATH)
+      return rejectUpgrade(client, 404, `subscribers connect to ${ALERTS_WEBSOCKET_PATH}`);
     const token = /(?:^|[\s,])bearer\.([\w.-]+)/.exec(request.headers['sec-websocket-protocol'] ?? '')?.[1];
     const bearer = await tokens.verifyForAlerts(token ?? '');
     const permissions = bearer.ok ? await findPermissions(bearer.value) : bearer;
@@ -133,7 +134,7 @@ export class AlertRelay {
       ...['X-Forwarded-For', forwardedFor],
       ...(sign === undefined ? [] : [SERVICE_SIGNATURE_HEADER, sign(forwardedFor)]),
     ];
-    const url = new URL(ALERTS_PATH, broadcaster);
+    const url = new URL(ALERTS_WEBSOCKET_PATH, broadcaster);
     const upstream = startServiceRequest(url, { headers, timeout: UPSTREAM_TIMEOUT_MS }, certificate);
     client.once('close', () => upstream.destroy());
     upstream.on('timeout', () => upstream.destroy(new Error('the broadcaster timed out')));

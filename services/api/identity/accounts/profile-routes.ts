@@ -16,8 +16,8 @@ import { setOwnPassword } from '../../../../control/identity/accounts/set-passwo
 import { findOwnAccount, type AccountRecord } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
 import {
-  decideReauthentication,
-  findRecentSignIn,
+  requiredReauthentication,
+  findRecentSignInMethod,
 } from '../../../../control/identity/sessions/reauthentication-input.ts';
 import { successResult } from '../../../../core/result.ts';
 import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
@@ -40,12 +40,12 @@ export function addProfileRoutes(
   ): Promise<Outcome<CurrentUser>> => {
     if (!found.ok) return found;
     const { version, zones, ...account } = found.value;
-    const recent = await findRecentSignIn(stores.database, session);
+    const recent = await findRecentSignInMethod(stores.database, session);
     setVersionEtag(reply, version);
     return successResult({
       ...account,
       zones: zones === null ? null : [...zones],
-      reauthentication: decideReauthentication(found.value, recent),
+      reauthentication: requiredReauthentication(found.value, recent),
       is_resetting_password: recent === 'reset',
     });
   };

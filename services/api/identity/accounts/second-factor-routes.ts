@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { twoFactorCodeSchema, totpSecretSchema, recoveryCodesSchema } from '../../../../contracts/api/sessions.ts';
 import type { AccountStores } from '../../../../control/identity/accounts/stored-account.ts';
 import type { Actor } from '../../../../control/actor.ts';
-import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
 import {
   beginTwoFactorSetup,
   disableSecondFactor,
@@ -15,14 +15,15 @@ import type { OperationRouter } from '../../http/operation.ts';
 
 const own = { tag: 'Accounts', needs: 'viewer', scope: 'self' } as const;
 
-export function addSecondFactorRoutes(
+export function addTwoFactorRoutes(
   operations: OperationRouter,
   stores: AccountStores,
   { attempts, permissions }: { readonly attempts: AuthAttemptLimiter; readonly permissions: PermissionsCache },
 ): void {
   /** Rate-limits code checks, so that a stolen session cannot be used to guess codes. */
   const limited = async <T>(actor: Actor, change: () => Promise<Outcome<T>>): Promise<Outcome<T>> => {
-    if (!actor.name.startsWith('operator:')) return rejectWith('forbidden', 'this needs an account, not an API token');
+    if (!actor.name.startsWith('operator:'))
+      return errorOutcome('forbidden', 'this needs an account, not an API token');
     return await attempts.guardSignedIn(`code of ${actor.name}`, change);
   };
   const codesOf = (made: Outcome<readonly string[]>): Outcome<z.input<typeof recoveryCodesSchema>> =>

@@ -4,7 +4,7 @@ import { signUpWithSsoSchema, reauthenticationSchema, ssoRedirectSchema } from '
 import { checkRegistration } from '../../../../control/identity/accounts/register-account.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
 import { findOwnAccount } from '../../../../control/identity/accounts/stored-account.ts';
-import { rejectWith } from '../../../../control/outcome.ts';
+import { errorOutcome } from '../../../../control/outcome.ts';
 import { reauthenticate } from '../../../../control/identity/sessions/reauthentication-input.ts';
 import { unlinkOwnIdentity } from '../../../../control/identity/sso/stored-identity.ts';
 import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
@@ -29,7 +29,7 @@ const own = {
   body: reauthenticationSchema,
 } as const;
 const ssoNotConfigured = () =>
-  rejectWith('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');
+  errorOutcome('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');
 
 export function addSsoRoutes(
   operations: OperationRouter,
@@ -73,7 +73,7 @@ export function addSsoRoutes(
     handle: async ({ body: registration, request, reply }) => {
       if (flow === undefined) return ssoNotConfigured();
       if (registration.code === undefined && !maySignUp)
-        return rejectWith('forbidden', 'you need an invitation: ask an admin for one');
+        return errorOutcome('forbidden', 'you need an invitation: ask an admin for one');
       const checked = await attempts.guard(`${addressOf(request) ?? ''} join with sso`, () =>
         checkRegistration(stores, registration),
       );

@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { signUpWithSsoSchema } from '../../../../contracts/api/sessions.ts';
-import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
 import type { SsoIdentity } from '../../../../control/identity/sso/stored-identity.ts';
 import { successResult } from '../../../../core/result.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
@@ -60,7 +60,7 @@ export class OidcSignInFlow {
         { reason: describeProviderError(error) },
         'OpenID Connect discovery failed: check TELLTALE_API_OIDC_ISSUER',
       );
-      return rejectWith('provider-unavailable', `${provider.name} cannot be reached: try again later`);
+      return errorOutcome('provider-unavailable', `${provider.name} cannot be reached: try again later`);
     }
   }
 

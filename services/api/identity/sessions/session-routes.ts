@@ -14,11 +14,11 @@ import {
 } from '../../../../contracts/api/sessions.ts';
 import { canSendAccountEmail } from '../../../../control/identity/accounts/account-email.ts';
 import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
-import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
 import { signUp } from '../../../../control/identity/accounts/join.ts';
 import { previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
 import { endSessions, listSessions } from '../../../../control/identity/sessions/manage-sessions.ts';
-import type { OpenedSession, SignInSource } from '../../../../control/identity/sessions/open-session.ts';
+import type { OpenedSession, SignInClientInfo } from '../../../../control/identity/sessions/open-session.ts';
 import { refreshSession } from '../../../../control/identity/sessions/refresh-session.ts';
 import {
   isValidBrowserSecret,
@@ -63,7 +63,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
 
   const openSession = async (
     body: z.output<typeof signInSchema>,
-    source: SignInSource,
+    source: SignInClientInfo,
   ): Promise<Outcome<SignInResult>> => {
     switch (body.method) {
       case 'link':
@@ -73,7 +73,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
       case 'code': {
         const pending = verifyTwoFactorChallenge(stores.keyRing, body.challenge, Date.now());
         if (pending === undefined)
-          return rejectWith('unauthorized', 'the sign-in has expired: start again with your password');
+          return errorOutcome('unauthorized', 'the sign-in has expired: start again with your password');
         const opened = await signInByTwoFactorCode(stores, pending, body.code, source, Date.now());
         return opened.ok ? { ok: true, value: { opened: opened.value } } : opened;
       }
@@ -111,7 +111,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
       }
       if ('opened' in signedIn.value) return { ok: true, value: await issueTokens(signedIn.value.opened, reply) };
       const challenge = createTwoFactorChallenge(stores.keyRing, signedIn.value.pending, Date.now());
-      const needed = rejectWith('second-factor-needed', 'send a code from your authenticator with this challenge');
+      const needed = errorOutcome('second-factor-needed', 'send a code from your authenticator with this challenge');
       return { ok: false, error: { ...needed.error, challenge } };
     },
   });
@@ -126,7 +126,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     status: 201,
     handle: async ({ body: { client, code, ...person }, request, reply }) => {
       if (code === undefined && !maySignUp)
-        return rejectWith('forbidden', 'you need an invitation: ask an admin for one');
+        return errorOutcome('forbidden', 'you need an invitation: ask an admin for one');
       const source = { client, address: addressOf(request) };
       // Rate-limited, because password hashing is expensive.
       const joined = await attempts.guard(`${source.address ?? ''} join`, async () =>
@@ -185,7 +185,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     handle: async ({ actor }, { params: { id } }) => {
       const ended = await endSessions(stores, actor, { session: id });
       if (!ended.ok) return ended;
-      if (ended.value === 0) return rejectWith('not-found', `there is no session ${id}`);
+      if (ended.value === 0) return errorOutcome('not-found', `there is no session ${id}`);
       permissions.invalidate(id);
       return { ok: true, value: null };
     },
@@ -206,7 +206,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
       );
       const isVerified = !('secret' in body) || isValidBrowserSecret(stores.keyRing, claim?.session ?? '', body.secret);
       if (claim === undefined || !isVerified) {
-        return rejectWith('unauthorized', 'there is no session to refresh: sign in');
+        return errorOutcome('unauthorized', 'there is no session to refresh: sign in');
       }
       const refreshed = await refreshSession(stores, claim, { client, address: addressOf(request) }, Date.now());
       if (!refreshed.ok) return refreshed;
@@ -224,7 +224,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     reply: alertStreamTokenSchema,
     handle: async ({ actor, session }, { reply }) => {
       if (session === undefined)
-        return rejectWith(
+        return errorOutcome(
           'forbidden',
           'API tokens cannot be used here: connect to a broadcaster with a token from "telltale token"',
         );
@@ -249,7 +249,7 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
       reply: emptySchema,
       status: 204,
       handle: async ({ actor, session }, { reply }) => {
-        if (session === undefined) return rejectWith('forbidden', 'a token has no session: revoke it instead');
+        if (session === undefined) return errorOutcome('forbidden', 'a token has no session: revoke it instead');
         const ended = await endSessions(stores, actor, which === 'all' ? 'all' : { session });
         if (!ended.ok) return ended;
         permissions.invalidate(session);
@@ -273,5 +273,5 @@ function attemptKeyOf(body: z.output<typeof signInSchema>, keyRing: KeyRing): st
 }
 
 /** The cookie that holds a browser's refresh token. */
-export const createSessionCookie = (server: Pick<HttpOnlyCookieOptions, 'port' | 'isSecure'>): HttpOnlyCookie =>
+export const createRefreshTokenCookie = (server: Pick<HttpOnlyCookieOptions, 'port' | 'isSecure'>): HttpOnlyCookie =>
   new HttpOnlyCookie({ ...server, name: 'telltale-refresh', path: '/v1/sessions', maxAgeS: 30 * 86_400 });

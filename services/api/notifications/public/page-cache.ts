@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import { publicPageSchema, type PublicStatusPage } from '../../../../contracts/api/public.ts';
+import { publicStatusPageSchema, type PublicStatusPage } from '../../../../contracts/api/public.ts';
 import type { DeviceStores } from '../../../../control/fleet/devices/presence.ts';
 import { TtlCache } from '../../../../control/ttl-cache.ts';
-import { PublicHistory } from '../../../../control/notifications/subscribers/public-history.ts';
+import { PublicHistoryCache } from '../../../../control/notifications/subscribers/public-history.ts';
 import { PublicPageService } from '../../../../control/notifications/subscribers/public-page.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 
@@ -28,7 +28,7 @@ export class PublicPageCache {
   #isFailing = false;
 
   constructor(stores: DeviceStores, log: Logger) {
-    const history = new PublicHistory(stores, (err) =>
+    const history = new PublicHistoryCache(stores, (err) =>
       log.warn({ err }, 'cannot refresh the history of the public page'),
     );
     this.#pages = new PublicPageService(stores, history);
@@ -51,7 +51,7 @@ export class PublicPageCache {
 
   async #load(): Promise<CachedPage | undefined> {
     try {
-      const page = publicPageSchema.parse(await this.#pages.load());
+      const page = publicStatusPageSchema.parse(await this.#pages.load());
       const json = Buffer.from(JSON.stringify(page));
       this.#isFailing = false;
       return { page, json, gzip: gzipSync(json), etag: `W/"${createHash('sha256').update(json).digest('base64url')}"` };

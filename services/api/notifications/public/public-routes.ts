@@ -2,12 +2,12 @@ import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import {
   confirmedSubscriptionSchema,
-  publicPageSchema,
+  publicStatusPageSchema,
   subscriptionTokenSchema,
 } from '../../../../contracts/api/public.ts';
-import { newSubscriptionSchema } from '../../../../contracts/operations/subscriptions.ts';
+import { newEmailSubscriptionSchema } from '../../../../contracts/operations/subscriptions.ts';
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
-import { rejectWith } from '../../../../control/outcome.ts';
+import { errorOutcome } from '../../../../control/outcome.ts';
 import {
   confirmSubscription,
   requestEmailSubscription,
@@ -20,7 +20,7 @@ const TAG = 'Public page';
 const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
 /** Unauthenticated routes, registered only if the public page is enabled. */
-export function addPublicRoutes(
+export function addPublicPageRoutes(
   operations: OperationRouter,
   stores: ChannelStores & { readonly cache: Pick<PublicPageCache, 'read'> },
   addressOf: (request: FastifyRequest) => string | null,
@@ -30,11 +30,11 @@ export function addPublicRoutes(
     path: '/v1/public',
     summary: 'Get earthquakes of the last 30 days and places nearby',
     tag: TAG,
-    reply: publicPageSchema,
+    reply: publicStatusPageSchema,
     handle: async ({ request, reply }) => {
       const cached = await stores.cache.read();
       if (cached === undefined) {
-        const { error } = rejectWith('temporary-reduced-capacity', 'the current earthquake status is unavailable');
+        const { error } = errorOutcome('temporary-reduced-capacity', 'the current earthquake status is unavailable');
         return { ok: false, error: { ...error, retryAfterS: 2 } };
       }
       const isGzip = ACCEPTS_GZIP.test(request.headers['accept-encoding'] ?? '');
@@ -53,7 +53,7 @@ export function addPublicRoutes(
     path: '/v1/public/subscriptions',
     summary: 'Subscribe to earthquakes around a place by email; requires confirmation',
     tag: TAG,
-    body: newSubscriptionSchema,
+    body: newEmailSubscriptionSchema,
     reply: z.null(),
     status: 204,
     handle: async ({ body, request }) => await requestEmailSubscription(stores, body, addressOf(request)),

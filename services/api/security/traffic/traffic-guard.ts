@@ -1,11 +1,11 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import type { Actor } from '../../../../control/actor.ts';
-import { rejectWith, type Outcome } from '../../../../control/outcome.ts';
+import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
 import { formatRateLimitPolicy, formatRateLimitHeader } from '../../../../core/limits/rate-limit-status.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { RequestDenial } from '../../access/host-origin-guard.ts';
-import type { Authenticate, Caller } from '../../http/operation.ts';
+import type { Authenticate, AuthenticatedCaller } from '../../http/operation.ts';
 import { sendOperationError } from '../../http/problem-reply.ts';
 import { isPublicPageView } from '../../notifications/public/page-view.ts';
 import { getRequestMetadata } from './request-metadata.ts';
@@ -114,7 +114,7 @@ export class TrafficGuard {
     const { isAllowed, status } = this.#options.limits.consume(role, key, request.routeOptions.url, Date.now());
     getRequestMetadata(request).rateLimit = status;
     if (isAllowed) return undefined;
-    const rejection = rejectWith('quota-exceeded', `too many requests: try again in ${status.resetS} s`);
+    const rejection = errorOutcome('quota-exceeded', `too many requests: try again in ${status.resetS} s`);
     return { ok: false, error: { ...rejection.error, retryAfterS: status.resetS } };
   }
 
@@ -129,7 +129,7 @@ export class TrafficGuard {
   }
 }
 
-type Rejected = Extract<Outcome<Caller>, { ok: false }>;
+type Rejected = Extract<Outcome<AuthenticatedCaller>, { ok: false }>;
 
 const routeOf = ({ method, routeOptions }: FastifyRequest): string => `${method} ${routeOptions.url ?? ''}`;
 
@@ -144,10 +144,10 @@ const isByPassword = (body: unknown): boolean =>
 const isLoopback = (source: string | null): boolean => source === '::/64' || source?.startsWith('127.') === true;
 
 function rejectBlocked({ expires_at: expiresAt }: Pick<ClientBlock, 'expires_at'>): Rejected {
-  if (expiresAt === null) return rejectWith('blocked', 'an administrator has blocked your address or country');
+  if (expiresAt === null) return errorOutcome('blocked', 'an administrator has blocked your address or country');
   const retryAfterS = Math.max(1, Math.ceil((Date.parse(expiresAt) - Date.now()) / 1000));
   const advice = 'a sign-in link still works: request one by email, or ask an admin';
-  const rejection = rejectWith(
+  const rejection = errorOutcome(
     'blocked',
     `too many requests from your address were rejected, so it is blocked until ${expiresAt}; ${advice}`,
   );

@@ -5,7 +5,7 @@ import {
   securityEventPageSchema,
   loggedRequestsSchema,
   newClientBlockSchema,
-  openSessionsSchema,
+  activeSessionsSchema,
   requestLogExportQuerySchema,
   requestLogQuerySchema,
   securityEventQuerySchema,
@@ -120,7 +120,7 @@ export function addTrafficRoutes(
     tag: TAG,
     needs: 'admin',
     scope: 'global',
-    reply: openSessionsSchema,
+    reply: activeSessionsSchema,
     handle: async ({ actor }) => {
       const listed = await listOpenSessions(stores, actor);
       if (!listed.ok) return listed;

@@ -8,9 +8,9 @@ import type { Queue } from '../../../../platform/jobs/job-queues.ts';
 import { QUEUE_DASHBOARD_TOKEN_TTL_S, type AccessTokens } from '../../access/access-tokens.ts';
 import type { Authenticate, OperationRouter } from '../../http/operation.ts';
 import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only-cookie.ts';
-import { checkAccess, registerWithAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
+import { checkAccess, registerWithAccessPolicy, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
 import { z } from 'zod';
-import { rejectWith } from '../../../../control/outcome.ts';
+import { errorOutcome } from '../../../../control/outcome.ts';
 import { successResult } from '../../../../core/result.ts';
 
 const require = createRequire(import.meta.url);
@@ -73,7 +73,7 @@ export async function serveQueueDashboard(
       },
     },
   });
-  await registerWithAccess(server, QUEUE_DASHBOARD_POLICY, async (scope) => {
+  await registerWithAccessPolicy(server, QUEUE_DASHBOARD_POLICY, async (scope) => {
     scope.addHook('onRequest', async (request, reply) => {
       const caller = await authenticate(request);
       void reply.headers({
@@ -99,7 +99,11 @@ export async function serveQueueDashboard(
 export const QUEUE_DASHBOARD_POLICY: RouteAccessPolicy = { needs: 'admin', scope: 'global' };
 
 /** Issues the cookie for the queue dashboard, which cannot send an access token. */
-export function addQueueRoutes(operations: OperationRouter, tokens: AccessTokens, cookie: HttpOnlyCookie): void {
+export function addQueueDashboardCookieRoute(
+  operations: OperationRouter,
+  tokens: AccessTokens,
+  cookie: HttpOnlyCookie,
+): void {
   operations.add({
     method: 'POST',
     path: '/v1/jobs/queues',
@@ -110,7 +114,7 @@ export function addQueueRoutes(operations: OperationRouter, tokens: AccessTokens
     status: 204,
     handle: async ({ session }, { reply }) => {
       if (session === undefined)
-        return rejectWith('forbidden', 'the queue dashboard needs a session: sign in to the console');
+        return errorOutcome('forbidden', 'the queue dashboard needs a session: sign in to the console');
       cookie.set(reply, await tokens.issueForQueues(session));
       return successResult(null);
     },

@@ -1,5 +1,5 @@
 import { sendFailure } from '../../../../platform/sending/sent.ts';
-import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toMessageText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -12,7 +12,7 @@ const escape = (character: string): string => (character === '<' ? '<\u200b' : e
 export const apprisePreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 4 },
   write(message) {
-    const { title, text, stamp, url, urgency } = toPlainText(message);
+    const { title, text, stamp, url, urgency } = toMessageText(message);
     return JSON.stringify({
       title: escapeAndTruncate(title, 250, { escape }),
       body: joinLines(escapeAndTruncate(text, 3000, { escape }), stamp, url),

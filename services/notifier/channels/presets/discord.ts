@@ -1,4 +1,4 @@
-import { escapeMention, escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toMessageText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS, ratePerMinute } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -14,7 +14,7 @@ export const discordPreset: WebhookPreset = {
   write(message, target) {
     // Without `wait`, Discord reports success before it has saved the message.
     target.searchParams.set('wait', 'true');
-    const { title, text, stamp, url, urgency } = toPlainText(message);
+    const { title, text, stamp, url, urgency } = toMessageText(message);
     const [head, foot] = [`**${escapeAndTruncate(title, 300, { escape })}**`, joinLines(stamp, url)];
     return JSON.stringify({
       content: joinLines(head, escapeAndTruncate(text, MAX_CONTENT - head.length - foot.length - 2, { escape }), foot),

@@ -1,17 +1,17 @@
-import { escapeAndTruncate, toPlainText } from '../message-text.ts';
+import { escapeAndTruncate, toMessageText } from '../message-text.ts';
 import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
-import { expectedShakingFields, testWebhookBody } from './standard.ts';
+import { expectedShakingFields, buildTestWebhookBody } from './standard.ts';
 
 /** A flat object, for `trigger.json` in an automation. */
 export const homeAssistantPreset: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [content] = message.contents;
-    if (content === undefined) return JSON.stringify(testWebhookBody(message));
+    if (content === undefined) return JSON.stringify(buildTestWebhookBody(message));
     const { alert, title, url, kind: event, reason } = content;
     const { id, status, severity, state, version } = alert;
-    const text = escapeAndTruncate(toPlainText(message).text, 3000);
+    const text = escapeAndTruncate(toMessageText(message).text, 3000);
     return JSON.stringify({
       status,
       title,

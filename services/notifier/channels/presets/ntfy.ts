@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring';
 import type { AlertMessageContent } from '../../messages/alert-content.ts';
-import { escapeAndTruncate, joinLines, toPlainText } from '../message-text.ts';
+import { escapeAndTruncate, joinLines, toMessageText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -20,7 +20,7 @@ export const ntfyPreset: WebhookPreset = {
   write(message, url) {
     const topic = unescape(url.pathname.replace(/\/+$/, '').split('/').at(-1) ?? '');
     url.pathname = url.pathname.replace(/[^/]*\/*$/, '');
-    const { title, text, stamp, url: click } = toPlainText(message);
+    const { title, text, stamp, url: click } = toMessageText(message);
     const content = {
       topic,
       title: escapeAndTruncate(title, 400, { unit: 'bytes' }),

@@ -1,20 +1,20 @@
 import type { AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { isFullAlert } from '../../messages/recipient-alert.ts';
-import { toPlainText } from '../message-text.ts';
+import { toMessageText } from '../message-text.ts';
 import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 /** Cache of serialised bodies: in an alert storm, many receivers get the same one. */
 const cache = new WeakMap<AlertMessageContent, { readonly event: string; readonly body: string }>();
 
-export const standardPreset: WebhookPreset = {
+export const standardWebhookPreset: WebhookPreset = {
   traits: MACHINE_CHANNEL_TRAITS,
   write(message) {
     const [content] = message.contents;
     const due = new Date(message.dueMs).toISOString();
     if (content === undefined)
-      return JSON.stringify({ type: 'channel.test', timestamp: due, data: testWebhookBody(message) });
+      return JSON.stringify({ type: 'channel.test', timestamp: due, data: buildTestWebhookBody(message) });
     const { alert, title, url, reason } = content;
     const event = message.purpose === 'alert' ? content.kind : message.purpose;
     const cached = cache.get(content);
@@ -48,7 +48,7 @@ export function expectedShakingFields({ earthquake }: AlertMessageContent): obje
   };
 }
 
-export function testWebhookBody(message: OutgoingMessage): object {
-  const { title, text } = toPlainText(message);
+export function buildTestWebhookBody(message: OutgoingMessage): object {
+  const { title, text } = toMessageText(message);
   return { status: message.notice?.status, title, message: text };
 }

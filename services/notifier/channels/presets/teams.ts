@@ -1,4 +1,4 @@
-import { escapeAndTruncate, toPlainText } from '../message-text.ts';
+import { escapeAndTruncate, toMessageText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -16,7 +16,7 @@ const paragraph = (text: string, style: object = {}) => ({
 export const teamsPreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 25, seconds: 300 } },
   write(message) {
-    const { title, text, stamp, url } = toPlainText(message);
+    const { title, text, stamp, url } = toMessageText(message);
     const rows = escapeAndTruncate(text, MAX_TEXT_LENGTH).split('\n').filter(Boolean);
     const shown = rows.length > MAX_LINES ? [...rows.slice(0, MAX_LINES), '...'] : rows;
     const content = {

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import {
   activeAlertsSchema,
   BEARER_SUBPROTOCOL_PREFIX,
-  CLIENT_MESSAGE_TYPES,
+  STREAM_CLIENT_MESSAGE_TYPES,
   streamClientMessageSchema,
-  closeCodes,
-  serverMessageSchema,
+  webSocketCloseCodes,
+  streamServerMessageSchema,
   ALERT_STREAM_SUBPROTOCOL,
 } from '../../../../contracts/alerts/alert-stream.ts';
 import { damageEach } from '../../../support/damaged-records.ts';
@@ -31,7 +31,7 @@ const FROM_SERVERS: readonly object[] = [
 
 for (const [schema, messages] of [
   [streamClientMessageSchema, FROM_CLIENTS],
-  [serverMessageSchema, FROM_SERVERS.map((message) => [message, []] as const)],
+  [streamServerMessageSchema, FROM_SERVERS.map((message) => [message, []] as const)],
 ] as const) {
   for (const [message, optional] of messages) {
     test(`${JSON.stringify(message)} is a message, and is none when anything of it is damaged`, () => {
@@ -62,7 +62,7 @@ test('a client has only members that are known, a token of up to 8192 characters
 });
 
 test('words of the protocol are the same in every release', () => {
-  const isSent = (message: object) => serverMessageSchema.safeParse(message).success;
+  const isSent = (message: object) => streamServerMessageSchema.safeParse(message).success;
   for (const reason of ['too-old', 'beyond-end', 'other-epoch', 'log-lost']) {
     assert.equal(isSent({ type: 'gap', reason, ...place }), true, reason);
   }
@@ -72,7 +72,7 @@ test('words of the protocol are the same in every release', () => {
   ]) {
     assert.equal(isSent({ type: 'error', code, detail: '' }), true, code);
   }
-  assert.deepEqual(Object.values(closeCodes), [1007, 1008, 1009, 1011, 1012, 1013]);
+  assert.deepEqual(Object.values(webSocketCloseCodes), [1007, 1008, 1009, 1011, 1012, 1013]);
   assert.deepEqual(activeAlertsSchema.parse({ ...place, alerts: [] }), { ...place, alerts: [] });
   assert.equal(activeAlertsSchema.safeParse({ ...place, alerts: [{}] }).success, false);
 });
@@ -80,7 +80,7 @@ test('words of the protocol are the same in every release', () => {
 test('the names that clients are built with stay as they are', () => {
   assert.deepEqual([ALERT_STREAM_SUBPROTOCOL, BEARER_SUBPROTOCOL_PREFIX], ['telltale.v1', 'bearer.']);
   assert.deepEqual(
-    CLIENT_MESSAGE_TYPES,
+    STREAM_CLIENT_MESSAGE_TYPES,
     streamClientMessageSchema.options.map(({ shape }) => shape.type.value),
   );
 });

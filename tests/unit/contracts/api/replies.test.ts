@@ -7,16 +7,16 @@ import {
   alertsSchema,
   waveformsSchema,
 } from '../../../../contracts/api/alerts.ts';
-import { auditSchema } from '../../../../contracts/api/audit.ts';
+import { auditPageSchema } from '../../../../contracts/api/audit.ts';
 import { coverageReportSchema } from '../../../../contracts/api/coverage.ts';
 import {
-  correctedUnitSchema,
-  keySchema,
+  unitCorrectionResultSchema,
+  deviceKeyRefSchema,
   issuedApiKeySchema,
   issuedEnrolmentTokenSchema,
 } from '../../../../contracts/api/credentials.ts';
 import {
-  activitySchema,
+  deviceActivitySchema,
   addDeviceResponseSchema,
   deviceClockSchema,
   deviceListResponseSchema,
@@ -24,10 +24,10 @@ import {
   readingsResponseSchema,
   deviceRejectionsSchema,
 } from '../../../../contracts/api/devices.ts';
-import { answeredDrillSchema, drillReportSchema, drillsSchema } from '../../../../contracts/api/drills.ts';
+import { acknowledgedDrillSchema, drillReportSchema, drillsSchema } from '../../../../contracts/api/drills.ts';
 import { jobDetailsSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
 import {
-  addedPushSchema,
+  addedPushSubscriptionSchema,
   deliveriesSchema,
   channelWithSecretSchema,
   userPushSettingsSchema,
@@ -39,12 +39,12 @@ import { packIngestResultSchema } from '../../../../contracts/api/packs.ts';
 import { demoQuakeSchema, systemStatusSchema, systemProblemsSchema } from '../../../../contracts/api/platform.ts';
 import { apiProblemSchema } from '../../../../contracts/api/problems.ts';
 import { probeStatusSchema } from '../../../../contracts/api/probe.ts';
-import { confirmedSubscriptionSchema, publicPageSchema } from '../../../../contracts/api/public.ts';
+import { confirmedSubscriptionSchema, publicStatusPageSchema } from '../../../../contracts/api/public.ts';
 import {
   revokedSessionsSchema,
   securityEventPageSchema,
   loggedRequestsSchema,
-  openSessionsSchema,
+  activeSessionsSchema,
   securitySummarySchema,
   clientBlocksSchema,
 } from '../../../../contracts/api/security.ts';
@@ -62,7 +62,7 @@ import {
   signInOptionsSchema,
 } from '../../../../contracts/api/sessions.ts';
 import { statisticsResponseSchema } from '../../../../contracts/api/statistics.ts';
-import { createdApiTokenSchema, tokensSchema } from '../../../../contracts/api/tokens.ts';
+import { createdApiTokenSchema, apiTokensSchema } from '../../../../contracts/api/tokens.ts';
 import {
   deletedRuleSchema,
   deletedZoneSchema,
@@ -233,7 +233,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   [
     'the audit',
-    auditSchema,
+    auditPageSchema,
     page({
       ...{ seq: 1, at: AT, actor: 'operator:ana', via: 'api', from: 'desk', role: 'admin', action: 'rule.change' },
       ...{ subject: 'rule:flood', before: {}, after: {} },
@@ -252,12 +252,12 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       new_device: { position: point, gain_km2: { soon: 1, noticed: 2 } },
     },
   ],
-  ['a key', keySchema, { device: 'gauge-1', key_id: '1' }],
+  ['a key', deviceKeyRefSchema, { device: 'gauge-1', key_id: '1' }],
   ['an API key', issuedApiKeySchema, { device: 'gauge-1', api_key_id: 'a', api_key: 'tt_a_b', others_end_in_s: 5 }],
   ['an enrolment token', issuedEnrolmentTokenSchema, { token: 'te_a', device: 'gauge-1', expires_at: AT }],
   [
     'a corrected unit',
-    correctedUnitSchema,
+    unitCorrectionResultSchema,
     {
       ...{ device: 'gauge-1', metric: 'level', unit: 'm', unit_before: 'Cel' },
       ...{ stored_before_is_now: 'level.before-1', is_back: false },
@@ -272,7 +272,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   [
     'activity',
-    activitySchema,
+    deviceActivitySchema,
     { items: [{ device: 'gauge-1', measure: 'level', unit: 'm', from: AT, step_s: 5, peaks: [1] }] },
   ],
   [
@@ -308,7 +308,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       previous: { id: 'c', starts_at: AT, half_within_s: 50 },
     },
   ],
-  ['an answer to a drill', answeredDrillSchema, { name: 'Autumn', person: 'Ana', after_s: 9 }],
+  ['an answer to a drill', acknowledgedDrillSchema, { name: 'Autumn', person: 'Ana', after_s: 9 }],
   ['jobs', jobsSchema, page(job)],
   ['a back-test', jobDetailsSchema, { ...job, result: backtest }],
   ['an import', jobDetailsSchema, { ...job, kind: 'device-import', result: imported }],
@@ -319,7 +319,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     userPushSettingsSchema,
     { channels: [{ ...harbour, public_key: 'k' }], devices: [{ id: 'd', label: 'Phone', created_at: AT }] },
   ],
-  ['a browser that was added', addedPushSchema, { id: 'd' }],
+  ['a browser that was added', addedPushSubscriptionSchema, { id: 'd' }],
   ['routes', routesSchema, page(route), OF_ROUTE],
   ['what a route would have told', routePreviewSchema, { alerts: 3, days: 2 }],
   ['deliveries', deliveriesSchema, page(delivery)],
@@ -356,7 +356,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ['the proof', probeStatusSchema, { proved_at: AT, broken: { link: 'channels', failure: 'no answer' } }],
   [
     'the public page',
-    publicPageSchema,
+    publicStatusPageSchema,
     {
       alerts: [
         {
@@ -403,7 +403,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   [
     'everybody who is signed in',
-    openSessionsSchema,
+    activeSessionsSchema,
     { items: [{ ...from, id: 's', handle: 'ana', client: 'browser', created_at: AT, used_at: AT }] },
   ],
   ['sessions that were ended', revokedSessionsSchema, { ended: 2 }],
@@ -466,7 +466,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
     },
     ['Severe'],
   ],
-  ['tokens', tokensSchema, page(token)],
+  ['tokens', apiTokensSchema, page(token)],
   ['a new token', createdApiTokenSchema, { token, secret: 'ta_a_b' }],
   ['zones', zonesSchema, page({ ...harbour, devices: 9 })],
   [

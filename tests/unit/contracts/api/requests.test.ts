@@ -12,7 +12,7 @@ import { auditQuerySchema } from '../../../../contracts/api/audit.ts';
 import {
   addEnrolmentTokenSchema,
   addDeviceKeySchema,
-  correctUnitSchema,
+  unitCorrectionRequestSchema,
   rotateApiKeySchema,
 } from '../../../../contracts/api/credentials.ts';
 import { exportQuerySchema, MAX_IMPORT_BODY_BYTES, startImportSchema } from '../../../../contracts/api/device-files.ts';
@@ -36,7 +36,7 @@ import {
   singleLineSchema,
   pageQuerySchema,
   geoJsonPointSchema,
-  repeatedParam,
+  repeatableQueryParam,
 } from '../../../../contracts/api/common.ts';
 import { subscriptionTokenSchema } from '../../../../contracts/api/public.ts';
 import {
@@ -164,7 +164,7 @@ testSchemas({
     refused: [{ ttl_s: 0 }, { ttl_s: 2_592_001 }, { class: 'other' }, { more: 1 }],
   },
   'a corrected unit': {
-    schema: correctUnitSchema,
+    schema: unitCorrectionRequestSchema,
     taken: [[{ unit: null }], [{ unit: 'Cel' }], [{ unit: 'hPa' }, { unit: 'Pa' }]],
     refused: [{}, { unit: 'Celsius' }, { unit: 'u'.repeat(65) }, { unit: 'm', more: 1 }],
   },
@@ -431,7 +431,7 @@ test('a line has neither breaks nor spaces around it, and a member may be given 
   const line = singleLineSchema(3);
   assert.equal(line.parse(' a b '), 'a b');
   for (const wrong of ['', '  ', 'abcd', 'a\tb', 'a\n\nb']) assert.equal(line.safeParse(wrong).success, false, wrong);
-  const several = repeatedParam(capStatusSchema, 2);
+  const several = repeatableQueryParam(capStatusSchema, 2);
   assert.deepEqual([several.parse('Test'), several.parse(['Test', 'Actual'])], [['Test'], ['Test', 'Actual']]);
   assert.equal(several.safeParse(['Test', 'Test', 'Test']).success, false);
 });

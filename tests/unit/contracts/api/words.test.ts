@@ -21,7 +21,7 @@ import {
 import { currentUserSchema, roleSchema } from '../../../../contracts/api/sessions.ts';
 import { statisticsResponseSchema } from '../../../../contracts/api/statistics.ts';
 import { accountUpdateSchema } from '../../../../contracts/operations/account.ts';
-import { deviceClassSchema, statusSchema } from '../../../../contracts/operations/fields.ts';
+import { deviceClassSchema, capStatusInputSchema } from '../../../../contracts/operations/fields.ts';
 import { routeRecipientsSchema, notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
 import { API_TOKEN_SCOPES } from '../../../../contracts/operations/tokens.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../../../core/alerts/alert.ts';
@@ -42,7 +42,7 @@ const WORDS: readonly (readonly [string, z.ZodType, string])[] = [
   ['states of devices', deviceStateSchema, 'online late silent disabled'],
   ['classes of devices', deviceListItemSchema.shape.class, 'fixed mobile'],
   ['classes of new devices', deviceClassSchema, 'fixed mobile'],
-  ['statuses of devices', statusSchema, 'Actual Exercise Test'],
+  ['statuses of devices', capStatusInputSchema, 'Actual Exercise Test'],
   ['resolutions', readingsResponseSchema.shape.resolution, 'raw step minute hour'],
   ['formats of exports', exportQuerySchema.shape.format, 'csv ndjson'],
   ['states of drills', drillSchema.shape.state, 'planned running over'],

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { encode, Tagged } from 'cborg';
 import fc from 'fast-check';
 import { encodeSenmlCbor, parseSenmlCbor } from '../../../../contracts/protocol/senml-cbor.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 const parsed = (hex: string): unknown => parseSenmlCbor(Buffer.from(hex, 'hex'))?.json;
 
@@ -134,7 +134,7 @@ test('an indefinite pack is read like a definite one', () => {
 test('what is written is read back', () => {
   const record = fc.record(
     {
-      n: anyText(),
+      n: unicodeStringArbitrary(),
       u: fc.string(),
       // CBOR has no integer -0, and the encoder prefers integers.
       v: fc.double({ noNaN: true }).map((value) => (value === 0 ? 0 : value)),

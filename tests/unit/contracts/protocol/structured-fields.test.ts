@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseStructuredDictionary } from '../../../../contracts/protocol/structured-fields.ts';
 import { oracleAnswer, plainOurs } from '../../../support/dictionary-oracle.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 /** RFC 9651 adds dates and display strings to what RFC 8941 has; RFC 9421 is built on the latter. */
 const hasNewerType = (text: string): boolean => /@|%"/.test(text);
@@ -85,7 +85,7 @@ test('well-formed dictionaries of every type parse to what an independent implem
 
 test('any text is answered without an exception', () => {
   fc.assert(
-    fc.property(anyText({ maxLength: 200 }), (text) => {
+    fc.property(unicodeStringArbitrary({ maxLength: 200 }), (text) => {
       parseStructuredDictionary(text);
     }),
     { numRuns: 1000 },

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
-  formatReadingsAsPack,
+  serialiseReadingsAsPack,
   parseAdmittedPack,
   parsePackLogEntry,
 } from '../../../../contracts/redis/admitted-pack.ts';
@@ -28,7 +28,7 @@ test('readings survive the log unchanged', () => {
   );
   fc.assert(
     fc.property(fc.array(reading, { minLength: 1, maxLength: 20 }), (readings: Reading[]) => {
-      const pack = parseAdmittedPack(formatReadingsAsPack(origin, readings));
+      const pack = parseAdmittedPack(serialiseReadingsAsPack(origin, readings));
       assert.ok(pack !== undefined);
       const back = pack.metric.map((metric, index) => ({
         metric: pack.metrics[metric],
@@ -43,7 +43,7 @@ test('readings survive the log unchanged', () => {
 });
 
 test('an entry that is not one of ours is told apart, not thrown', () => {
-  const good = formatReadingsAsPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
+  const good = serialiseReadingsAsPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
   for (const bad of [
     '',
     '{}',
@@ -57,7 +57,7 @@ test('an entry that is not one of ours is told apart, not thrown', () => {
 });
 
 test('an entry of the log without a pack is none, and who sent a pack is always known', () => {
-  const good = formatReadingsAsPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
+  const good = serialiseReadingsAsPack(origin, [{ metric: parseMetricName('x')!, timeUs: 1, value: 1 }]);
   assert.deepEqual(parsePackLogEntry(['other', '1', ADMITTED_PACK_FIELD, good]), parseAdmittedPack(good));
   assert.equal(parsePackLogEntry(['other', good]), undefined);
   for (const member of ['device', 'key', 'nonce', 'created_us', 'received_us']) {

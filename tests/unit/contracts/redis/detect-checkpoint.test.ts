@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../contracts/redis/detect-checkpoint.ts';
+import {
+  serialiseDetectionCheckpoint,
+  parseDetectionCheckpoint,
+} from '../../../../contracts/redis/detect-checkpoint.ts';
 import { RuleIndex } from '../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
@@ -18,7 +21,7 @@ function fieldsAfter(value: number): { readonly fields: Record<string, string>; 
   states.applyRules(RULES, 0);
   const reading = { device: 'dev-1', metric: 'x', timeUs: 1000, value };
   states.evaluate({ device: 'dev-1', zones: [], tags: [] }, RULES, columnsOf([reading]), 5000);
-  return { fields: formatDetectCheckpoint({ position: '1-0', states: states.takeChanged() }), states };
+  return { fields: serialiseDetectionCheckpoint({ position: '1-0', states: states.takeChanged() }), states };
 }
 
 test('a device that is quiet has no timer, and its state is as short as ever', () => {
@@ -34,8 +37,8 @@ test('a reading that lasts is in the checkpoint, with when it came, and so is th
   const { fields, states } = fieldsAfter(11);
   assert.equal(states.hasPendingWork(RULES), true);
   const clocks = new Map([['dev-1', { key: 'thumbpri', nonce: 7, createdUs: 2_000_000 }]]);
-  const clockFields = formatDetectCheckpoint({ position: '1-0', states: new Map(), clocks });
-  const read = parseDetectCheckpoint({ ...fields, ...clockFields, 'clock:dev-2': 'damaged' });
+  const clockFields = serialiseDetectionCheckpoint({ position: '1-0', states: new Map(), clocks });
+  const read = parseDetectionCheckpoint({ ...fields, ...clockFields, 'clock:dev-2': 'damaged' });
   assert.deepEqual(read.clocks, clocks);
   const state = read.states.get('high|dev-1');
   assert.ok(state?.kind === 'threshold');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { formatReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { serialiseReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { reportedPositionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import type { Reading } from '../../../../core/telemetry/reading.ts';
@@ -13,7 +13,7 @@ const CREATED_US = CREATED_S * 1e6;
 const origin = { device: 'dev-1', key: 'thumbprint', nonce: 1, createdUs: CREATED_US, receivedUs: CREATED_US };
 
 function positionsOfReadings(readings: readonly Reading[]): readonly ReportedPosition[] {
-  const pack = parseAdmittedPack(formatReadingsAsPack(origin, readings));
+  const pack = parseAdmittedPack(serialiseReadingsAsPack(origin, readings));
   assert.ok(pack !== undefined);
   return reportedPositionsOf(pack);
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { serialiseReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { pickReadings } from '../../../../core/telemetry/chunk/pack-columns.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
-import { ruleReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
+import { toNumericReadings } from '../../../../contracts/redis/pack-readings.ts';
 
 const metric = (name: string) => parseMetricName(name) ?? assert.fail(name);
 const ORIGIN = { device: 'dev-1', key: 'k', nonce: 7, createdUs: 1, receivedUs: 2 };
@@ -16,9 +16,9 @@ const READINGS = [
   { metric: metric('y'), timeUs: 12, unit: 'lat', value: 47.5 },
   { metric: metric('x'), timeUs: 12, unit: 'lon', value: 19.25 },
 ];
-const TEXT = formatReadingsAsPack(ORIGIN, READINGS);
+const TEXT = serialiseReadingsAsPack(ORIGIN, READINGS);
 const PACK = parseAdmittedPack(TEXT) ?? assert.fail(TEXT);
-const numericOf = (pack: typeof PACK) => ruleReadingsOf(pack).filter(({ position }) => position === undefined);
+const numericOf = (pack: typeof PACK) => toNumericReadings(pack).filter(({ position }) => position === undefined);
 
 test('a pack lies in the log as columns', () => {
   assert.deepEqual(JSON.parse(TEXT), {
@@ -34,7 +34,7 @@ test('a pack lies in the log as columns', () => {
     value: [4.5, true, 'ajar', false, null, 47.5, 19.25],
     sum: [null, null, null, null, 3, null, null],
   });
-  assert.equal('sum' in JSON.parse(formatReadingsAsPack(ORIGIN, READINGS.slice(0, 2))), false);
+  assert.equal('sum' in JSON.parse(serialiseReadingsAsPack(ORIGIN, READINGS.slice(0, 2))), false);
 });
 
 test('rules see numbers, and true and false as 1 and 0; texts and sums are nothing to compare', () => {
@@ -52,11 +52,11 @@ test('rules see numbers, and true and false as 1 and 0; texts and sums are nothi
     numericOf(PACK).map(({ unit = 'none' }) => unit),
     ['m', 'none', 'none', 'lat', 'lon'],
   );
-  assert.deepEqual(ruleReadingsOf({ ...PACK, time_us: [], metrics: [] }), [], 'columns that do not fit');
-  assert.deepEqual(ruleReadingsOf({ ...PACK, metrics: [] }), []);
-  assert.deepEqual(ruleReadingsOf({ ...PACK, time_us: [] }), []);
+  assert.deepEqual(toNumericReadings({ ...PACK, time_us: [], metrics: [] }), [], 'columns that do not fit');
+  assert.deepEqual(toNumericReadings({ ...PACK, metrics: [] }), []);
+  assert.deepEqual(toNumericReadings({ ...PACK, time_us: [] }), []);
   assert.deepEqual(
-    ruleReadingsOf(PACK)
+    toNumericReadings(PACK)
       .slice(5)
       .map(({ device, timeUs, value, position }) => [device, timeUs, value, position]),
     [['dev-1', 12, 0, { lat: 47.5, lon: 19.25 }]],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  formatPresence,
+  serialisePresence,
   presenceHashField,
   PresenceHashParser,
   ruleOfPresenceField,
@@ -20,18 +20,18 @@ test('who was heard is read as it was written, with its period once there is one
   const field = presenceHashField('shaking', 'dev|1');
   assert.equal(field, 'shaking|dev|1');
   assert.equal(ruleOfPresenceField(field), 'shaking');
-  assert.equal(formatPresence(ONCE), '["school",null,47.5,19.25,1795252273000000,1795252273000001,null]');
+  assert.equal(serialisePresence(ONCE), '["school",null,47.5,19.25,1795252273000000,1795252273000001,null]');
   for (const heard of [ONCE, { ...ONCE, periodUs: 1_000_000 }]) {
-    const read = new PresenceHashParser().read({ [field]: formatPresence(heard) });
+    const read = new PresenceHashParser().read({ [field]: serialisePresence(heard) });
     assert.deepEqual(read, { heard: new Map([[field, heard]]), unreadable: [] });
   }
 });
 
 test('a record that has not changed is the same object again; one that is damaged is named, and the others are read', () => {
   const reader = new PresenceHashParser();
-  const json = formatPresence(ONCE);
+  const json = serialisePresence(ONCE);
   const first = reader.read({ 'r|a': json, 'r|b': json }).heard;
-  const second = reader.read({ 'r|a': json, 'r|b': formatPresence({ ...ONCE, untilUs: 5 }), 'r|c': '[' });
+  const second = reader.read({ 'r|a': json, 'r|b': serialisePresence({ ...ONCE, untilUs: 5 }), 'r|c': '[' });
   assert.equal(second.heard.get('r|a'), first.get('r|a'));
   assert.equal(second.heard.get('r|b')?.untilUs, 5);
   assert.deepEqual(second.unreadable, ['r|c']);

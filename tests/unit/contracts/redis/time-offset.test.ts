@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
-  formatReadingsAsPack,
+  serialiseReadingsAsPack,
   parseAdmittedPack,
   parsePackLogEntry,
 } from '../../../../contracts/redis/admitted-pack.ts';
@@ -32,7 +32,7 @@ function resolve(records: readonly object[]): readonly ResolvedReading[] {
 /** As admission appends it. */
 function entryOf(readings: readonly ResolvedReading[], number: number): string[] {
   const relative = relativeOf(readings);
-  const pack = [ADMITTED_PACK_FIELD, formatReadingsAsPack(origin, readings)];
+  const pack = [ADMITTED_PACK_FIELD, serialiseReadingsAsPack(origin, readings)];
   return relative === '' ? pack : [...pack, TIME_OFFSET_FIELD, `${number} ${relative}`];
 }
 

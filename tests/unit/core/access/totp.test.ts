@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { totpCode, findTotpStep, otpauthUri, totpStepAt, toBase32 } from '../../../../core/access/totp.ts';
+import { totpCode, verifyTotpCode, otpauthUri, totpStepAt, toBase32 } from '../../../../core/access/totp.ts';
 
 const SECRET = new TextEncoder().encode('12345678901234567890');
 
@@ -21,7 +21,7 @@ test('a code is good for a step before and after its own, and once', () => {
   const nowMs = 1_234_567_890_000;
   const step = totpStepAt(nowMs);
   const find = (offset: number, usedStep: number | null = null) =>
-    findTotpStep(SECRET, totpCode(SECRET, step + offset), { nowMs, usedStep });
+    verifyTotpCode(SECRET, totpCode(SECRET, step + offset), { nowMs, usedStep });
   assert.deepEqual(
     [-3, -2, -1, 0, 1, 2].map((offset) => find(offset)),
     [...[undefined, undefined, step - 1, step, step + 1, undefined]],

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   alertFiltersSchema,
-  filterBoundingBoxes,
+  boundingBoxesOfFilter,
   canonicalFilterKey,
   decideFilterMatchChange,
   matchesFilters,
@@ -178,7 +178,7 @@ function boxesNear(lat: number, lon: number, degrees: number) {
   const [filter] = parse({ near: { lat, lon, radius_m: degrees * 111_194 } });
   assert.ok(filter !== undefined);
   const round = (value: number) => Math.round(value * 1000) / 1000;
-  return filterBoundingBoxes(filter)?.map(({ west, south, east, north }) => [west, south, east, north].map(round));
+  return boundingBoxesOfFilter(filter)?.map(({ west, south, east, north }) => [west, south, east, north].map(round));
 }
 
 test('a circle has the smallest box around it; two of them at the antimeridian, and every meridian around a pole', () => {
@@ -195,7 +195,7 @@ test('a circle has the smallest box around it; two of them at the antimeridian, 
 });
 
 test('a box is its own, in two parts where it goes across the antimeridian, and no filter of places has none', () => {
-  const boxes = (filter: unknown) => parse(filter).map(filterBoundingBoxes)[0];
+  const boxes = (filter: unknown) => parse(filter).map(boundingBoxesOfFilter)[0];
   assert.deepEqual(boxes({ bbox: [1, 2, 3, 4] }), [{ west: 1, south: 2, east: 3, north: 4 }]);
   assert.deepEqual(boxes({ bbox: [1, 2, 1, 2] }), [{ west: 1, south: 2, east: 1, north: 2 }]);
   assert.deepEqual(boxes({ bbox: [3, 2, 1, 4] }), [
@@ -272,7 +272,7 @@ test('the boxes of a filter have every place that it lets through', () => {
   fc.assert(
     fc.property(filterSets, alerts, (filters, alert) => {
       for (const filter of filters) {
-        const boxes = filterBoundingBoxes(filter);
+        const boxes = boundingBoxesOfFilter(filter);
         const { position } = alert;
         if (boxes === undefined || position === null || !matchesFilters([filter], alert)) continue;
         const isIn = boxes.some(
@@ -290,6 +290,6 @@ test('the box of a circle has the places on its very edge', () => {
   const centre = { lat: 0, lon: 0 };
   const [filter] = parse({ near: { ...centre, radius_m: distanceM(centre, { lat: 1, lon: 0 }) } });
   assert.ok(filter !== undefined);
-  const [box] = filterBoundingBoxes(filter) ?? [];
+  const [box] = boundingBoxesOfFilter(filter) ?? [];
   assert.ok(box !== undefined && box.north >= 1 && box.east >= 1);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decideOperatorTransition, decideTransition, type AlertState } from '../../../../core/alerts/alert-state.ts';
-import { formatAlertState, parseAlertState } from '../../../../contracts/redis/alert-state.ts';
+import { serialiseAlertState, parseAlertState } from '../../../../contracts/redis/alert-state.ts';
 
 const identity = { rule: 'r', subject: 'dev-1' };
 const at = (entryMs: number, entrySeq = 0, index = 0) => ({ entryMs, entrySeq, index });
@@ -109,5 +109,5 @@ test('the state after a transition has its version, its cause and whether it is 
 test('the state survives being written and read', () => {
   const state = decideTransition(identity, undefined, 'raised', at(1, 2, 3))?.state;
   assert.ok(state !== undefined);
-  assert.deepEqual(parseAlertState(formatAlertState(state)), state);
+  assert.deepEqual(parseAlertState(serialiseAlertState(state)), state);
 });

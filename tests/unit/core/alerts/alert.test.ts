@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { alertIdOf, evidenceSchema, leastSeriousStatus, quorumStatus } from '../../../../core/alerts/alert.ts';
+import {
+  alertIdOf,
+  evidenceSchema,
+  leastSeriousStatus,
+  mostSeriousStatusWithQuorum,
+} from '../../../../core/alerts/alert.ts';
 
 test('an exercise or a test on one side makes the alert one', () => {
   assert.equal(leastSeriousStatus(), 'Actual');
@@ -11,10 +16,10 @@ test('an exercise or a test on one side makes the alert one', () => {
 
 test('many are as serious as enough of them are', () => {
   const statuses = ['Actual', 'Test', 'Exercise', 'Actual'] as const;
-  assert.equal(quorumStatus(statuses, 2), 'Actual');
-  assert.equal(quorumStatus(statuses, 3), 'Exercise');
-  assert.equal(quorumStatus(statuses, 4), 'Test');
-  assert.equal(quorumStatus(statuses, 5), 'Test');
+  assert.equal(mostSeriousStatusWithQuorum(statuses, 2), 'Actual');
+  assert.equal(mostSeriousStatusWithQuorum(statuses, 3), 'Exercise');
+  assert.equal(mostSeriousStatusWithQuorum(statuses, 4), 'Test');
+  assert.equal(mostSeriousStatusWithQuorum(statuses, 5), 'Test');
 });
 
 test('the identity of an alert is what it was in every release', () => {

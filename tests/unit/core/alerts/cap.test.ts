@@ -10,7 +10,7 @@ import {
   type CapTransition,
 } from '../../../../core/alerts/cap.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 const NAMESPACE = 'urn:oasis:names:tc:emergency:cap:1.2';
 /** The sequences of the schema, CAP-v1.2.xsd. */
@@ -168,7 +168,7 @@ test('whatever people write comes out of a parser as it went in, but for what XM
   const text = fc.string({
     unit: fc.oneof(
       fc.constantFrom('&', '<', '>', '"', "'", ']]>', '\0', '\u{1F}', '\u{FFFE}', '\uD800', '\n'),
-      anyText({ minLength: 1, maxLength: 1 }),
+      unicodeStringArbitrary({ minLength: 1, maxLength: 1 }),
     ),
   });
   fc.assert(

@@ -7,7 +7,7 @@ import {
   restrictFiltersToZones,
   type FilterableAlert,
 } from '../../../../core/alerts/alert-filter.ts';
-import { matchZones } from '../../../../core/alerts/warned-area.ts';
+import { matchAlertToZones } from '../../../../core/alerts/warned-area.ts';
 import { shakingOfMagnitude } from '../../../support/shaking.ts';
 
 const parse = (filter: unknown) => alertFiltersSchema.parse([filter]);
@@ -71,13 +71,16 @@ test("without an area of its own, min_intensity applies to the token's zones", (
 });
 
 test('a zone that is only warned is told apart from one that contains the earthquake', () => {
-  const matches = [['coast', 'city'], ['city'], ['island']].map((zones) => matchZones(zones, earthquake(7)));
+  const matches = [['coast', 'city'], ['city'], ['island']].map((zones) => matchAlertToZones(zones, earthquake(7)));
   assert.deepEqual(matches, ['zone', 'warned', undefined]);
 });
 
 test("without warned zones, the earthquake's own zones get its peak intensity", () => {
   const alert = { zones: ['coast'], shaking: shakingOfMagnitude({ lat: 0, lon: 0 }, 7) };
-  assert.deepEqual([matchZones(['coast'], alert, 6), matchZones(['coast'], alert, 10)], ['zone', undefined]);
+  assert.deepEqual(
+    [matchAlertToZones(['coast'], alert, 6), matchAlertToZones(['coast'], alert, 10)],
+    ['zone', undefined],
+  );
 });
 
 test('a meaningless min_intensity is refused with the fix', () => {

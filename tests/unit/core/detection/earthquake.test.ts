@@ -5,7 +5,7 @@ import { severitySchema } from '../../../../core/alerts/alert.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
 import { shakingAt } from '../../../../core/seismology/shaking.ts';
 import { scaleVector, ZERO_VECTOR } from '../../../../firmware-sim/scenarios/field/disturbance.ts';
-import { createLocalMotion } from '../../../../firmware-sim/scenarios/field/local-motions.ts';
+import { createDisturbanceMotion } from '../../../../firmware-sim/scenarios/field/local-motions.ts';
 import {
   alertsOf,
   atKm,
@@ -78,7 +78,7 @@ test('a rule stored by an earlier release estimates the magnitude too, unless it
 
 test('no single device decides the magnitude or the severity', () => {
   const healthy = magnitudeOf(onlyAlert(alertsOf(quake(5))));
-  const tipping = createLocalMotion('tipped', 1, 3);
+  const tipping = createDisturbanceMotion('tipped', 1, 3);
   const tipped: Motion = ({ index }, elapsedS) => (index === 0 ? tipping(elapsedS - ORIGIN_S - 6) : ZERO_VECTOR);
   for (const faulty of [
     quake(5, { gainOf: ({ index }) => (index === 0 ? 100 : 1) }),
@@ -183,7 +183,7 @@ test('quiet neighbours contradict two sites that shake like an earthquake', () =
 
 for (const kind of ['knock', 'tipped', 'train', 'pile-driver', 'carried-phone'] as const) {
   test(`${kind} at the only two sites at once raises nothing`, () => {
-    const local = [1, 2].map((seed) => createLocalMotion(kind, seed, 30));
+    const local = [1, 2].map((seed) => createDisturbanceMotion(kind, seed, 30));
     const motions: Motion[] = [({ index }, elapsedS) => local[index]?.(elapsedS - ORIGIN_S) ?? ZERO_VECTOR];
     assert.deepEqual(alertsOf({ stations: TWO_SITES, motions, untilS: ORIGIN_S + 30 }), []);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readLabelProperty, makeZoneId } from '../../../../core/geo/zone-name.ts';
+import { readLabelProperty, slugifyZoneId } from '../../../../core/geo/zone-name.ts';
 
 test('an id is made of small letters, digits and hyphens, up to 64', () => {
   for (const [text, id] of [
@@ -15,7 +15,7 @@ test('an id is made of small letters, digits and hyphens, up to 64', () => {
     ['中央', undefined],
     ['', undefined],
   ] as const) {
-    assert.equal(makeZoneId(text), id, text);
+    assert.equal(slugifyZoneId(text), id, text);
   }
 });
 

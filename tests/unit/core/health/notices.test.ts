@@ -4,7 +4,7 @@ import type { Finding } from '../../../../core/health/finding.ts';
 import {
   INITIAL_HEALTH_NOTICE_STATE,
   problemsToReport,
-  remainingFindings,
+  warningAndSetupFindings,
   advanceHealthNoticeState,
 } from '../../../../core/health/notices.ts';
 import { buildHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
@@ -70,9 +70,9 @@ test('a problem that only became a warning is not announced as resolved', () => 
     { code: 'zone-offline', level: 'warning', facts, isExercise: true },
   ];
   const state = { ...INITIAL_HEALTH_NOTICE_STATE, reported: ['zone-offline'] };
-  const { title, text } = buildHealthNotice(remainingFindings(findings, state), 'en', '');
+  const { title, text } = buildHealthNotice(warningAndSetupFindings(findings, state), 'en', '');
   assert.equal(title, 'Telltale has partly recovered: 50 of 52 devices offline');
   assert.doesNotMatch(text, /resolved/);
   assert.match(text, /the demo is stopped.*until 2026-12-26 03:26 UTC/s);
-  assert.equal(buildHealthNotice(remainingFindings([], state), 'en', '').title, 'Telltale has recovered');
+  assert.equal(buildHealthNotice(warningAndSetupFindings([], state), 'en', '').title, 'Telltale has recovered');
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
-import { toRouting } from '../../../../control/system/health/read-routing.ts';
+import { toNotificationRoutingState } from '../../../../control/system/health/read-routing.ts';
 import { serialiseRouteDefinition } from '../../../../control/notifications/routes/stored-route.ts';
 import { RULE_TEMPLATES } from '../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
@@ -70,7 +70,7 @@ function undelivered(rules: readonly Rule[], route: object): string[] {
     serialiseRouteDefinition(notificationRouteSchema.parse({ channels: ['hook'], ...route })),
   );
   const hook = { id: 'hook', kind: 'webhook', name: '', version: 1, disabled: false, zones: null, settings: {} };
-  const routing = toRouting({
+  const routing = toNotificationRoutingState({
     routes: [
       { id: 'route', definition, all_clear: true, min_intensity: null, reach: null, disabled: false, version: 1 },
     ],

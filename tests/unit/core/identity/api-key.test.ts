@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { createApiKey, parseApiKey } from '../../../../core/identity/api-key.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 test('a created key has the documented form and parses to its id', () => {
   const key = createApiKey(randomBytes);
@@ -22,5 +22,5 @@ test('one wrong character is caught by the checksum', () => {
 });
 
 test('anything else is refused without an exception', () => {
-  fc.assert(fc.property(anyText(), (text) => assert.equal(parseApiKey(text), undefined)));
+  fc.assert(fc.property(unicodeStringArbitrary(), (text) => assert.equal(parseApiKey(text), undefined)));
 });

@@ -6,7 +6,7 @@ import {
   parseDeviceId,
   parseDeviceKeyId,
   parseKeyThumbprint,
-  parseSigningKeyName,
+  parseQualifiedKeyId,
 } from '../../../../core/identity/ids.ts';
 import { isKeyActiveOrPending } from '../../../../core/identity/key-validity.ts';
 
@@ -27,9 +27,9 @@ test('names are of their characters and lengths, from the first to the last', ()
 });
 
 test('the name of a signing key is split at its only slash', () => {
-  assert.deepEqual(parseSigningKeyName('dev:1/k1'), { deviceId: 'dev:1', keyId: 'k1' });
+  assert.deepEqual(parseQualifiedKeyId('dev:1/k1'), { deviceId: 'dev:1', keyId: 'k1' });
   for (const text of ['dev-1', '/k1', 'dev-1/', 'dev-1/k1/x', ''])
-    assert.equal(parseSigningKeyName(text), undefined, text);
+    assert.equal(parseQualifiedKeyId(text), undefined, text);
 });
 
 test('a key has a future until its last millisecond, and none from the one in which it was revoked', () => {

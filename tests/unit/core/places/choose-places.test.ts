@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeNearbyPlace, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
+import { toApiNearbyPlace, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
@@ -60,11 +60,11 @@ test('the title prefers a named place and does not follow a revised epicentre', 
   // The larger estimate replaces the first one in `warned`.
   const before = estimate(first, 5);
   const after = estimate(revised, 7.5, before);
-  assert.equal(describeNearbyPlace({ shaking: before }, first, [])?.name, 'Spoleto');
-  assert.equal(describeNearbyPlace({ shaking: after }, revised, [])?.name, 'Spoleto');
-  assert.equal(describeNearbyPlace({ shaking: after }, revised, [NORCIA])?.name, 'Norcia');
+  assert.equal(toApiNearbyPlace({ shaking: before }, first, [])?.name, 'Spoleto');
+  assert.equal(toApiNearbyPlace({ shaking: after }, revised, [])?.name, 'Spoleto');
+  assert.equal(toApiNearbyPlace({ shaking: after }, revised, [NORCIA])?.name, 'Norcia');
   assert.equal(
-    describeNearbyPlace({ shaking: shakingOfMagnitude(PINOTEPA, 6) }, PINOTEPA, [NORCIA])?.name,
+    toApiNearbyPlace({ shaking: shakingOfMagnitude(PINOTEPA, 6) }, PINOTEPA, [NORCIA])?.name,
     'Pinotepa Nacional',
   );
 });

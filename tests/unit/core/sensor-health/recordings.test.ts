@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { SensorHealthMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
-import { readNetworkFolder } from '../../../../measure/bench/detection/network-folder.ts';
+import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
 import { columnsOf } from '../../../support/reading-columns.ts';
 
@@ -19,7 +19,7 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
     { skip: !existsSync(folder) },
     async () => {
       const flagged = new Set<string>();
-      for (const { path, recording } of readNetworkFolder(folder).quakes) {
+      for (const { path, recording } of readRecordedDataset(folder).quakes) {
         const monitors = new SensorHealthMonitors();
         for await (const { device, arrivedUs, readings } of recordedPacks(path)) {
           const monitor = monitors.of(device);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatSensorState, parseSensorStates } from '../../../../contracts/redis/sensor-health.ts';
+import { serialiseSensorState, parseSensorStates } from '../../../../contracts/redis/sensor-health.ts';
 import { explainSensorProblem } from '../../../../core/sensor-health/explain-problem.ts';
 import { noiseFloorOf } from '../../../../core/sensor-health/accelerometer-health.ts';
 import { SensorHealthMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
@@ -38,7 +38,7 @@ function send(signal: Signal, seconds: number, sending: Sending = {}) {
   const firstSeen: Record<string, number> = {};
   for (let second = 1; second <= seconds; second += 1) {
     if (second === restartAt) {
-      monitor = new SensorHealthMonitor(parseSensorStates({ a: formatSensorState(monitor.state) }).get('a'));
+      monitor = new SensorHealthMonitor(parseSensorStates({ a: serialiseSensorState(monitor.state) }).get('a'));
     }
     if (isLost?.(second) === true) continue;
     const readings = Array.from({ length: rateHz }, (_, index) => second - 1 + (index + 1) / rateHz).flatMap((timeS) =>
@@ -115,7 +115,7 @@ test('a stuck sensor recovers with its first changed sample', () => {
 
 test('absurd values leave a state that can be stored and read', () => {
   const { monitor } = send((timeS) => noisy(timeS, [0, 0, 0], 1e308), 40);
-  assert.equal(parseSensorStates({ a: formatSensorState(monitor.state) }).size, 1);
+  assert.equal(parseSensorStates({ a: serialiseSensorState(monitor.state) }).size, 1);
 });
 
 /** The interval learned from messages with these gaps, in seconds. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { hasDuplicateJsonKey } from '../../../../core/telemetry/json-duplicate-keys.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 test('a member that is named twice in one object is found, at any depth and in escaped form', () => {
   for (const json of [
@@ -31,7 +31,7 @@ test('the same name in other objects and the same text as a value are no duplica
 
 test('no JSON that was written by JSON.stringify has a duplicate, and one that is added is found', () => {
   fc.assert(
-    fc.property(fc.dictionary(anyText(), fc.jsonValue(), { minKeys: 1 }), fc.nat(), (object, seed) => {
+    fc.property(fc.dictionary(unicodeStringArbitrary(), fc.jsonValue(), { minKeys: 1 }), fc.nat(), (object, seed) => {
       const json = JSON.stringify(object);
       assert.equal(hasDuplicateJsonKey(json), false, json);
       const names = Object.keys(object);

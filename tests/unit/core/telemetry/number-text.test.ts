@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { suggestJsonNumber, isMissingValueText, parseFormattedNumber } from '../../../../core/telemetry/number-text.ts';
+import { suggestJsonNumber, isMissingValueText, parseLocalisedNumber } from '../../../../core/telemetry/number-text.ts';
 import { explainNumericString } from '../../../../core/telemetry/senml/errors/text-value.ts';
 
 test('numbers are known however people write them, and said as JSON writes them', () => {
@@ -53,7 +53,7 @@ test('what is no number is none', () => {
     '1,234.5.6',
     '9'.repeat(41),
   ]) {
-    assert.equal(parseFormattedNumber(text), undefined, text);
+    assert.equal(parseLocalisedNumber(text), undefined, text);
   }
   assert.ok(['nan', 'NaN', '-inf', '1.#QNAN', 'ovf', 'N/A', 'None', '-nan(ind)', ' nan '].every(isMissingValueText));
   assert.ok(!['nano', 'info', '', '0'].some(isMissingValueText));
@@ -66,7 +66,7 @@ test('a number in the way of one country is read back by that of JSON', () => {
     fc.property(numbers, (value) => {
       const german = value.toFixed(2).replace('.', ',');
       const swiss = new Intl.NumberFormat('de-CH', { minimumFractionDigits: 2 }).format(value);
-      for (const text of [german, swiss]) assert.equal(Number(parseFormattedNumber(text)?.numbers[0]), value, text);
+      for (const text of [german, swiss]) assert.equal(Number(parseLocalisedNumber(text)?.numbers[0]), value, text);
     }),
   );
 });
@@ -84,14 +84,14 @@ test('a text may look like a number, unless it has a unit of its own', () => {
 });
 
 test('spaces, a point at the end and a sign that only looks like degrees do not hide a number', () => {
-  assert.deepEqual(parseFormattedNumber(' 21. ° C '), { numbers: ['21'], unit: 'Cel', mayBeText: false });
-  assert.deepEqual(parseFormattedNumber('90º'), { numbers: ['90'], unit: 'deg', mayBeText: false });
-  assert.deepEqual(parseFormattedNumber('50%'), { numbers: ['50'], unit: '%', mayBeText: false });
+  assert.deepEqual(parseLocalisedNumber(' 21. ° C '), { numbers: ['21'], unit: 'Cel', mayBeText: false });
+  assert.deepEqual(parseLocalisedNumber('90º'), { numbers: ['90'], unit: 'deg', mayBeText: false });
+  assert.deepEqual(parseLocalisedNumber('50%'), { numbers: ['50'], unit: '%', mayBeText: false });
 });
 
 test('long numbers are read with their signs, groups and exponents, and not out of a longer text', () => {
   for (const text of ['-12 345 678,25', '-12,345,678.25', '-12.345.678,25']) {
-    assert.deepEqual(parseFormattedNumber(text)?.numbers, ['-12345678.25'], text);
+    assert.deepEqual(parseLocalisedNumber(text)?.numbers, ['-12345678.25'], text);
   }
   for (const [text, number] of [
     ['12,345,678', '12345678'],
@@ -99,24 +99,24 @@ test('long numbers are read with their signs, groups and exponents, and not out 
     ['1,5e-3', '1.5e-3'],
     ['1e-3', '1e-3'],
   ] as const) {
-    assert.deepEqual(parseFormattedNumber(text)?.numbers, [number], text);
+    assert.deepEqual(parseLocalisedNumber(text)?.numbers, [number], text);
   }
   for (const number of ['1 234', '1,234.5', '1.234,5', '1,234,567']) {
-    for (const text of [`#${number}`, `${number}#`]) assert.equal(parseFormattedNumber(text), undefined, text);
+    for (const text of [`#${number}`, `${number}#`]) assert.equal(parseLocalisedNumber(text), undefined, text);
   }
 });
 
 test('a unit may stand right behind its number', () => {
   assert.deepEqual(
-    ['12V', '3m3', '300°K'].map((text) => parseFormattedNumber(text)?.unit),
+    ['12V', '3m3', '300°K'].map((text) => parseLocalisedNumber(text)?.unit),
     ['V', 'm3', 'K'],
   );
 });
 
 test('a comma can be read in two ways only between up to three digits and exactly three', () => {
-  assert.deepEqual(parseFormattedNumber('-123,456')?.numbers, ['-123.456', '-123456']);
-  assert.deepEqual(parseFormattedNumber('1013,250')?.numbers, ['1013.250']);
-  assert.deepEqual(parseFormattedNumber('47,4979')?.numbers, ['47.4979']);
+  assert.deepEqual(parseLocalisedNumber('-123,456')?.numbers, ['-123.456', '-123456']);
+  assert.deepEqual(parseLocalisedNumber('1013,250')?.numbers, ['1013.250']);
+  assert.deepEqual(parseLocalisedNumber('47,4979')?.numbers, ['47.4979']);
 });
 
 test('a text that only ends like a missing value is not taken for one', () => {

@@ -5,7 +5,7 @@ import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { MAX_READINGS_PER_PACK } from '../../../../core/telemetry/reading.ts';
 import type { PackValidationError } from '../../../../core/telemetry/senml/resolver.ts';
 import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 const CREATED_S = 1_734_567_891;
 const context = {
@@ -207,7 +207,7 @@ test('any JSON value is answered without an exception, and what is accepted is s
   const value = fc.oneof(
     fc.double(),
     fc.integer(),
-    anyText(),
+    unicodeStringArbitrary(),
     fc.boolean(),
     fc.constantFrom('dev-1:', 'pga', 'm/s2', null),
   );

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextTimeOfDay } from '../../../../core/time/next-time-of-day.ts';
+import { nextLocalTimeOccurrenceMs } from '../../../../core/time/next-time-of-day.ts';
 
 const next = (after: string, time: string, zone: string): string =>
-  new Date(nextTimeOfDay(Date.parse(after), time, zone)).toISOString();
+  new Date(nextLocalTimeOccurrenceMs(Date.parse(after), time, zone)).toISOString();
 
 test('a time of day comes today or tomorrow, and never at once', () => {
   assert.equal(next('2026-06-01T06:00:30Z', '08:00', 'UTC'), '2026-06-01T08:00:00.000Z');

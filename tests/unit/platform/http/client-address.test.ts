@@ -7,7 +7,7 @@ import {
   parseCidr,
   rateLimitKeyOfAddress,
 } from '../../../../platform/http/client-address.ts';
-import { anyText } from '../../../../measure/fuzz/arbitraries/any-text.ts';
+import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 function network(text: string): NonNullable<ReturnType<typeof parseCidr>> {
   const parsed = parseCidr(text);
@@ -55,7 +55,7 @@ test('IPv4 counts by address and IPv6 by /64', () => {
 
 test('any text is an address or none, never an exception', () => {
   fc.assert(
-    fc.property(anyText(), fc.ipV6(), fc.ipV4Extended(), (text, v6, v4) => {
+    fc.property(unicodeStringArbitrary(), fc.ipV6(), fc.ipV4Extended(), (text, v6, v4) => {
       for (const peer of [text, v6, v4]) behindProxies.find(peer, text);
       parseCidr(text);
     }),

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { test, type TestContext } from 'node:test';
-import { ClosedLoopLoad, type ClosedLoopOptions, type LoadResult } from '../../../../measure/bench/load/closed-loop.ts';
+import {
+  ClosedLoopLoad,
+  type ClosedLoopOptions,
+  type ClosedLoopResult,
+} from '../../../../measure/bench/load/closed-loop.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 type Answer = (response: ServerResponse, count: number) => void;
@@ -34,7 +38,7 @@ const requestsOf = (connection: number, count: number): Buffer[] =>
     Buffer.from(`GET /${connection}/${index} HTTP/1.1\r\nHost: localhost\r\n\r\n`),
   );
 
-function load(port: number, options: Partial<ClosedLoopOptions>): Promise<LoadResult> {
+function load(port: number, options: Partial<ClosedLoopOptions>): Promise<ClosedLoopResult> {
   const requests = [requestsOf(0, 300), requestsOf(1, 300)];
   const stop = new AbortController().signal;
   return new ClosedLoopLoad({ port, requests, warmUpMs: 50, windowMs: 200, stop, ...options }).run();

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { readRules } from '../../../../cli/rules-file.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { listFalseAlertCases } from '../../../../measure/bench/false-alerts/cases.ts';
-import { sitesAt } from '../../../../measure/bench/false-alerts/networks.ts';
-import { countAlerts, runWithDisturbances } from '../../../../measure/bench/false-alerts/run-disturbed.ts';
-import { simulateDay } from '../../../../measure/bench/false-alerts/simulated-day.ts';
+import { offsetsToSites } from '../../../../measure/bench/false-alerts/networks.ts';
+import { countRaisedTransitions, runWithDisturbances } from '../../../../measure/bench/false-alerts/run-disturbed.ts';
+import { simulateDailyFalseAlerts } from '../../../../measure/bench/false-alerts/simulated-day.ts';
 
 const SHIPPED = readRules('deploy/rules/earthquake.json');
 /** Alerts whenever two devices trigger. */
@@ -19,8 +19,8 @@ const NAIVE: readonly Rule[] = [
 
 for (const run of listFalseAlertCases().filter(({ name }) => name.endsWith(' 0.3 km apart, two-sensor network'))) {
   test(`${run.name}: fools a naive rule, but not the shipped ones`, () => {
-    assert.ok(countAlerts(runWithDisturbances(run, NAIVE)) > 0);
-    assert.equal(countAlerts(runWithDisturbances(run, SHIPPED)), 0);
+    assert.ok(countRaisedTransitions(runWithDisturbances(run, NAIVE)) > 0);
+    assert.equal(countRaisedTransitions(runWithDisturbances(run, SHIPPED)), 0);
   });
 }
 
@@ -30,8 +30,8 @@ test('a sampled day extrapolates its alerts to the stretches that were left out'
     ...{ kind: 'threshold', id: 'shaking', version: 1, severity: 'Unknown', headline: 'Gravity', emits: 'trigger' },
     ...{ scope: { metrics: ['acc_z'] }, when: 'above', limit: -100, clear_limit: -100 },
   });
-  const sites = sitesAt(Array.from({ length: 8 }, (_, index) => [index, 0]));
-  const day = await simulateDay(sites, 4, [gravity, NAIVE.at(-1)!], () => Promise.resolve());
+  const sites = offsetsToSites(Array.from({ length: 8 }, (_, index) => [index, 0]));
+  const day = await simulateDailyFalseAlerts(sites, 4, [gravity, NAIVE.at(-1)!], () => Promise.resolve());
   assert.deepEqual([day.simulated, day.alerts], [4, 4]);
   assert.ok(day.coincidences > 10);
   assert.equal(Math.round(day.perDay), day.coincidences);

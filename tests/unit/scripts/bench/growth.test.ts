@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseBenchOptions } from '../../../../measure/bench/bench-options.ts';
-import { costRatioOf, type ScalingCurve } from '../../../../measure/bench/growth/curve.ts';
-import { drawChart } from '../../../../measure/bench/growth/draw-chart.ts';
+import { costGrowthFactor, type ScalingCurve } from '../../../../measure/bench/growth/curve.ts';
+import { renderScalingChartSvg } from '../../../../measure/bench/growth/draw-chart.ts';
 import { withGrowthTable } from '../../../../measure/bench/growth/write-growth-docs.ts';
 
 const curve = (points: ScalingCurve['points'], changes: Partial<ScalingCurve> = {}): ScalingCurve => ({
@@ -22,15 +22,15 @@ const STEEP = curve([
 ]);
 
 test('growth is what a unit costs where there is most, by what it costs at the least', () => {
-  assert.equal(costRatioOf(LEVEL), 1);
-  assert.equal(costRatioOf(STEEP), 100);
+  assert.equal(costGrowthFactor(LEVEL), 1);
+  assert.equal(costGrowthFactor(STEEP), 100);
   const falling = [3000, 700, 1400].map((cost, index) => ({ count: 10 ** index, cost }));
-  assert.equal(costRatioOf(curve(falling)), 2);
+  assert.equal(costGrowthFactor(curve(falling)), 2);
 });
 
 test('in a chart a cost that stays makes a level line, and one that grows with the number one that rises', () => {
-  const lines = [...drawChart([LEVEL, STEEP]).matchAll(/class="curve" d="M([^"h]+)"/g)].map(([, path = '']) =>
-    path.split('L').map((place) => place.split(' ').map(Number)),
+  const lines = [...renderScalingChartSvg([LEVEL, STEEP]).matchAll(/class="curve" d="M([^"h]+)"/g)].map(
+    ([, path = '']) => path.split('L').map((place) => place.split(' ').map(Number)),
   );
   const [level = [], steep = []] = lines;
   assert.equal(new Set(level.map(([, y]) => y)).size, 1);

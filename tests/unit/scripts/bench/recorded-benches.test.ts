@@ -4,7 +4,7 @@ import type { ReplayDevice, ReplayTransition } from '../../../../core/detection/
 import type { Position } from '../../../../core/geo/position.ts';
 import { intensityRingsForMagnitude, type ShakingFootprint } from '../../../../core/seismology/shaking.ts';
 import type { RecordedQuake } from '../../../../measure/bench/detection/network-folder.ts';
-import { reportRecordings } from '../../../../measure/bench/detection/recordings-report.ts';
+import { buildRecordingsReport } from '../../../../measure/bench/detection/recordings-report.ts';
 import { scoreRecording } from '../../../../measure/bench/detection/score-recording.ts';
 import { withNoise, withRecordingAdded } from '../../../../measure/bench/detection/transform-recording.ts';
 import { shippedRules } from '../../../support/shipped-rules.ts';
@@ -107,7 +107,7 @@ test('magnitudes, sites and places are scored by what had been published', () =>
 
 test('expected silence passes without an alert and fails with one', () => {
   const problemsOf = (...versions: readonly Version[]) =>
-    reportRecordings([{ ...score({ expectsSilence: true }, ...versions), delay_s_against_sparse_rules: null }])
+    buildRecordingsReport([{ ...score({ expectsSilence: true }, ...versions), delay_s_against_sparse_rules: null }])
       .problems;
   assert.deepEqual(problemsOf(), []);
   assert.deepEqual(problemsOf({ atS: 9 }), ['1 false alerts']);

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HeldLoad } from '../../../../measure/bench/waveforms/sustained-load.ts';
-import { reportWaveforms, type MeasuredWaveforms } from '../../../../measure/bench/waveforms/waveforms-report.ts';
+import type { SustainedLoadResult } from '../../../../measure/bench/waveforms/sustained-load.ts';
+import {
+  buildWaveformsReport,
+  type WaveformBenchResults,
+} from '../../../../measure/bench/waveforms/waveforms-report.ts';
 
 const MEMORY = { ingest: 2e8, worker: 2e8, redis: 5e7 };
 
-function held(sensors: number): HeldLoad {
+function held(sensors: number): SustainedLoadResult {
   return {
     ...{ sensors, seconds: 60, messagesPerS: sensors, coresElsewhere: 0, detectLagS: 0.1, storeLagS: 0.4 },
     usPerMessage: { load: 50, ingest: 400, redis: 100, worker: 300, postgres: 100 },
@@ -14,7 +17,7 @@ function held(sensors: number): HeldLoad {
   };
 }
 
-const PASSING: MeasuredWaveforms = {
+const PASSING: WaveformBenchResults = {
   ...{ chunks: held(1600), rows: held(400), release: undefined, durable: true },
   chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1800 },
   rowStorage: { acknowledged: 1000, stored: 1000, bytes: 140_000 },
@@ -26,13 +29,13 @@ const PASSING: MeasuredWaveforms = {
 };
 
 test('a run that is exactly at every bar passes', () => {
-  const { fields, problems } = reportWaveforms(PASSING);
+  const { fields, problems } = buildWaveformsReport(PASSING);
   assert.deepEqual(problems, []);
   assert.equal(fields.samples_per_s, 480_000);
 });
 
 test('each missed bar fails the run and is named', () => {
-  const misses: readonly (readonly [Partial<MeasuredWaveforms>, RegExp])[] = [
+  const misses: readonly (readonly [Partial<WaveformBenchResults>, RegExp])[] = [
     [{ chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1810 } }, /^bytes_per_sample is 1.81/],
     [{ recordedBytesPerSample: 3.3 }, /^bytes_per_sample_recorded/],
     [{ recordedBytesPerSample: NaN }, /^bytes_per_sample_recorded/],
@@ -48,7 +51,7 @@ test('each missed bar fails the run and is named', () => {
     [{ retried: new Map([[0, 2]]) }, /^2 messages got a broken connection/],
   ];
   for (const [change, expected] of misses) {
-    const { problems } = reportWaveforms({ ...PASSING, ...change });
+    const { problems } = buildWaveformsReport({ ...PASSING, ...change });
     assert.equal(problems.length, 1, String(expected));
     assert.match(problems[0] ?? '', expected);
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ConnectQueue } from '../../../../services/broadcaster/access/connect-queue.ts';
-import { ConnectionLimits } from '../../../../services/broadcaster/access/connection-limits.ts';
+import { ConnectionLimiter } from '../../../../services/broadcaster/access/connection-limits.ts';
 import { MessageRateLimiter } from '../../../../services/broadcaster/access/message-rate-limiter.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
@@ -147,7 +147,7 @@ test('however lines grow and are left, everyone is let in, refused, gone or wait
 });
 
 test('connections are counted for all, for an address and for an account, and are forgotten when they end', () => {
-  const limits = new ConnectionLimits({ max: 3, maxPerAddress: 2, maxPerAccount: 1 });
+  const limits = new ConnectionLimiter({ max: 3, maxPerAddress: 2, maxPerAccount: 1 });
   assert.deepEqual(
     ['a', 'a', 'a', 'b', 'c'].map((address) => limits.admit(address)),
     [undefined, undefined, 'too-many-of-address', undefined, 'too-many'],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
-import { standardPreset } from '../../../../services/notifier/channels/presets/standard.ts';
+import { standardWebhookPreset } from '../../../../services/notifier/channels/presets/standard.ts';
 import { buildWebPushPayload } from '../../../../services/notifier/channels/push-body.ts';
 import { renderSms } from '../../../../services/notifier/channels/twilio.ts';
 import { drawMapSvg } from '../../../../services/notifier/map/draw-map.ts';
@@ -127,7 +127,7 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
     content.text,
     /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 39 s\./,
   );
-  const body = standardPreset.write(message, new URL('https://example.org'));
+  const body = standardWebhookPreset.write(message, new URL('https://example.org'));
   for (const text of [body, mail.text, mail.html, JSON.stringify(buildWebPushPayload(message))]) {
     assert.doesNotMatch(text, DEVICE_DATA);
     assert.doesNotMatch(text, /Pier|secret|south|olga|fire station|#take/i);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { ruleReadingsOf } from '../../../../contracts/redis/pack-readings.ts';
+import { toNumericReadings } from '../../../../contracts/redis/pack-readings.ts';
 import { DetectionReplay } from '../../../../core/detection/engine/detection-replay.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';
@@ -112,7 +112,7 @@ function backtest(rule: Rule, steps: readonly HistoryStep[]): readonly string[] 
     const pack = packOfStep(step);
     const arrivedUs = Math.floor(pack.received_us / 1000) * 1000;
     if (step.device === undefined) return run.advanceTo(arrivedUs);
-    const readings = ruleReadingsOf(pack);
+    const readings = toNumericReadings(pack);
     return run.receive({ device: pack.device, arrivedUs, createdUs: pack.created_us, readings });
   });
   return found.flatMap((each) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConditionState } from '../../../../../core/detection/kinds/condition-state.ts';
 import {
-  clampNewestTimes,
+  clampLastReadingTimes,
   resetReadingOrder,
   withoutRetainedReadings,
 } from '../../../../../core/detection/engine/clock-correction.ts';
@@ -30,10 +30,10 @@ test('a clock was set back when nonces go on and times do not', () => {
 });
 
 test('readings after what an envelope has reached are news again, and what was old before it stays old', () => {
-  assert.deepEqual(newest(clampNewestTimes(STATE, 90)), [90, 80]);
-  assert.equal(clampNewestTimes(STATE, 100), STATE);
+  assert.deepEqual(newest(clampLastReadingTimes(STATE, 90)), [90, 80]);
+  assert.equal(clampLastReadingTimes(STATE, 100), STATE);
   const before = { ...STATE, metrics: { x: { newestUs: 95 } } };
-  assert.deepEqual(newest(clampNewestTimes(STATE, 70, before)), [95, 70]);
+  assert.deepEqual(newest(clampLastReadingTimes(STATE, 70, before)), [95, 70]);
   const gathering = {
     kind: 'deviation',
     raised: false,
@@ -41,7 +41,7 @@ test('readings after what an envelope has reached are news again, and what was o
     gathered: { timeUs: 100, values: {} },
     metrics,
   } as const;
-  const allowed = clampNewestTimes<ConditionState>(gathering, 90);
+  const allowed = clampLastReadingTimes<ConditionState>(gathering, 90);
   assert.ok(allowed.kind === 'deviation' && allowed.gathered === undefined);
 });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
+import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
@@ -76,7 +76,7 @@ test('samples that are evaluated in ranges give the same result as single readin
       const index = new RuleIndex([rule]);
       const states = new DeviceRuleEngine();
       const found: unknown[] = [];
-      let expectedState: RuleState = initialState(rule, false);
+      let expectedState: RuleState = initialRuleState(rule, false);
       const expected: unknown[] = [];
       for (let from = 0; from < readings.length; from += perPack) {
         const pack = readings.slice(from, from + perPack);
@@ -92,7 +92,7 @@ test('samples that are evaluated in ranges give the same result as single readin
         }
       }
       assert.deepEqual(found, expected);
-      const kept = states.takeChanged().get('shaking|dev-1') ?? initialState(rule, false);
+      const kept = states.takeChanged().get('shaking|dev-1') ?? initialRuleState(rule, false);
       assert.deepEqual(JSON.parse(JSON.stringify(kept)), JSON.parse(JSON.stringify(expectedState)));
     }),
     { numRuns: 80, seed: 41 },
@@ -162,7 +162,7 @@ const afterQuiet: readonly {
 for (const { name, packs, before = {}, after = before } of afterQuiet) {
   test(`a pack of a quiet device comes to the same as its single readings when ${name}`, () => {
     const states = new DeviceRuleEngine();
-    let expected = initialState(shakingRule(before), false);
+    let expected = initialRuleState(shakingRule(before), false);
     for (const [index, pack] of [measure(0, 4), ...packs].entries()) {
       const rule = shakingRule(index === 0 ? before : after);
       assert.ok(rule.kind === 'deviation');

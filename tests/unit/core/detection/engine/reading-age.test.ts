@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readingAgeOf, acceptsReadingAge, type ReadingAge } from '../../../../../core/detection/engine/reading-age.ts';
+import {
+  readingStalenessOf,
+  acceptsReadingAge,
+  type ReadingStaleness,
+} from '../../../../../core/detection/engine/reading-age.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 
 const NOW_US = 1_700_000_000e6;
@@ -21,12 +25,12 @@ const absence = deviceRuleSchema.parse({
 
 test('a reading is live up to a minute after it was measured, by the clock of its device and by ours', () => {
   const envelope = { createdUs: NOW_US, receivedUs: NOW_US };
-  assert.equal(readingAgeOf(NOW_US - MINUTE_US, envelope, NOW_US), undefined);
-  assert.deepEqual(readingAgeOf(NOW_US - MINUTE_US - 1, envelope, NOW_US), {
+  assert.equal(readingStalenessOf(NOW_US - MINUTE_US, envelope, NOW_US), undefined);
+  assert.deepEqual(readingStalenessOf(NOW_US - MINUTE_US - 1, envelope, NOW_US), {
     ...{ isHeld: false, isLate: true, wasOld: true, isOld: true },
     ageUs: MINUTE_US + 1,
   });
-  assert.deepEqual(readingAgeOf(NOW_US, envelope, NOW_US + MINUTE_US + 1), {
+  assert.deepEqual(readingStalenessOf(NOW_US, envelope, NOW_US + MINUTE_US + 1), {
     ...{ isHeld: false, isLate: false, wasOld: false, isOld: true },
     ageUs: 0,
   });
@@ -34,16 +38,16 @@ test('a reading is live up to a minute after it was measured, by the clock of it
 
 test('what an envelope was held on its way counts as age', () => {
   const held = { createdUs: NOW_US - 301e6, receivedUs: NOW_US };
-  assert.deepEqual(readingAgeOf(NOW_US - 302e6, held, NOW_US), {
+  assert.deepEqual(readingStalenessOf(NOW_US - 302e6, held, NOW_US), {
     ...{ isHeld: true, isLate: true, wasOld: true, isOld: true },
     ageUs: 302e6,
   });
   const slow = { createdUs: NOW_US - 300e6, receivedUs: NOW_US };
-  assert.equal(readingAgeOf(NOW_US - 302e6, slow, NOW_US)?.ageUs, 2e6);
+  assert.equal(readingStalenessOf(NOW_US - 302e6, slow, NOW_US)?.ageUs, 2e6);
 });
 
 test('each rule takes readings as old as it has use for', () => {
-  const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
+  const young: ReadingStaleness = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const late = { ...young, isLate: true, ageUs: 3600e6 };
   assert.deepEqual(
     [acceptsReadingAge(absence, late), acceptsReadingAge(absence, { ...young, isHeld: true })],
@@ -62,7 +66,7 @@ test('each rule takes readings as old as it has use for', () => {
 });
 
 test('a vote is for now: what was old when it came is none, nor what is evaluated too late, unless it has waited', () => {
-  const young: ReadingAge = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
+  const young: ReadingStaleness = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
   const trigger = ruleWith({ emits: 'trigger' });
   assert.equal(acceptsReadingAge(trigger, young), true);
   assert.equal(acceptsReadingAge(trigger, { ...young, wasOld: true }), false);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { evaluateTimer, nextDueUs } from '../../../../../core/detection/engine/evaluate-timer.ts';
+import { evaluateTimer, nextTimerDueUs } from '../../../../../core/detection/engine/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
+import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import {
   bufferReading,
   flushReorderBuffer,
@@ -42,7 +42,7 @@ const RULES = [
 
 /** What a rule says of readings in the order of their arrival, once all that waits has been let go. */
 function replay(rule: DeviceRule, readings: readonly NumericReading[], restart: boolean): unknown {
-  let state: RuleState = initialState(rule, false);
+  let state: RuleState = initialRuleState(rule, false);
   const told: unknown[] = [];
   const arrivedUs = 1_000_000_000;
   for (const reading of readings) {
@@ -52,7 +52,7 @@ function replay(rule: DeviceRule, readings: readonly NumericReading[], restart: 
   }
   const nowUs = arrivedUs + 1000e6;
   for (;;) {
-    const due = nextDueUs(rule, 'dev-1', state);
+    const due = nextTimerDueUs(rule, 'dev-1', state);
     if (due === undefined || due >= nowUs) break;
     const result = evaluateTimer(rule, state, 'dev-1', due, nowUs, () => undefined);
     assert.notDeepEqual(result.state, state, 'what was due has changed something');
@@ -105,7 +105,7 @@ test('whatever order readings come in, within the lateness, what is told is the 
 test('no more readings wait than can be kept: the oldest are let go', () => {
   const [rule] = RULES;
   assert.ok(rule !== undefined);
-  let state: RuleState = initialState(rule, false);
+  let state: RuleState = initialRuleState(rule, false);
   for (let index = 0; index < 5000; index += 1) {
     const reading = { device: 'dev-1', metric: 'x', timeUs: 1e9 + index, value: 0 };
     state = evaluateRule(rule, state, reading, { arrivedUs: 0, areaOf: () => undefined }).state;

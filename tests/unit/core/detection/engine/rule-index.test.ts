@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isInScope, parseZoneAreas, RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
+import { isDeviceInRuleScope, parseZoneAreas, RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { deviceRuleSchema, ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -41,7 +41,10 @@ test('the rules that are found are those that a look at each of them would find,
         );
         const expected = rules.filter(
           (rule) =>
-            rule.enabled && 'metrics' in rule.scope && rule.scope.metrics.includes(metric) && isInScope(rule, device),
+            rule.enabled &&
+            'metrics' in rule.scope &&
+            rule.scope.metrics.includes(metric) &&
+            isDeviceInRuleScope(rule, device),
         );
         const found = new RuleIndex(rules).rulesFor(metric, device);
         assert.deepEqual([...found].map(({ id }) => id).sort(), expected.map(({ id }) => id).sort());

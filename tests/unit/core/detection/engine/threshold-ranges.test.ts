@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialState, type RuleState } from '../../../../../core/detection/engine/state.ts';
+import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
@@ -65,7 +65,7 @@ test('values that are evaluated in ranges give the same result as single reading
       const index = new RuleIndex([rule]);
       const states = new DeviceRuleEngine();
       const found: unknown[] = [];
-      let state: RuleState = initialState(rule, false);
+      let state: RuleState = initialRuleState(rule, false);
       const expected: unknown[] = [];
       for (let from = 0; from < readings.length; from += perPack) {
         const pack = readings.slice(from, from + perPack).sort((a, b) => a.timeUs - b.timeUs);
@@ -88,7 +88,7 @@ test('values that are evaluated in ranges give the same result as single reading
         }
       }
       assert.deepEqual(found, expected);
-      const kept = states.takeChanged().get('warm|dev-1') ?? initialState(rule, false);
+      const kept = states.takeChanged().get('warm|dev-1') ?? initialRuleState(rule, false);
       assert.deepEqual(JSON.parse(JSON.stringify({ ...kept, late: undefined })), JSON.parse(JSON.stringify(state)));
     }),
     { numRuns: 200, seed: 26 },

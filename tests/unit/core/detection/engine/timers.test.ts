@@ -5,7 +5,7 @@ import {
   hasTimers,
   nextRuleTimer,
   fireRuleTimer,
-  type TimerRule,
+  type RuleWithTimers,
 } from '../../../../../core/detection/engine/timers.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import type { AlertLifecycleState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
@@ -13,7 +13,7 @@ import type { AlertLifecycleState } from '../../../../../core/detection/engine/a
 /** By the clock of the log everything is an hour later. */
 const HOUR_US = 3600e6;
 
-function ruleWith(changes: Record<string, unknown> = {}): TimerRule {
+function ruleWith(changes: Record<string, unknown> = {}): RuleWithTimers {
   const rule = deviceRuleSchema.parse({
     ...{
       kind: 'threshold',
@@ -47,7 +47,11 @@ const within = (timeS: number, sinceS = timeS) => ({
 });
 
 /** Seconds by the device's clock. */
-function next(rule: TimerRule, state: HysteresisState & AlertLifecycleState, reachedS?: number): number | undefined {
+function next(
+  rule: RuleWithTimers,
+  state: HysteresisState & AlertLifecycleState,
+  reachedS?: number,
+): number | undefined {
   const moment = nextRuleTimer(rule, 'dev-1', state, reachedS === undefined ? undefined : () => reachedS * 1e6);
   if (moment === undefined) return undefined;
   assert.equal(moment.dueUs - moment.atUs, HOUR_US, 'due when its reading would be as old by the log');
@@ -143,7 +147,7 @@ test('of two durations the one that arrived first is next, and where readings wa
     { x: beyond(100), y: delayed },
     { x: delayed, y: beyond(100) },
   ]) {
-    const nextUs = (rule: TimerRule) => nextRuleTimer(rule, 'dev-1', { raised: false, metrics })?.atUs;
+    const nextUs = (rule: RuleWithTimers) => nextRuleTimer(rule, 'dev-1', { raised: false, metrics })?.atUs;
     assert.deepEqual([nextUs(ruleWith()), nextUs(ruleWith({ lateness_s: 20 }))], [130e6, 125e6]);
   }
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import {
   isNewerReading,
   advanceHysteresis,
-  limitSideOf,
+  classifyAgainstLimits,
   type HysteresisState,
   type HysteresisLimits,
 } from '../../../../../core/detection/kinds/hysteresis.ts';
@@ -28,13 +28,13 @@ function follow(
 test('a value at the limit is not beyond it, and one at the clear limit is within', () => {
   const sides = (when: HysteresisLimits['when'], values: readonly number[]) =>
     values.map((value) =>
-      limitSideOf({ when, limit: when === 'below' ? 8 : 10, clear_limit: when === 'below' ? 10 : 8 }, value),
+      classifyAgainstLimits({ when, limit: when === 'below' ? 8 : 10, clear_limit: when === 'below' ? 10 : 8 }, value),
     );
   const expected = ['beyond', 'band', 'band', 'within', 'within'];
   assert.deepEqual(sides('above', [10.1, 10, 8.1, 8, -11]), expected);
   assert.deepEqual(sides('below', [7.9, 8, 9.9, 10, 11]), expected);
   assert.deepEqual(sides('beyond', [-10.1, -10, 8.1, -8, 0]), expected);
-  assert.equal(limitSideOf({ when: 'beyond', limit: 10, clear_limit: 8 }, 10.1), 'beyond');
+  assert.equal(classifyAgainstLimits({ when: 'beyond', limit: 10, clear_limit: 8 }, 10.1), 'beyond');
 });
 
 test('what holds as long as it has to raises, and every break begins the time anew', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { parseDetectCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
+import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import type { RuleState } from '../../../../../core/detection/engine/state.ts';
 import { evaluateReading, replayHistory, type Sample } from '../../../../support/rule-history.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
@@ -239,7 +239,7 @@ test('a reading exactly one stretch older is the reference, also where the stret
 
 test('a state that is damaged is named, and keeps no other from being read', () => {
   const good = { kind: 'rate', raised: true, metrics: {}, samples: {} };
-  const { states, unreadable } = parseDetectCheckpoint({
+  const { states, unreadable } = parseDetectionCheckpoint({
     'state:a|b': JSON.stringify({ kind: 'rate', raised: true, metrics: {} }),
     'state:a|c': '{',
     'state:a|d': JSON.stringify(good),
@@ -261,7 +261,7 @@ test('a rule that becomes one of another kind keeps its alert raised, and begins
 
 test('a checkpoint of before there were kinds is one of thresholds, and a kind of later is left out', () => {
   const metrics = { level: { newestUs: 1 } };
-  const { states } = parseDetectCheckpoint({
+  const { states } = parseDetectionCheckpoint({
     position: '1-0',
     'state:old|dev-1': JSON.stringify({ raised: true, metrics }),
     'state:new|dev-1': JSON.stringify({ kind: 'of-later', raised: true, metrics }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainNoTrigger, type NearbyStation } from '../../../../../core/detection/quorum/no-trigger.ts';
+import { explainNoTrigger, type NonVotingStation } from '../../../../../core/detection/quorum/no-trigger.ts';
 import { quorumRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const rule = quorumRuleSchema.parse({
@@ -13,12 +13,12 @@ const voted = {
   owners: new Set(['ana']),
   falseTriggers: { noisy: [1e12 - 2e6, 1e12 - 1e6], once: [1e12 - 1e6] },
 };
-const quiet: NearbyStation = {
+const quiet: NonVotingStation = {
   ...{ device: 'd', site: null, owner: null, position: { lat: 0, lon: 0 }, distanceM: 10_000, isDisabled: false },
   ...{ readings: 500, timely: 500, heardUs: undefined, behindMs: 300 },
 };
 
-const CASES: readonly (readonly [Partial<NearbyStation>, ReturnType<typeof explainNoTrigger>])[] = [
+const CASES: readonly (readonly [Partial<NonVotingStation>, ReturnType<typeof explainNoTrigger>])[] = [
   [{}, { reason: 'not-felt' }],
   [{ isDisabled: true, readings: 0 }, { reason: 'disabled' }],
   [

@@ -12,7 +12,7 @@ import {
   phaseResidualsS,
   buildQuorumTransition,
   triggeredFraction,
-  matchesArrival,
+  matchesPredictedArrival,
   severityOfPeaks,
   arrivalToleranceS,
 } from '../../../../../core/detection/quorum/quorum-event.ts';
@@ -130,7 +130,7 @@ test('a trigger is on time with either wave, to its tolerance', () => {
   const delays = phaseResidualsS(rule, above, at(3));
   assert.deepEqual([delays.fastS, Math.round(delays.slowS * 1e6)], [2, 1_285_714]);
   assert.deepEqual(phaseResidualsS({ ...rule, wave: undefined }, above, at(3)), { fastS: 3, slowS: 3 });
-  const onTime = [0.24, 0.25, 1.75, 2.4, 2.47].map((seconds) => matchesArrival(rule, above, at(seconds)));
+  const onTime = [0.24, 0.25, 1.75, 2.4, 2.47].map((seconds) => matchesPredictedArrival(rule, above, at(seconds)));
   assert.deepEqual(onTime, [false, true, true, true, false]);
 });
 

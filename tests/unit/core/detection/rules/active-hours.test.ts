@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  isRuleActive,
+  isRuleScheduledAndUnmuted,
   muteWindowSchema,
   weeklyScheduleSchema,
 } from '../../../../../core/detection/rules/active-hours.ts';
@@ -34,7 +34,7 @@ for (const [schedule, time, expected] of [
   [ALL_DAY, '2026-11-23T00:00:00Z', false],
 ] as const) {
   test(`a schedule of ${schedule.time_zone} ${expected ? 'holds' : 'does not hold'} at ${time}`, () => {
-    assert.equal(isRuleActive({ schedule, mutes: [] }, 'dev-1', Date.parse(time) * 1000), expected);
+    assert.equal(isRuleScheduledAndUnmuted({ schedule, mutes: [] }, 'dev-1', Date.parse(time) * 1000), expected);
   });
 }
 
@@ -43,7 +43,8 @@ test('a mute begins and ends to the microsecond, of the devices that it names', 
     muteWindowSchema.parse({ from: '2026-11-22T10:00:00Z', until: '2026-11-22T11:00:00Z', devices: ['dev-1'] }),
   ];
   const from = Date.parse('2026-11-22T10:00:00Z') * 1000;
-  const told = (device: string | undefined, timeUs: number): boolean => isRuleActive({ mutes }, device, timeUs);
+  const told = (device: string | undefined, timeUs: number): boolean =>
+    isRuleScheduledAndUnmuted({ mutes }, device, timeUs);
   assert.ok(told('dev-1', from - 1));
   assert.ok(!told('dev-1', from));
   assert.ok(!told('dev-1', from + 3_599_999_999));
@@ -75,7 +76,7 @@ test('each window of a schedule holds, until the minute at which it ends', () =>
     { days: ['sun'], from: '13:00', to: '17:00' },
   ];
   const times = { schedule: weeklyScheduleSchema.parse({ time_zone: 'UTC', windows }), mutes: [] };
-  const holds = (time: string) => isRuleActive(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
+  const holds = (time: string) => isRuleScheduledAndUnmuted(times, 'dev-1', Date.parse(`2026-11-22T${time}Z`) * 1000);
   assert.deepEqual(['11:59', '12:00', '13:00', '18:00'].map(holds), [true, false, true, false]);
 });
 

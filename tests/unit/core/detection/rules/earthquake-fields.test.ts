@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseNewRules } from '../../../../../control/alerting/rules/parse-rules.ts';
+import { parseRulesStrict } from '../../../../../control/alerting/rules/parse-rules.ts';
 import { shippedRules } from '../../../../support/shipped-rules.ts';
 
 const { trigger, quorum } = shippedRules();
@@ -8,7 +8,7 @@ const PLAIN = { ...quorum, intensity_levels: undefined, strong_motion: undefined
 const SEVERE = { severity: 'Severe', intensity: 6 };
 
 function refusalOf(rule: object): string {
-  const parsed = parseNewRules(rule);
+  const parsed = parseRulesStrict(rule);
   return parsed.ok ? 'accepted' : parsed.error.detail;
 }
 

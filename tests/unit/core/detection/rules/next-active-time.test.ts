@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { isRuleActive, type NotificationTimes } from '../../../../../core/detection/rules/active-hours.ts';
+import { isRuleScheduledAndUnmuted, type ScheduleAndMutes } from '../../../../../core/detection/rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../../../../../core/detection/rules/next-active-time.ts';
 
 const us = (time: string): number => Date.parse(time) * 1000;
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 
-function hours(from: string, to: string, timeZone = 'Europe/Budapest'): NotificationTimes {
+function hours(from: string, to: string, timeZone = 'Europe/Budapest'): ScheduleAndMutes {
   return { schedule: { time_zone: timeZone, windows: [{ days: [...EVERY_DAY], from, to }] }, mutes: [] };
 }
 
-const cases: readonly { name: string; times: NotificationTimes; from: string; expected: string }[] = [
+const cases: readonly { name: string; times: ScheduleAndMutes; from: string; expected: string }[] = [
   {
     name: 'the moment itself in hours',
     times: hours('22:00', '06:00'),
@@ -89,7 +89,7 @@ test('closed hours end at the first minute that is in force, wherever and whenev
         const times = hours(from, to, timeZone);
         const startUs = us(`${day}T00:00:00Z`) + offsetMin * 60e6;
         let minuteUs = startUs;
-        while (!isRuleActive(times, 'dev-1', minuteUs)) minuteUs += 60e6;
+        while (!isRuleScheduledAndUnmuted(times, 'dev-1', minuteUs)) minuteUs += 60e6;
         assert.equal(nextRuleActiveTimeUs(times, 'dev-1', startUs), minuteUs);
       },
     ),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatTriggerLogEntry, parseTriggerLogEntry } from '../../../../../contracts/redis/trigger.ts';
+import { serialiseTriggerLogEntry, parseTriggerLogEntry } from '../../../../../contracts/redis/trigger.ts';
 import type { RuleState } from '../../../../../core/detection/engine/state.ts';
 import { buildQuorumTransition, severityOfPeaks } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { triggerFromTransition } from '../../../../../core/detection/quorum/trigger-messages.ts';
@@ -173,7 +173,7 @@ function triggerFrom(members: Record<string, unknown>, steps: readonly Step[]): 
   const [raised] = run(ruleWith({ emits: 'trigger', ...members }), steps);
   assert.ok(raised !== undefined);
   const trigger = triggerFromTransition('1-0', 'rule', HERE, raised);
-  const text = formatTriggerLogEntry({ news: { kind: 'raised', trigger }, receivedUs: 1 });
+  const text = serialiseTriggerLogEntry({ news: { kind: 'raised', trigger }, receivedUs: 1 });
   assert.deepEqual(parseTriggerLogEntry('1-0', text)?.news.trigger, trigger);
   return trigger;
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   explainInvalidDeviceName,
-  explainTagName,
-  explainZoneName,
+  explainInvalidTagName,
+  explainInvalidZoneName,
   ruleValidationErrors,
 } from '../../../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
@@ -52,6 +52,9 @@ test('several names in one text are taken apart, and a name that is nearly right
     '"dev-1, dev-2;dev-3" is not a valid device id: write "dev-1", "dev-2", "dev-3"',
   );
   assert.equal(explainInvalidDeviceName(' Dev-1 '), '" Dev-1 " is not a valid device id: write "Dev-1"');
-  assert.equal(explainZoneName('Old_Town  Hall'), '"Old_Town  Hall" is not a valid zone id: write "old-town-hall"');
-  assert.equal(explainTagName('roof, #'), '"roof, #" is not a valid tag: use letters, digits and _ . -');
+  assert.equal(
+    explainInvalidZoneName('Old_Town  Hall'),
+    '"Old_Town  Hall" is not a valid zone id: write "old-town-hall"',
+  );
+  assert.equal(explainInvalidTagName('roof, #'), '"roof, #" is not a valid tag: use letters, digits and _ . -');
 });

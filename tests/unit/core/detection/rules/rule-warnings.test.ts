@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   checkRuleAgainstRegistry,
-  type RegistryNames,
+  type KnownRuleReferences,
   type MetricInScope,
 } from '../../../../../core/detection/rules/rule-warnings.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
-const KNOWN: RegistryNames = {
+const KNOWN: KnownRuleReferences = {
   devices: new Set(['boiler-1', 'boiler-2']),
   zones: new Set(['harbour']),
   tags: new Set(['roof']),

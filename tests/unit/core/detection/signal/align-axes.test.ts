@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { formatDetectCheckpoint, parseDetectCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
+import {
+  serialiseDetectionCheckpoint,
+  parseDetectionCheckpoint,
+} from '../../../../../contracts/redis/detect-checkpoint.ts';
 import { DetectionReplay, type ReplayPack } from '../../../../../core/detection/engine/detection-replay.ts';
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
@@ -10,7 +13,7 @@ import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
-import { readNetworkFolder } from '../../../../../measure/bench/detection/network-folder.ts';
+import { readRecordedDataset } from '../../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';
 
@@ -58,8 +61,8 @@ function trigger(layout: Layout, { rule = {}, restarts = false } = {}) {
       const { caused } = detector.receive(TARGET, rules, { ...times, readings: columnsOf(readings) });
       found.push(...caused.map(({ transition: { kind, atUs: foundUs, burst } }) => ({ kind, foundUs, burst })));
       if (!restarts) continue;
-      Object.assign(hash, formatDetectCheckpoint({ position: '0', states: detector.states.takeChanged() }));
-      detector = new Detector(new DeviceRuleEngine(parseDetectCheckpoint(hash).states));
+      Object.assign(hash, serialiseDetectionCheckpoint({ position: '0', states: detector.states.takeChanged() }));
+      detector = new Detector(new DeviceRuleEngine(parseDetectionCheckpoint(hash).states));
     }
   }
   return { found, health: detector.sensors.of(TARGET.device).state };
@@ -110,7 +113,7 @@ test(
   'recorded earthquakes raise the same alerts in every layout, and none when late',
   { skip: !existsSync(OPENEEW) },
   async () => {
-    const { devices, quakes } = readNetworkFolder(OPENEEW);
+    const { devices, quakes } = readRecordedDataset(OPENEEW);
     for (const { path, recording, originUs } of IS_FULL ? quakes : quakes.slice(0, 1)) {
       const packs: ReplayPack[] = [];
       // Long enough for the rule to settle, and to detect.

@@ -7,7 +7,7 @@ import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { toCompactRecords } from '../../../../../core/telemetry/senml/compact.ts';
 import { encodeSenml } from '../../../../../firmware-sim/envelope/encode-senml.ts';
 import { createAccelerationPack } from '../../../../../firmware-sim/pack.ts';
-import { assertScannerAgrees } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';
+import { assertScannerMatchesDecoder } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';
 import { parsePackContent } from '../../../../../services/ingest/verify/parse-pack-content.ts';
 import { readingsOf } from '../../../../support/parse-pack.ts';
 
@@ -41,7 +41,7 @@ function read(content: Uint8Array, mediaType: PackMediaType = SENML_JSON) {
 test('every form of the test vectors gives their readings', () => {
   for (const vector of vectors.accepted) {
     for (const [content, mediaType] of formsOf(vector)) {
-      assert.ok(assertScannerAgrees(content, mediaType, context), vector.name);
+      assert.ok(assertScannerMatchesDecoder(content, mediaType, context), vector.name);
       assert.deepEqual(read(content, mediaType), { readings: vector.readings }, vector.name);
     }
   }
@@ -50,7 +50,7 @@ test('every form of the test vectors gives their readings', () => {
 test('malformed waveforms are rejected with a pointer to the field', () => {
   for (const vector of vectors.rejected) {
     for (const [content, mediaType] of formsOf(vector)) {
-      assertScannerAgrees(content, mediaType, context);
+      assertScannerMatchesDecoder(content, mediaType, context);
       assert.equal(read(content, mediaType).errors?.[0]?.pointer, vector.pointer, vector.name);
     }
   }

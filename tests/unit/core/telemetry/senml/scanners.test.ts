@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { SENML_CBOR, SENML_JSON } from '../../../../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor } from '../../../../../contracts/protocol/senml-cbor.ts';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
-import { assertScannerAgrees } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';
+import { assertScannerMatchesDecoder } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';
 
 const CREATED_S = 1_734_567_891;
 const context = {
@@ -15,8 +15,8 @@ const context = {
 };
 
 /** Returns whether the scanner read the pack, after checking that the result equals that of a full decode. */
-const scansJson = (text: string) => assertScannerAgrees(Buffer.from(text), SENML_JSON, context);
-const scansCbor = (bytes: Uint8Array) => assertScannerAgrees(bytes, SENML_CBOR, context);
+const scansJson = (text: string) => assertScannerMatchesDecoder(Buffer.from(text), SENML_JSON, context);
+const scansCbor = (bytes: Uint8Array) => assertScannerMatchesDecoder(bytes, SENML_CBOR, context);
 
 /** Usually the first value, sometimes one of the others. */
 const mostly = (usual: string, ...others: readonly string[]): fc.Arbitrary<string> =>

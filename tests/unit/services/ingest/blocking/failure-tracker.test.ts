@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { formatBlockedSource, type BlockedSource } from '../../../../../contracts/redis/source-block.ts';
 import type { FailureScorePolicy } from '../../../../../core/limits/failure-score.ts';
 import type { AuthFailure, AuthFailureKind } from '../../../../../services/ingest/blocking/failure.ts';
-import { RecentAdmissions } from '../../../../../services/ingest/blocking/recent-admissions.ts';
+import { RecentlyAdmittedSenders } from '../../../../../services/ingest/blocking/recent-admissions.ts';
 import { AuthFailureTracker } from '../../../../../services/ingest/blocking/failure-tracker.ts';
 
 const POLICY: FailureScorePolicy = { limit: 5, forgetMs: 50_000 };
@@ -91,7 +91,7 @@ class Chronicle {
 test('whatever happens in whatever order and at whatever time, nobody is blocked without cause, and no one admitted ever', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
-      const admissions = new RecentAdmissions();
+      const admissions = new RecentlyAdmittedSenders();
       const suspects = new AuthFailureTracker(POLICY, admissions);
       const chronicle = new Chronicle();
       let nowMs = START_MS;
@@ -132,7 +132,7 @@ function failAtOnce(
 }
 
 test('unknown API keys of many ids block their address; bad signatures of many devices block nobody', () => {
-  const suspects = new AuthFailureTracker(POLICY, new RecentAdmissions());
+  const suspects = new AuthFailureTracker(POLICY, new RecentlyAdmittedSenders());
   for (let id = 0; id < POLICY.limit - 1; id += 1) {
     assert.equal(suspects.decide(failure('api-key-unknown', '192.0.2.1', `@id${id}`), START_MS), undefined);
   }
@@ -144,7 +144,7 @@ test('unknown API keys of many ids block their address; bad signatures of many d
 });
 
 test('where somebody is admitted one API key that is repeated is blocked for itself, until ten minutes have passed', () => {
-  const admissions = new RecentAdmissions();
+  const admissions = new RecentlyAdmittedSenders();
   const suspects = new AuthFailureTracker(POLICY, admissions);
   admissions.record('192.0.2.1', 'dev-1', START_MS);
   const guess = failure('api-key-unknown', '192.0.2.1', '@abcdefghijkl');
@@ -155,7 +155,7 @@ test('where somebody is admitted one API key that is repeated is blocked for its
 });
 
 test('bad signatures under a device that is admitted from the same address block nobody, and from another one that pair', () => {
-  const admissions = new RecentAdmissions();
+  const admissions = new RecentlyAdmittedSenders();
   const suspects = new AuthFailureTracker(POLICY, admissions);
   admissions.record('192.0.2.1', 'dev-1', START_MS);
   assert.ok(
@@ -166,7 +166,7 @@ test('bad signatures under a device that is admitted from the same address block
 });
 
 test('what comes without an address is nobody’s failure: over MQTT others could silence a device', () => {
-  const suspects = new AuthFailureTracker(POLICY, new RecentAdmissions());
+  const suspects = new AuthFailureTracker(POLICY, new RecentlyAdmittedSenders());
   const verdicts = failAtOnce(suspects, failure('bad-signature', undefined, 'dev-1'), 100);
   assert.ok(verdicts.every((each) => each === undefined));
   assert.equal(suspects.size, 0);
@@ -174,14 +174,14 @@ test('what comes without an address is nobody’s failure: over MQTT others coul
 
 test('a device that lost a thousand replies is not blocked, and one that replays without an end is', () => {
   const usual: FailureScorePolicy = { limit: 20, forgetMs: 120_000 };
-  const suspects = new AuthFailureTracker(usual, new RecentAdmissions());
+  const suspects = new AuthFailureTracker(usual, new RecentlyAdmittedSenders());
   const replay = failure('replay', '192.0.2.1', 'dev-1');
   assert.ok(failAtOnce(suspects, replay, 999).every((each) => each === undefined));
   assert.deepEqual(failAtOnce(suspects, replay, 2).at(-1), { address: '192.0.2.1', claimant: 'dev-1' });
 });
 
 test('an attack from a million addresses fills no memory', () => {
-  const suspects = new AuthFailureTracker(POLICY, new RecentAdmissions());
+  const suspects = new AuthFailureTracker(POLICY, new RecentlyAdmittedSenders());
   for (let network = 0; network < 150_000; network += 1) {
     suspects.decide(failure('api-key-unknown', `2001:db8:${network.toString(16)}::/64`, `@id${network}`), START_MS);
   }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RecentAdmissions } from '../../../../../services/ingest/blocking/recent-admissions.ts';
+import { RecentlyAdmittedSenders } from '../../../../../services/ingest/blocking/recent-admissions.ts';
 
 const MINUTE_MS = 60_000;
 const START_MS = 1.8e12;
 const at = (address: string, claimant: string | null = null) => ({ address, claimant });
 
 test('an admission counts for its address and for its device there, for ten minutes', () => {
-  const admissions = new RecentAdmissions();
+  const admissions = new RecentlyAdmittedSenders();
   admissions.record('a', 'dev-1', START_MS);
   for (const source of [at('a'), at('a', 'dev-1')]) {
     assert.equal(admissions.has(source, START_MS + 10 * MINUTE_MS - 1), true);
@@ -19,7 +19,7 @@ test('an admission counts for its address and for its device there, for ten minu
 });
 
 test('a device that changes between two addresses is known at both', () => {
-  const admissions = new RecentAdmissions();
+  const admissions = new RecentlyAdmittedSenders();
   for (let round = 0; round < 10; round += 1) {
     admissions.record('a', 'dev-1', START_MS + 2 * round * MINUTE_MS);
     admissions.record('b', 'dev-1', START_MS + (2 * round + 1) * MINUTE_MS);
@@ -29,7 +29,7 @@ test('a device that changes between two addresses is known at both', () => {
 });
 
 test('other processes are told of a new source at once, then every five minutes, and again when that failed', () => {
-  const admissions = new RecentAdmissions();
+  const admissions = new RecentlyAdmittedSenders();
   admissions.record('a', 'dev-1', START_MS);
   const first = admissions.takeUnreported();
   assert.deepEqual(first, ['a', 'a|dev-1']);
@@ -42,7 +42,7 @@ test('other processes are told of a new source at once, then every five minutes,
 });
 
 test('what another process says of a source is believed for a moment', () => {
-  const admissions = new RecentAdmissions();
+  const admissions = new RecentlyAdmittedSenders();
   admissions.recordRemote(at('a', 'dev-1'), START_MS);
   assert.equal(admissions.has(at('a', 'dev-1'), START_MS + 9000), true);
   assert.equal(admissions.has(at('a'), START_MS), false);

@@ -6,7 +6,7 @@ import {
   Tarpit,
   type TarpitClient,
 } from '../../../../../services/ingest/http/tarpit.ts';
-import { serviceUnavailable, rejectedOutcome, type Rejected } from '../../../../../services/ingest/outcome.ts';
+import { serviceUnavailable, rejectedOutcome, type RejectedOutcome } from '../../../../../services/ingest/outcome.ts';
 
 const ATTACKER: TarpitClient = { source: '192.0.2.1', proxy: undefined };
 const BLOCKED = rejectedOutcome('blocked');
@@ -17,7 +17,7 @@ function startFlood(t: TestContext, maxDelayMs = 5000) {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const counts = { sent: 0, delayed: 0, overflow: 0 };
   const tarpit = new Tarpit({ maxDelayMs, observe: (result) => (counts[result] += 1) });
-  const hold = (client = ATTACKER, outcome: Rejected = BLOCKED, nowMs = 0) =>
+  const hold = (client = ATTACKER, outcome: RejectedOutcome = BLOCKED, nowMs = 0) =>
     tarpit.hold(outcome, client, () => (counts.sent += 1), nowMs);
   for (let count = 0; count < 202; count += 1) assert.equal(hold(), undefined);
   return { tarpit, counts, hold };
@@ -42,7 +42,7 @@ test('during a flood, other addresses and authenticated devices at its address a
 
 test('a device that ignores its rate limit is delayed; replays and overload never are', (t) => {
   const { hold } = startFlood(t);
-  const isHeld = (outcome: Rejected) => Array.from({ length: 4 }, () => hold(ATTACKER, outcome) !== undefined);
+  const isHeld = (outcome: RejectedOutcome) => Array.from({ length: 4 }, () => hold(ATTACKER, outcome) !== undefined);
   const overQuota = { ...rejectedOutcome('quota-exceeded'), rateLimit: RATE_LIMIT, deviceId: 'greedy' };
   assert.deepEqual(isHeld(overQuota), [false, false, true, true]);
   assert.ok(!isHeld({ ...rejectedOutcome('replay-detected'), rateLimit: RATE_LIMIT }).includes(true));

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  formatAdmittedPack,
+  serialiseAdmittedPack,
   parseAdmittedPack,
   type AdmittedPack,
 } from '../../../../../contracts/redis/admitted-pack.ts';
-import { parseDetectCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
+import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import type { DeviceRecord } from '../../../../../contracts/redis/registry.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
-import { expandChunks, extractChunks } from '../../../../../core/telemetry/chunk/pack-columns.ts';
+import { expandChunks, compressIntoChunks } from '../../../../../core/telemetry/chunk/pack-columns.ts';
 import { ShardDetector } from '../../../../../services/worker/detect/shard-detector.ts';
 import { ShardIngestStats } from '../../../../../services/worker/detect/shard-ingest-stats.ts';
 import { waveformHistory, type WaveformStep } from '../../../../support/waveform-history.ts';
@@ -21,12 +21,12 @@ const DEVICE: DeviceRecord = {
 const SEEDS = 10;
 
 const asChunks = (pack: AdmittedPack): AdmittedPack =>
-  parseAdmittedPack(formatAdmittedPack(extractChunks(pack))) ?? assert.fail('the chunks cannot be parsed');
+  parseAdmittedPack(serialiseAdmittedPack(compressIntoChunks(pack))) ?? assert.fail('the chunks cannot be parsed');
 
 /** Everything that a worker publishes and checkpoints after each entry. */
 async function evaluateAll(steps: readonly WaveformStep[], formOf: (pack: AdmittedPack) => AdmittedPack) {
   const takeover = { active: new Set<string>(), cancelled: new Set<string>(), emitsTriggers: () => true };
-  const detector = new ShardDetector(parseDetectCheckpoint({}), { ...takeover, presence: new Map() });
+  const detector = new ShardDetector(parseDetectionCheckpoint({}), { ...takeover, presence: new Map() });
   const intake = new ShardIngestStats(new Map(), new Map());
   let rules = new RuleIndex([]);
   const results = [];

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   utcDayStartsOf,
-  groupByDevice,
+  groupPacksByDevice,
   sortReadingsByPrimaryKey,
   packIndexOf,
   readingIndexOf,
@@ -52,7 +52,7 @@ test('whatever devices send, their readings are ordered by day, device, metric a
             a.metric - b.metric ||
             a.timeUs - b.timeUs,
         );
-      const batch = sortReadingsByPrimaryKey([...groupByDevice(numbered).values()].flat());
+      const batch = sortReadingsByPrimaryKey([...groupPacksByDevice(numbered).values()].flat());
       assert.deepEqual(
         batch.refs.map((place) => [batch.packs[packIndexOf(place)]?.position, readingIndexOf(place)]),
         expected.map(({ place }) => place),

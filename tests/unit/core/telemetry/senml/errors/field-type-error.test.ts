@@ -4,7 +4,7 @@ import { explainFieldTypeError } from '../../../../../../core/telemetry/senml/er
 import { archivedMetricName } from '../../../../../../core/telemetry/archived-metric.ts';
 import { explainTimeUnitError } from '../../../../../../core/telemetry/senml/errors/time-unit.ts';
 import {
-  explainTemperatureUnit,
+  explainWrongTemperatureUnit,
   explainCoulombOrFarad,
   explainUnknownUnit,
   metricNeedsUnit,
@@ -88,9 +88,9 @@ test('coulombs and farads are degrees where the name of the metric says so', () 
   assert.match(explainCoulombOrFarad('F', undefined) ?? '', /write degrees with the unit Cel for degrees Fahrenheit/);
   assert.equal(explainCoulombOrFarad('K', 21), undefined);
   for (const name of ['Temp', 'thermistor', 'dewpoint', 'dew_point'])
-    assert.equal(explainTemperatureUnit(name, 'C', 21), celsius);
-  assert.equal(explainTemperatureUnit('charge', 'C', 21), undefined);
-  assert.equal(explainTemperatureUnit('temp', 'Cel', 21), undefined);
+    assert.equal(explainWrongTemperatureUnit(name, 'C', 21), celsius);
+  assert.equal(explainWrongTemperatureUnit('charge', 'C', 21), undefined);
+  assert.equal(explainWrongTemperatureUnit('temp', 'Cel', 21), undefined);
   assert.deepEqual(['air-temp', 'Humidity', 'pressure', 'count'].map(metricNeedsUnit), [true, true, true, false]);
 });
 
