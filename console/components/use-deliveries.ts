@@ -45,7 +45,7 @@ export function summariseDeliveries(deliveries: readonly Delivery[]): DeliverySt
   return { all: deliveries.length, arrived: times.length, medianS: times[Math.floor((times.length - 1) / 2)] };
 }
 
-/** Like `medianFirstDeliveryMs`, but undefined if the list was truncated and so lacks the oldest deliveries. */
+/** Like `medianFirstDeliveryAt`, but undefined if the list was truncated and so lacks the oldest deliveries. */
 export const medianNotifiedAt = (deliveries: readonly Delivery[]): number | undefined =>
   deliveries.length < MAX_DELIVERIES ? medianFirstDeliveryAt(deliveries.filter(isDeliveryDue)) : undefined;
 

@@ -5,7 +5,7 @@ const overlapError = 'must be a duration of at least 0s';
 /** Seconds for which the replaced key stays valid. */
 const overlap = z.number(overlapError).min(0, overlapError).default(3600);
 
-/** A device's signing key; validated by `parseKeyText`. */
+/** A device's signing key; validated by `parsePublicKeyText`. */
 export const newDeviceKeySchema = z.strictObject({
   key_id: z.string(),
   /** PEM, OpenSSH, JWK, or the point in base64url. */

@@ -50,7 +50,7 @@ export function fillReadingColumns(pack: DevicePack, into: ReadingColumns): Read
 
 const scratch = new ReadingColumns();
 
-/** The result of `loadPackReadings` as objects, for a backtest, which passes one message to several runs. */
+/** The result of `fillReadingColumns` as objects, for a backtest, which passes one message to several runs. */
 export function toNumericReadings(pack: DevicePack): readonly NumericReading[] {
   const readings = fillReadingColumns(pack, scratch);
   return Array.from({ length: readings.length }, (_, index) => readings.at(index));

@@ -8,7 +8,7 @@ import { readLabelProperty, slugifyZoneId } from './zone-name.ts';
 export interface ParsedZone {
   readonly id: string;
   readonly name: string;
-  /** Longitudes exceed 180 where the area crosses the antimeridian; see `unwrapPolygon`. */
+  /** Longitudes exceed 180 where the area crosses the antimeridian; see `unwrapPolygonLongitudes`. */
   readonly area: ZoneArea;
 }
 

@@ -37,7 +37,7 @@ export async function readDevices(redis: Redis, ids: readonly string[]): Promise
   return indexById(await readFields(redis, redisKeys.devices, ids), parseDeviceRecord);
 }
 
-/** All named places, in creation order. Limit them to a reader's zones with `visiblePlaces`. */
+/** All named places, in creation order. Limit them to a reader's zones with `filterPlacesByZones`. */
 export async function readNamedPlaces(redis: Redis): Promise<readonly NamedPlace[]> {
   return [...indexById(await redis.hvals(redisKeys.places), parsePlaceRecord).values()].sort((a, b) => a.rank - b.rank);
 }

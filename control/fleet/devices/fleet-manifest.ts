@@ -74,7 +74,7 @@ const manifestSchema = z.strictObject({
 
 export type ManifestDevice = z.infer<typeof manifestSchema>['devices'][number];
 
-/** Validates a manifest. Separate from `createRegistration`, because hashing API keys for the broker is slow. */
+/** Validates a manifest. Separate from `toDeviceRegistration`, because hashing API keys for the broker is slow. */
 export function parseManifestDevices(input: unknown): Outcome<readonly ManifestDevice[]> {
   const parsed = manifestSchema.safeParse(input);
   if (!parsed.success) {

@@ -40,7 +40,7 @@ export interface EmailBounce {
   readonly failure: string;
 }
 
-/** Ignores confirmation emails, which go to the pending address. The reason pattern matches `explainSmtpSendFailure`. */
+/** Ignores confirmation emails, which go to the pending address. The reason pattern matches `classifySmtpSendError`. */
 const BOUNCES = `
   SELECT a.id AS account, a.handle, c.id AS channel, last.reason AS failure
   FROM accounts a JOIN channels c ON c.kind = 'email' AND NOT c.disabled, LATERAL (

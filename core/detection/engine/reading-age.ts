@@ -50,7 +50,7 @@ export function readingStalenessOf(
   };
 }
 
-/** The earliest reading time for which `readingAgeOf` returns undefined. */
+/** The earliest reading time for which `readingStalenessOf` returns undefined. */
 export function freshReadingCutoffUs(envelope: EnvelopeTimes, seenUs: number): number {
   return isDelayedEnvelope(envelope) ? Infinity : Math.max(envelope.createdUs, seenUs) - LATE_READING_THRESHOLD_US;
 }

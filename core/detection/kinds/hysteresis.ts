@@ -195,7 +195,7 @@ export function advanceHysteresis(
 
 type Limits = Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit'>;
 
-/** Copies the limits into an object of one shape, which keeps `limitSideOf` monomorphic although rules vary in shape. */
+/** Copies the limits into an object of one shape, which keeps `classifyAgainstLimits` monomorphic although rules vary in shape. */
 export const pickLimits = ({ when, limit, clear_limit }: Limits): Limits => ({ when, limit, clear_limit });
 
 /** Whether a value is beyond the limit, within the clear limit, or in the band between them, as NaN is. */

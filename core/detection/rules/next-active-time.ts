@@ -12,7 +12,7 @@ const MINUTE_MS = 60_000;
 const MAX_SEARCH_MS = 15 * 24 * 60 * MINUTE_MS;
 
 /**
- * The first time from `fromUs` on at which `isRuleActive` is true: `fromUs` itself, the start of a window, or the end
+ * The first time from `fromUs` on at which `isRuleScheduledAndUnmuted` is true: `fromUs` itself, the start of a window, or the end
  * of a mute. Event time, Unix microseconds. Undefined if there is none.
  */
 export function nextRuleActiveTimeUs(

@@ -31,7 +31,7 @@ export function planQuakeLoadPhases(sustainedSensors: number, sustainedS: number
   ];
 }
 
-/** Plays the phases of `planShaking`. */
+/** Plays the phases of `planQuakeLoadPhases`. */
 export async function measureQuakeLoad(
   context: WaveformLoadContext,
   held: SustainedLoadResult,

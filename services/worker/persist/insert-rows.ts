@@ -40,7 +40,7 @@ export async function copyNewReadingRows(client: PoolClient, batch: SortedReadin
   return batch.refs.length;
 }
 
-/** Like `copyNewRows`, for a database without COPY. */
+/** Like `copyNewReadingRows`, for a database without COPY. */
 export const insertNewReadingRows = (client: PoolClient, batch: SortedReadingBatch): Promise<number> =>
   insert(client, INSERT_NEW, batch);
 

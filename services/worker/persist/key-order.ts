@@ -45,7 +45,7 @@ export function groupPacksByDevice(
  * Sorts a batch's single readings by partition and primary key. That insert order is the cheapest, and it prevents
  * deadlocks with workers of older releases, which take no shard locks.
  *
- * @param packs in the order of `groupByDevice`
+ * @param packs in the order of `groupPacksByDevice`
  */
 export function sortReadingsByPrimaryKey(packs: readonly PackWithMetricIds[]): SortedReadingBatch {
   const refs: ReadingRef[] = [];

@@ -45,8 +45,8 @@ async function commandLineOf(pid: number): Promise<readonly string[]> {
 const GUARDED = (guard: string): string => `
   if (process.env.GUARDED === 'yes') process.exit();
   process.env.GUARDED = 'yes';
-  const { openGuard } = await import(${JSON.stringify(guard)});
-  openGuard();
+  const { startOrphanProcessGuard } = await import(${JSON.stringify(guard)});
+  startOrphanProcessGuard();
   setTimeout(() => console.log('open'), 1000);
   setInterval(() => undefined, 1000);
 `;

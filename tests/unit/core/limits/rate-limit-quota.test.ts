@@ -42,7 +42,7 @@ class SharedState {
 const used = (policies: readonly RateLimitPolicy[], requests: number): number[] =>
   policies.map((policy) => requests * emissionIntervalUs(policy));
 
-/** One process that is told nothing by anybody, by decideRate alone. */
+/** One process that is told nothing by anybody, by checkRateLimit alone. */
 class Model {
   readonly #policies: readonly RateLimitPolicy[];
   #arrivalsUs: readonly number[];
@@ -71,7 +71,7 @@ const policySets = fc.array(policy, { minLength: 1, maxLength: 3 });
 const clocksAheadUs = fc.integer({ min: -1e9, max: 1e9 });
 const gapUs = fc.oneof({ weight: 9, arbitrary: fc.nat({ max: 20_000 }) }, fc.nat({ max: 2_000_000 }));
 
-test('without reports of others a process passes exactly what decideRate would', () => {
+test('without reports of others a process passes exactly what checkRateLimit would', () => {
   fc.assert(
     fc.property(policySets, fc.array(gapUs, { maxLength: 200, size: 'max' }), (policies, gapsUs) => {
       const allowance = allowanceOf(...policies);
@@ -85,7 +85,7 @@ test('without reports of others a process passes exactly what decideRate would',
   );
 });
 
-test('whatever is reported, when and by whom, a process never passes more than decideRate would', () => {
+test('whatever is reported, when and by whom, a process never passes more than checkRateLimit would', () => {
   const step = fc.record({
     gapUs,
     what: fc.constantFrom('request', 'request', 'request', 'send', 'receive', 'other process', 'restart'),
