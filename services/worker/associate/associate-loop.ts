@@ -18,6 +18,7 @@ import type { AlertLog, TransitionRequest } from '../../../platform/redis/alert-
 import { transitionCauseOf } from '../alerts/transition-cause.ts';
 import type { DetectionRegistryCache } from '../detect/registry-cache.ts';
 import { observeTransition, type WorkerMetrics } from '../metrics.ts';
+import { TimeSlicer } from '../time-slicer.ts';
 import { PresenceCache } from './presence-cache.ts';
 import { WarnedZoneResolver } from './warned-zone-resolver.ts';
 
@@ -118,7 +119,10 @@ export class TriggerAssociationLoop {
       const { quorums: rules } = await registry.rules();
       if (rules.some(({ wave }) => wave !== undefined)) void this.#zoneWarner.refresh();
       if (entries.length > 0 || association.quorums.isBusy) await this.#refreshPresence(association);
+      // Locating an origin is slow, and detection shares this thread.
+      const slicer = new TimeSlicer();
       for (const entry of entries) {
+        await slicer.next();
         if (stop?.aborted === true) return;
         await this.#processEntry(association, rules, entry);
       }
