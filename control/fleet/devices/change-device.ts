@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import type { DeviceUpdate } from '../../../contracts/operations/device.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import { changeRegistry, type RegistryChangeOptions, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, deviceAuditSubject, type AuditAction } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -135,8 +135,8 @@ async function setDeviceStatus(
   action: AuditAction,
   transition: (before: StatusFlags) => StatusFlags | undefined,
 ): Promise<Outcome<RegistryWriteResult<DeviceServiceStatus>>> {
-  const rights = { needs: 'operator', takesAway: action !== 'device.enable' } as const;
-  return await changeRegistry(stores, actor, rights, async (client, registryVersion) => {
+  const options: RegistryChangeOptions = { needs: 'operator', revokesAccess: action !== 'device.enable' };
+  return await changeRegistry(stores, actor, options, async (client, registryVersion) => {
     const device = await findDeviceAndCheckVersion(client, actor, id, expectedVersion);
     if (!device.ok) return device;
     const before = { disabled: device.value.disabled, retired: device.value.is_retired };
