@@ -118,7 +118,7 @@ async function takeScreenshots(
   await says(page, 'Earthquake near');
   await new Promise((resolve) => setTimeout(resolve, WAVE_PASSES_MS));
   await capture(page, 'now', folder);
-  const alert = String(await page.evaluate(`document.querySelector('.alarm h2 a').pathname`));
+  const alert = String(await page.evaluate(`document.querySelector('.alert-card h2 a').pathname`));
   const device = '/devices/openeew-006';
   for (const [name, path] of [
     ['public', '/public'],

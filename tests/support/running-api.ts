@@ -140,6 +140,8 @@ export async function openApi(
     TELLTALE_API_KEY_RING: KeyRing.createKey('test'),
     TELLTALE_API_TOKENS_DIR: mkdtempSync(join(tmpdir(), 'telltale-api-')),
     TELLTALE_API_SIGN_INS_PER_MINUTE: '1000',
+    // The default is a fixed port, on which another platform may be listening.
+    TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${await findFreePort()}`,
     ...settings,
   });
   try {

@@ -22,7 +22,7 @@ const READINGS: readonly LedgerReading[] = [0, 1, 2, 3].map((index) => ({
   timeUs: START_US + index,
   value: index / 2,
 }));
-const SOUND = { acknowledged: 4, stored: 4, lost: 0, altered: 0, oldestLostUs: null, duplicated: 0 };
+const SOUND = { acknowledged: 4, stored: 4, lost: 0, altered: 0, oldestLostUs: null, duplicated: 0, chunks: 0 };
 
 let made: TestDatabase;
 let database: pg.Pool;

@@ -85,7 +85,7 @@ test('an operator gives a device a status and tags, mutes a rule, and looks afte
       [['mute', 'strong-motion', '--for', 'soon'], /soon/],
       [['mute', 'no-rule', '--for', '1h'], /no rule has the id no-rule/],
       [['describe', 'dev-1'], /nothing to change/],
-      [['describe', 'dev-1', '--status', 'Serious'], /none of Actual, Exercise, Test/],
+      [['describe', 'dev-1', '--status', 'Serious'], /is not one of Actual, Exercise, Test/],
       [['describe', 'dev-1', '--tag', 'two words'], /is not a valid tag/],
       [['describe', 'nobody', '--no-tags'], /no device has the id nobody/],
     ] as const) {

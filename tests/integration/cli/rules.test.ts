@@ -110,9 +110,9 @@ test('what does not exist yet is applied with a warning, and doctor has it too',
   assert.equal(code, 0, stderr);
   assert.match(stderr, /3 rules are applied/);
   const doubts = [
-    /rule mistyped: there is no device celar-1 yet; is cellar-1 meant\?/,
+    /rule mistyped: there is no device celar-1 yet; did you mean cellar-1\?/,
     /rule mistyped: there is no zone no-such-zone yet/,
-    /rule mistyped: no device has sent the metric Pressure yet; is pressure meant\?/,
+    /rule mistyped: no device has sent the metric Pressure yet; did you mean pressure\?/,
     /rule cellar: pressure is sent in hPa, and without a unit the limits are in Pa: give it "unit": "hPa"/,
   ];
   for (const doubt of doubts) assert.match(stderr, doubt);

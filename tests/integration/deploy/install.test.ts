@@ -39,7 +39,7 @@ before(async () => {
   secrets = join(folder, 'secrets');
   // Once as the container does it, which is a process; the rest is the same without one.
   const { stdout } = await run(process.execPath, commandOf({}, folder));
-  assert.match(stdout, /^Made redis\/password, .*\.\n$/);
+  assert.match(stdout, /^Created redis\/password, .*\.\n$/);
 });
 after(() => rm(folder, { recursive: true, force: true }));
 
@@ -91,7 +91,7 @@ test('every secret is long, readable for its user alone, and stays what it is wh
 test('a secret that is missing is made of what is there, and no other one changes', async () => {
   const files = await describeFiles();
   await rm(join(secrets, 'worker/database-url'));
-  assert.equal(await init(), 'Made worker/database-url.');
+  assert.equal(await init(), 'Created worker/database-url.');
   const { 'secrets/worker/database-url': made, ...others } = await describeFiles();
   const { 'secrets/worker/database-url': lost, ...before } = files;
   assert.equal(made?.[0], lost?.[0]);
@@ -111,13 +111,13 @@ test('what an init that was ended halfway left of the signing keys is mended by 
   }
   // The public keys alone are written first.
   await rm(key);
-  assert.equal(await init(), 'Made tokens/signing-key.json.');
+  assert.equal(await init(), 'Created tokens/signing-key.json.');
   const published = JSON.parse(await readFile(jwks, 'utf8')) as { keys: { kid: string }[] };
   const { kid } = JSON.parse(await readFile(key, 'utf8')) as { kid: string };
   assert.ok(published.keys.some((each) => each.kid === kid));
   if (isRoot) assert.equal((await stat(key)).uid, CONTAINER_UIDS.worker);
   await rm(jwks);
-  assert.equal(await init(), 'Made tokens/jwks.json.');
+  assert.equal(await init(), 'Created tokens/jwks.json.');
   assert.equal((await stat(jwks)).mode & 0o777, 0o644);
   const others = (files: typeof before) =>
     Object.entries(files).filter(([path]) => !path.startsWith('secrets/tokens/'));
@@ -310,7 +310,7 @@ test('six nodes become a cluster with a replica for each master, once', async ()
       const count = (role: RegExp) => nodesKnown.match(role)?.length;
       assert.deepEqual([count(/master/g), count(/slave/g)], [NODES / 2, NODES / 2]);
     });
-    assert.match((await create()).stdout, /The cluster is there/);
+    assert.match((await create()).stdout, /The cluster already exists/);
   } finally {
     client.disconnect();
     await Promise.all(nodes.map((node) => node.stop(STOP_MS)));

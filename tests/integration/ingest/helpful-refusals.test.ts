@@ -100,7 +100,7 @@ test('one broken sensor is named, so that the others can be sent without it', as
       { n: 'temp', v: null },
       { n: 'soil', v: 31 },
     ]),
-    /^\/0\/v temp has no value \(v is null\): leave/,
+    /^\/0\/v temp has no value \(v is null\): omit/,
   );
 });
 

@@ -39,7 +39,7 @@ test('a migration that gives way to a service in a deadlock is made again', asyn
   await untilAwaited('one');
   await Promise.all([gate.query('COMMIT'), serving, migrating]);
 
-  assert.equal(said.filter((line) => line.includes('trying again')).length, 1);
+  assert.equal(said.filter((line) => line.includes('retrying')).length, 1);
   const { rows } = await gate.query<{ name: string }>('SELECT name FROM schema_migrations ORDER BY id');
   assert.deepEqual(
     rows.map(({ name }) => `${name}.sql`),
@@ -56,7 +56,7 @@ test('a migration that fails for another reason is not', async () => {
     migrate(empty.url, (line) => said.push(line)),
     /disk_full/,
   );
-  assert.equal(said.filter((line) => line.includes('trying again')).length, 0);
+  assert.equal(said.filter((line) => line.includes('retrying')).length, 0);
 });
 
 test('concurrent migrations take turns, and all succeed', async () => {
