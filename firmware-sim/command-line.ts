@@ -68,7 +68,7 @@ function createProgram(onDone: (exitCode: number) => void): Command {
       '--encoding <name>',
       'http-signature, jws or cose; MQTT needs one of the last two (default: http-signature)',
     )
-    .option('--compact', 'send waveforms as integer arrays, about a ninth of the bytes')
+    .option('--compact', 'send waveforms as integer arrays, about a seventh of the bytes')
     .option('--ledger <file>', 'write a JSON line for each acknowledged message; overwrites the file')
     .option('--reply-timeout <s>', 'how long a device waits for a response before it retries (default: 5)')
     .option('--drain <s>', 'how long to wait for pending acknowledgements at the end (default: 30)')

@@ -173,9 +173,7 @@ export const readingsResponseSchema = z.object({
       unit: z.string().nullable(),
       at_ms: z
         .array(z.number())
-        .describe(
-          'Milliseconds after `from`, ascending. Minute and hour buckets are included if they start in the time range.',
-        ),
+        .describe('Milliseconds after `from`, ascending. The first bucket may start before `from`.'),
       min: z.array(z.number().nullable()),
       max: z.array(z.number().nullable()),
       mean: z.array(z.number().nullable()),

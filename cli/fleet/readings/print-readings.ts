@@ -1,4 +1,5 @@
 import { listReadings, type StoredReading } from '../../../control/fleet/readings/list-readings.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
@@ -39,8 +40,13 @@ export async function printReadings(device: string, options: ReadingOptions): Pr
     { device, readings },
     options.csv === true ? formatCsv(HEADERS, readings.map(cells)) : table(readings),
   );
-  if (readings.length === limit)
-    printNotice(`showing the newest ${limit}; for older readings, raise --limit or set --to`);
+  const [oldest] = readings;
+  if (readings.length < limit || oldest === undefined) return;
+  // Other metrics may have readings at the oldest time too, so the next page includes that time.
+  const nextTo = formatTimestamptz(parseTimestampUs(oldest.time) + 1);
+  printNotice(
+    `showing the newest ${limit}; for older readings, raise --limit or set --to ${nextTo}, which repeats the oldest time`,
+  );
 }
 
 function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }: StoredReading) {
@@ -59,11 +65,16 @@ function table(readings: readonly StoredReading[]): readonly string[] {
   return formatTable(['time', 'metric', 'value', 'unit', ''], rows);
 }
 
+/** `Date.parse` drops the digits after the milliseconds. */
+function parseTimestampUs(text: string): number {
+  return Date.parse(text) * 1000 + Number((/\.\d{3}(\d{1,3})/.exec(text)?.[1] ?? '').padEnd(3, '0'));
+}
+
 /** Parses a timestamp, or a duration before now such as `1h`, into Unix microseconds. */
 function parseTimeOption(option: string, text: string | undefined, nowMs: number): number | undefined {
   if (text === undefined) return undefined;
-  const ms = TIME.test(text) ? Date.parse(text) : NaN;
-  if (!Number.isNaN(ms)) return ms * 1000;
+  const timeUs = TIME.test(text) ? parseTimestampUs(text) : NaN;
+  if (!Number.isNaN(timeUs)) return timeUs;
   if (/^\d+[smhd]$/.test(text)) return (nowMs - parseDurationMs(text)) * 1000;
   throw new UsageFailure(
     `${option} ${text} is not a valid time: use a timestamp with an offset, such as 2026-11-22T10:00:00Z, or a duration, such as 1h`,

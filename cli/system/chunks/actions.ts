@@ -87,6 +87,11 @@ export async function expandChunksToRows(options: OutputOptions & { readonly yes
         await progress.advance(Math.min(readings, usage.readings));
       }
     }
+    if (await loadChunksEnabled({ database })) {
+      throw new CommandFailure(
+        'chunks were enabled during the conversion, so new ones remain: disable them and run this command again',
+      );
+    }
     printConfirmation(options, { readings }, `readings converted to rows: ${readings}`);
   });
 }

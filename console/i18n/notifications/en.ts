@@ -212,7 +212,8 @@ export const notifications = {
     escalationDelay: (time: string) => `after ${time}`,
     unlessAcknowledged: 'unless acknowledged',
     reminders: (time: string) => `Reminders every ${time} until acknowledged.`,
-    noReminders: (time: string) => `Reminders (every ${time}) are not sent to machine webhooks.`,
+    noReminders: (time: string) =>
+      `Reminders (every ${time}) are not sent to integrations such as PagerDuty or webhooks.`,
     daily: (time: string, zone: string) =>
       `Sent as a daily summary at ${time} (${zone}), without escalation or reminders.`,
     notSummarised: (channels: string) => `Alerts by ${channels} are sent individually.`,

@@ -87,7 +87,7 @@ export const sensorHealth = {
   problemEnded: 'No longer occurring.',
   noise: 'Noise',
   rate: 'Sample rate',
-  atRest: 'At rest',
+  atRest: 'Acceleration at rest',
   tilt: 'Tilt',
   gaps: 'Recent gaps',
   interval: 'Reporting interval',

@@ -173,7 +173,8 @@ async function loadPoints(
     const { rows } = await database.query<Point>(
       `SELECT (extract(epoch FROM time) * 1000)::float8 AS at_ms, min, max, sum / nullif(numbers, 0) AS mean
        FROM readings_${resolution} WHERE device_id = $1 AND metric_id = $2 AND numbers > 0
-         AND time >= to_timestamp($3::float8) AND time < to_timestamp($4::float8) ORDER BY time LIMIT $5`,
+         AND time >= date_trunc('${resolution}', to_timestamp($3::float8), 'UTC') AND time < to_timestamp($4::float8)
+       ORDER BY time LIMIT $5`,
       [device, metricId, fromMs / 1000, toMs / 1000, limit],
     );
     return rows;

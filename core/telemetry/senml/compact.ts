@@ -8,8 +8,15 @@ import type { SenmlRecord } from './record.ts';
 
 const MIN_INTERVAL_S = 1e-6;
 
-export const decodeCompactSample = (integer: number, exponent: number): number =>
-  exponent < 0 ? integer / powerOfTen(-exponent) : integer * powerOfTen(exponent);
+/** A base value with no more decimals than the samples is added as an integer, which avoids floating-point error. */
+export function decodeCompactSample(integer: number, exponent: number, baseValue: number): number {
+  if (exponent >= 0) return integer * powerOfTen(exponent) + baseValue;
+  const scale = powerOfTen(-exponent);
+  const base = Math.round(baseValue * scale);
+  return base / scale === baseValue && Number.isSafeInteger(base)
+    ? (integer + base) / scale
+    : integer / scale + baseValue;
+}
 
 /** Offset of a sample from its record's time. */
 export const compactSampleOffsetUs = (index: number, intervalS: number): number => Math.round(index * intervalS * 1e6);
@@ -41,7 +48,8 @@ export function validateCompactRecord(
   for (let index = 0; index < samples.length; index += 1) {
     const sample = samples[index];
     if (typeof sample === 'number' && (sample | 0) === sample) continue;
-    return { field: `vi_/${index}`, detail: 'a sample must be a signed 32-bit integer: scale it with e_' };
+    const fix = typeof sample === 'number' ? 'scale it with e_' : 'after a missing sample, start a new record';
+    return { field: `vi_/${index}`, detail: `a sample must be a signed 32-bit integer: ${fix}` };
   }
   return undefined;
 }

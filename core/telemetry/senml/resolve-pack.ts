@@ -64,7 +64,8 @@ export function resolveSenmlPack(
   const resolver = new SenmlResolver(context);
   for (const [index, fields] of parsed.data.entries()) {
     const labels = Object.keys((input as object[])[index] ?? {});
-    const unknownLabels = labels.filter((label) => !Object.hasOwn(recordSchema.shape, label));
+    // Earlier releases ignored `__proto__`, although it ends in an underscore.
+    const unknownLabels = labels.filter((label) => label !== '__proto__' && !Object.hasOwn(recordSchema.shape, label));
     resolver.add(Object.assign(new SenmlRecord(), fields, unknownLabels.length > 0 && { unknownLabels }));
   }
   return resolver.finish();

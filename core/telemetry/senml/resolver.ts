@@ -110,11 +110,19 @@ export class SenmlResolver implements SenmlRecordSink {
     const unit = this.#resolveUnit(record);
     this.#checkValueFields(record);
     if (metric === undefined || this.#errors.length > errorsBefore) return;
-    if (record.vi_ === undefined) return this.#addReading(record, metric, unit, timeUs, record.v, isRelative);
+    if (record.vi_ === undefined)
+      return this.#addReading(
+        record,
+        metric,
+        unit,
+        timeUs,
+        record.v === undefined ? undefined : record.v + this.#baseValue,
+        isRelative,
+      );
     const { vi_: samples, e_: exponent = 0, dt_: intervalS = 0 } = record;
     this.#checkTime(record, timeUs + compactSampleOffsetUs(samples.length - 1, intervalS), 'dt_');
     for (let index = 0; index < samples.length && this.#errors.length === errorsBefore; index += 1) {
-      const value = decodeCompactSample(Number(samples[index]), exponent);
+      const value = decodeCompactSample(Number(samples[index]), exponent, this.#baseValue);
       this.#addReading(record, metric, unit, timeUs + compactSampleOffsetUs(index, intervalS), value, isRelative);
     }
   }
@@ -217,7 +225,7 @@ export class SenmlResolver implements SenmlRecordSink {
     if (vi_ !== undefined) {
       if (given > 0 || s !== undefined) this.#fail('', 'a record with vi_ cannot also have v, vs, vb or s');
     } else if (given > 1) this.#fail('', 'a record has one of v, vs and vb');
-    else if (given === 0 && s === undefined && vd === undefined) this.#fail('', 'a record has v, vs, vb or s');
+    else if (given === 0 && s === undefined && vd === undefined) this.#fail('', 'a record needs v, vs, vb, s or vi_');
   }
 
   /** Hot path, once per sample: positional parameters avoid an object for each. */
@@ -250,7 +258,7 @@ export class SenmlResolver implements SenmlRecordSink {
   }
 
   #resolveNumber(number: number, unit: PrimaryUnit | undefined): number {
-    const value = unit === undefined ? number + this.#baseValue : unit.toPrimary(number + this.#baseValue);
+    const value = unit === undefined ? number : unit.toPrimary(number);
     if (!Number.isFinite(value)) this.#fail('v', 'not a finite number');
     // Turns -0 into 0, as the JSON of a single reading does, so that rows and chunks hold the same value.
     return value + 0;

@@ -71,7 +71,7 @@ test('each rule of a pack has a refusal of its own', () => {
     [[{ n: 'a', v: 1, t: 1e300 }], '/0/t: not a time'],
     [[{ n: 'a', vd: 'AA' }], '/0/vd: data values are not accepted'],
     [[{ n: 'a', v: 1, vb: true }], '/0: a record has one of v, vs and vb'],
-    [[{ n: 'a' }], '/0: a record has v, vs, vb or s'],
+    [[{ n: 'a' }], '/0: a record needs v, vs, vb, s or vi_'],
     [[{ n: 'a', v: 1.7e308, bv: 1.7e308 }], '/0/v: not a finite number'],
     [[{ n: 'a', u: 'km', s: 1.7e308 }], '/0/s: not a finite number'],
     [[lat], '/0: the longitude of this time is missing'],

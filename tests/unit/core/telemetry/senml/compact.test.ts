@@ -56,6 +56,14 @@ test('malformed waveforms are rejected with a pointer to the field', () => {
   }
 });
 
+test('a base value gives the same decimal as sending the full sample', () => {
+  const { readings } = read(Buffer.from('[{"bv":9.8,"n":"z","dt_":0.01,"e_":-4,"vi_":[66,-1,71]}]'));
+  assert.deepEqual(
+    readings?.map(([, , value]) => value),
+    [9.8066, 9.7999, 9.8071],
+  );
+});
+
 test('a typed array of another kind, or with half a sample, is rejected with the supported tags', () => {
   for (const array of ['d8494400010002', 'd855440000803f', 'd84d43010002']) {
     const [error] = read(Buffer.from(`81a20061786376695f${array}`, 'hex'), SENML_CBOR).errors ?? [];
