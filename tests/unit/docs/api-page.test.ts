@@ -9,7 +9,7 @@ test('docs/api.md is what the routes of the API say; "npm run docs:api" writes i
 
 test('the page describes every group of routes that the service adds', () => {
   const added = (path: string) =>
-    new Set(readFileSync(path, 'utf8').match(/\badd(?:\w+Routes|Resources)(?=\((?:server, )?operations)/g) ?? []);
+    new Set(readFileSync(path, 'utf8').match(/\badd\w+Routes(?=\(\s*(?:server, )?operations)/g) ?? []);
   const described = added('generate/docs/api-document.ts');
   assert.ok(described.size > 5);
   assert.deepEqual(described, added('services/api/service.ts'));

@@ -36,9 +36,9 @@ test('no metric is made but by those that the page asks', () => {
   );
   assert.ok(files.length > 200);
   const makers = files.filter((file) =>
-    /new (Counter|Gauge|Histogram|Summary)\b|new MetricSet\b/.test(readFileSync(file, 'utf8')),
+    /new (Counter|Gauge|Histogram|Summary)\b|new MetricFactory\b/.test(readFileSync(file, 'utf8')),
   );
-  const described = /(^|\/)(metric-set|[a-z-]*metrics)\.ts$/;
+  const described = /(^|\/)(metric-factory|[a-z-]*metrics)\.ts$/;
   assert.deepEqual(
     makers.filter((file) => !described.test(file)),
     [],

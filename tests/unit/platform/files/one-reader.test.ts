@@ -22,6 +22,7 @@ const BY_THEMSELVES = [
   'platform/http/service-certificate.ts', // as TLS reads them
   'platform/http/tls-files.ts', // TLS itself reads them
   'platform/redis/script.ts',
+  'services/api/console/console-files.ts', // comes with the build
   'services/notifier/map/fonts.ts',
   'services/notifier/map/land.ts',
   'services/notifier/map/paint.ts', // the rasterizer's WebAssembly
