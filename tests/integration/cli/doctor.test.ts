@@ -194,7 +194,10 @@ test('dead letters wait', async () => {
   await eventually(async () => assert.equal(await stores.redis.xlen(redisKeys.deadLetters(0)), 1));
   const diagnosis = await diagnose(healthy);
   assert.ok(diagnosis.ok);
-  assertFinds(diagnosis, 'dead-letters', 'warning', { found: /^dead letters waiting to be replayed or discarded: 1/, fix: /telltale dlq list/ });
+  assertFinds(diagnosis, 'dead-letters', 'warning', {
+    found: /^dead letters waiting to be replayed or discarded: 1/,
+    fix: /telltale dlq list/,
+  });
 });
 
 test('the broker is away, or refuses the login', async () => {
