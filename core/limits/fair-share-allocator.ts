@@ -128,7 +128,8 @@ export class FairShareAllocator {
     this.#queueBound = {
       processed: this.#done.at(-1)?.[1] ?? 0,
       limit: (throughput * MAX_QUEUE_MS) / 1000,
-      reservedShare: maxMinFairShare(rates, RESERVED_FRACTION * throughput),
+      // The measured throughput is zero while rules work on one slow message, and light senders must still pass.
+      reservedShare: maxMinFairShare(rates, Math.max(this.#unthrottledRate, RESERVED_FRACTION * throughput)),
     };
   }
 

@@ -183,3 +183,14 @@ test('the small keep their share while the work stands still for a moment', () =
   }
   assert.ok(shares.share < 100, `the large still have ${shares.share}`);
 });
+
+test('a bounded queue admits a light sender even when no throughput has been measured', () => {
+  const allocator = new FairShareAllocator(10_000);
+  for (let nowMs = 0; nowMs <= 5000; nowMs += 100) {
+    allocator.tryAdmit('heavy', 50_000, nowMs);
+    assert.ok(allocator.tryAdmit('light', 100, nowMs), `rejected at ${nowMs} ms`);
+    allocator.adjust(nowMs + 1, false, nowMs);
+    allocator.boundQueue(nowMs + 1, nowMs);
+  }
+  assert.ok(!allocator.tryAdmit('heavy', 50_000, 5050));
+});
