@@ -111,6 +111,7 @@ export class FairShareAllocator {
     const fraction = Math.max(MIN_ADMIT_FRACTION, MAX_ADMIT_FRACTION * (1 - lagMs / ZERO_FRACTION_LAG_MS));
     // The longer window keeps shares above zero when rules spend a second on other shards.
     const allowed = Math.max(
+      this.#unthrottledRate,
       fraction * this.#throughputPerS(MEASURE_MS),
       MIN_ADMIT_FRACTION * this.#throughputPerS(RATE_WINDOW_MS),
     );

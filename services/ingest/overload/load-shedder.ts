@@ -15,8 +15,8 @@ const BYTES_PER_PACK = 200;
 const BYTES_PER_US = 5;
 /** Minimum rule utilisation at which a stalled shard is attributed to load. */
 const MIN_BUSY_RATIO = 0.5;
-/** Per-shard rate that is never throttled: two accelerometer packs a second. */
-const UNTHROTTLED_BYTES_PER_S = 10_000;
+/** Per-shard rate that is always admitted: four accelerometer packs, or 4 ms of rule time, a second. */
+const UNTHROTTLED_BYTES_PER_S = 20_000;
 
 /**
  * Sheds load while a shard's detection lags, by limiting each of its devices to a fair share. Runs before signature
