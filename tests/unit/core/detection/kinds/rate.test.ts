@@ -272,6 +272,6 @@ test('a checkpoint of before there were kinds is one of thresholds, and a kind o
 test('a stretch that is no time, and a clear limit beyond the limit, are refused', () => {
   assert.throws(() => ruleWith({ over_s: 0 }), /over_s/);
   assert.throws(() => ruleWith({ over_s: undefined }), /over_s/);
-  assert.throws(() => ruleWith({ clear_limit: 2 }), /clear limit/);
+  assert.throws(() => ruleWith({ clear_limit: 2 }), /recovery threshold must be at (most|least) the threshold/);
   assert.throws(() => deviceRuleSchema.parse({ ...ruleWith(), kind: 'speed' }), /kind/);
 });

@@ -216,6 +216,9 @@ test('evaluating every reading twice gives the same transitions as once', () => 
 });
 
 test('a clear limit beyond the limit is refused', () => {
-  assert.throws(() => ruleWith({ clear_limit: 11 }), /clear limit/);
-  assert.throws(() => ruleWith({ when: 'below', limit: 1, clear_limit: 0 }), /clear limit/);
+  assert.throws(() => ruleWith({ clear_limit: 11 }), /recovery threshold must be at (most|least) the threshold/);
+  assert.throws(
+    () => ruleWith({ when: 'below', limit: 1, clear_limit: 0 }),
+    /recovery threshold must be at (most|least) the threshold/,
+  );
 });
