@@ -56,7 +56,7 @@ async function removeStored(
   return found;
 }
 
-/** Together well below the smallest demo cap, so that readings are checked before they expire. */
+/** The audit must run well within the shortest demo retention, so that it checks readings before they expire. */
 const AUDIT_INTERVAL_MS = 20_000;
 const STORED_DEADLINE_MS = 60_000;
 
