@@ -1,0 +1,188 @@
+/**
+ * Contract between the gateway process and the decoders of sensor formats. A decoder is stateful but does no I/O and
+ * reads no clock: the same messages in the same order give the same results. `createMessageDecoder` in
+ * message-decoder.ts implements it.
+ */
+
+/** Larger messages are dropped unparsed. */
+export const MAX_MESSAGE_BYTES = 256 * 1024;
+/** At the limit, the least recently seen device that is not adopted is evicted. */
+export const MAX_DISCOVERED_DEVICES = 2000;
+
+export const SOURCE_NAMES = [
+  'home-assistant',
+  'tasmota',
+  'shelly',
+  'raspberry-shake',
+  'things-stack',
+  'chirpstack',
+  'rtl_433',
+  'json',
+] as const;
+export type SourceName = (typeof SOURCE_NAMES)[number];
+
+/** Has either `topic` or `path`. */
+export interface SourceMessage {
+  /** Arrival time in Unix seconds. */
+  readonly at: number;
+  /** MQTT topic. */
+  readonly topic?: string | undefined;
+  /** `udp:<port>` for a datagram, or the path and query of an HTTP request, such as `/chirpstack?event=up`. */
+  readonly path?: string | undefined;
+  readonly payload: Uint8Array | string;
+  readonly retained?: boolean | undefined;
+  /** Sender's IP address, without a port. */
+  readonly from?: string | undefined;
+}
+
+/** Metric name and unit by field path (`a.b`, `a[0]`). The unit may be any spelling the gateway knows, or null. */
+export type FieldMap = Readonly<Record<string, readonly [metric: string, unit?: string | null | undefined]>>;
+
+/** Reads JSON messages that no built-in source covers. */
+export interface JsonMapping {
+  /** MQTT topic filter, or an HTTP path starting with `/`. Both may contain `+` and `#`. */
+  readonly topic: string;
+  /** Fixed device id. Without this and `deviceField`, the id is the levels matched by wildcards, or the topic. */
+  readonly device?: string | undefined;
+  /** Path of the field that holds the device id. */
+  readonly deviceField?: string | undefined;
+  /** Path of the field that holds the time: ISO 8601 with a zone, or Unix seconds or milliseconds. */
+  readonly timeField?: string | undefined;
+  readonly fields?: FieldMap | undefined;
+}
+
+export interface ShakeSettings {
+  readonly device: string;
+  /** One of `SHAKE_MODELS`. */
+  readonly model: string;
+}
+
+/** A name without a board version means the current board. */
+export const SHAKE_MODELS = [
+  'RS1D',
+  'RS1D-V6',
+  'RS3D',
+  'RS3D-V3',
+  'RS4D',
+  'RS4D-V5',
+  'RS4D-V4',
+  'RBOOM',
+  'RS&BOOM',
+] as const;
+
+export interface DecoderSettings {
+  /** By sender address. A datagram from any other address yields a device that needs a model, and no readings. */
+  readonly shakes?: Readonly<Record<string, ShakeSettings>> | undefined;
+  /** Field mappings by device id, for LoRaWAN, rtl_433 and JSON devices. They override those of a `JsonMapping`. */
+  readonly fields?: Readonly<Record<string, FieldMap>> | undefined;
+  /** Field mapping for LoRaWAN devices that have no entry in `fields`. */
+  readonly defaultFields?: FieldMap | undefined;
+  readonly mappings?: readonly JsonMapping[] | undefined;
+  /** Ids of adopted devices, which are never evicted. Other devices yield readings too, to show live values. */
+  readonly adopted?: readonly string[] | undefined;
+  /** Home Assistant's discovery prefix; `homeassistant` by default. */
+  readonly discoveryPrefix?: string | undefined;
+}
+
+/** Ingest accepts its device id, metric name, unit and value. A device has at most 64 metrics. */
+export interface DecodedReading {
+  readonly device: string;
+  readonly metric: string;
+  readonly value: number | boolean;
+  /** Primary SenML unit. */
+  readonly unit: string | null;
+  /** Unix seconds, with at most microsecond precision. */
+  readonly time: number;
+  /** `arrival` if the message has no usable timestamp: its age is unknown when it comes from a broker's backlog. */
+  readonly timeSource: 'source' | 'arrival';
+}
+
+export type DropCode =
+  | 'too_large'
+  | 'malformed'
+  | 'unrecognized'
+  | 'not_a_reading'
+  | 'discovery_off'
+  | 'not_understood'
+  | 'disabled'
+  | 'not_configured'
+  | 'unmapped'
+  | 'source_error'
+  | 'retained'
+  | 'no_value'
+  | 'text'
+  | 'repeat'
+  | 'probe_error'
+  | 'too_old'
+  | 'in_future'
+  | 'unit_changed'
+  | 'limit';
+
+export interface DropReason {
+  readonly code: DropCode;
+  /** An English sentence of at most 300 characters. It may quote the message, so treat it as untrusted text. */
+  readonly message: string;
+  readonly device?: string | undefined;
+  readonly metric?: string | undefined;
+}
+
+export interface DiscoveredMetric {
+  readonly name: string;
+  /** Primary SenML unit. */
+  readonly unit: string | null;
+  readonly kind: 'number' | 'boolean';
+  /** Sampling rate of a waveform. All channels of a device that share a time belong in one pack. */
+  readonly rateHz?: number | undefined;
+}
+
+export interface DiscoveredDevice {
+  readonly id: string;
+  readonly source: SourceName;
+  /** Display name from the source. It may change; the id does not. */
+  readonly name?: string | undefined;
+  readonly model?: string | undefined;
+  /** Sender address of a Raspberry Shake. */
+  readonly address?: string | undefined;
+  /** What a person must set before the device yields readings. */
+  readonly needs?: 'model' | 'fields' | undefined;
+  /** An earlier rtl_433 device of the same model and channel, which this may be after a battery change. */
+  readonly successorOf?: string | undefined;
+  readonly metrics: readonly DiscoveredMetric[];
+  /** Fields of the latest messages that have no mapping, with their last values. */
+  readonly unmapped: readonly { readonly field: string; readonly value: number | boolean }[];
+  /** Announced entities that yield no readings, such as those whose template computes something. */
+  readonly notUnderstood: readonly { readonly entity: string; readonly reason: string }[];
+  /** Arrival time of the latest message from or about the device, in Unix seconds. */
+  readonly lastSeen: number;
+}
+
+export interface DecodeResult {
+  /** Undefined if no source recognized the message. */
+  readonly source: SourceName | undefined;
+  readonly readings: readonly DecodedReading[];
+  /** Empty together with `readings` only for an announcement that was understood. */
+  readonly dropped: readonly DropReason[];
+  /** Ids of the devices that the message came from or announced. */
+  readonly devices: readonly string[];
+}
+
+/** Opaque and JSON-serializable: devices, their metric names and their announcements. */
+export interface DecoderSnapshot {
+  readonly version: number;
+  readonly [part: string]: unknown;
+}
+
+export interface MessageDecoder {
+  /** Never throws. */
+  decode(message: SourceMessage): DecodeResult;
+  /** Replaces all settings, from the next message on. */
+  configure(settings: DecoderSettings): void;
+  device(id: string): DiscoveredDevice | undefined;
+  devices(): DiscoveredDevice[];
+  /** MQTT topic filters that cover all built-in sources, mappings and announced state topics. They may overlap. */
+  subscriptions(): string[];
+  /** Increases when `snapshot()` or `subscriptions()` may have changed; a new value alone does not increase it. */
+  readonly revision: number;
+  /** Pass it to `createMessageDecoder` after a restart, so that metric names stay fixed. */
+  snapshot(): DecoderSnapshot;
+}
