@@ -1,0 +1,189 @@
+import { z } from 'zod';
+
+/**
+ * Control protocol between a gateway and the API service: JSON over HTTP, errors as problem details with a `code`.
+ * Readings do not use it: the gateway signs them with each device's own key and posts them to ingest.
+ *
+ * The gateway generates every secret and saves it before the request that registers it, so any request can be repeated
+ * after a lost reply. Both sides ignore unknown fields. Times are Unix seconds.
+ *
+ * Status 401 means that the token or secret is unknown, expired or revoked. After 429 or 5xx the gateway keeps sending
+ * readings with the adoptions it has saved, and retries.
+ */
+export const GATEWAY_ENROL_PATH = '/v1/gateway/enrol';
+export const GATEWAY_SYNC_PATH = '/v1/gateway/sync';
+export const GATEWAY_KEYS_PATH = '/v1/gateway/keys';
+
+export const GATEWAY_SYNC_INTERVAL_S = 2;
+
+/** The gateway truncates texts and lists to these limits: the API rejects a request that exceeds one. */
+export const GATEWAY_LIMITS = {
+  /** Body of a sync request. */
+  syncBytes: 2 * 1024 * 1024,
+  heardSensors: 1000,
+  adoptedSensors: 2000,
+  /** Values, and mappable fields, of one sensor. */
+  values: 64,
+  topics: 1000,
+  topicChars: 256,
+  payloadChars: 512,
+  /** Ids, names, metrics, fields and text values. */
+  nameChars: 128,
+  /** Errors, notes and drop reasons. */
+  messageChars: 300,
+  /** Drop reasons of one message, and notes of one gateway. */
+  messages: 8,
+  inputs: 16,
+  keysPerRequest: 100,
+} as const;
+
+const name = z.string().max(GATEWAY_LIMITS.nameChars);
+const message = z.string().max(GATEWAY_LIMITS.messageChars);
+const messages = z.array(message).max(GATEWAY_LIMITS.messages);
+const time = z.number().min(0).max(1e11);
+const amount = z.number().min(0);
+
+/** Prefix of the gateway's credential, followed by 32 random bytes in base64url. Sent as `Authorization: Bearer`. */
+export const GATEWAY_SECRET_PREFIX = 'tgs_';
+export const gatewaySecretSchema = z.string().regex(/^tgs_[A-Za-z0-9_-]{43}$/, 'tgs_ and 32 bytes in base64url');
+
+/** Exchanges the one-time token for a credential. The same token with the same secret succeeds again. */
+export const gatewayEnrolRequestSchema = z.object({ token: z.string().max(256), secret: gatewaySecretSchema });
+export type GatewayEnrolRequest = z.output<typeof gatewayEnrolRequestSchema>;
+
+export const gatewayEnrolReplySchema = z.object({
+  gateway: z.string(),
+  /** Base URL for readings, unless the gateway's operator overrides it. */
+  ingest_url: z.string(),
+});
+export type GatewayEnrolReply = z.output<typeof gatewayEnrolReplySchema>;
+
+export const gatewayStatusSchema = z.object({
+  version: name,
+  /** Brokers and listening ports. `address` must not contain a login. */
+  inputs: z
+    .array(z.object({ kind: name, address: message, connected: z.boolean(), error: message.nullable() }))
+    .max(GATEWAY_LIMITS.inputs),
+  queue: z.object({
+    readings: amount,
+    bytes: amount,
+    max_bytes: amount,
+    /** Age of the oldest queued reading; 0 for an empty queue. */
+    backlog_hours: amount,
+    /** Hours that fit into `max_bytes` at the current rate; null until a rate is known. */
+    capacity_hours: amount.nullable(),
+    /** Readings that were discarded because the queue was full, and when that last happened. */
+    dropped: amount,
+    last_dropped_at: time.nullable(),
+  }),
+  /** Why readings do not reach ingest at the moment; null while they do. */
+  ingest_error: message.nullable(),
+  /** Advice for the operator, such as "Zigbee2MQTT is heard, but its discovery is off". */
+  notes: messages,
+});
+export type GatewayStatus = z.output<typeof gatewayStatusSchema>;
+
+const value = z.union([z.number(), z.boolean(), name]);
+const readingSchema = z.object({ metric: name, value, unit: name.nullable() });
+
+export const heardSensorSchema = z.object({
+  /** The gateway's stable id for the sensor, and the default device id on adoption. */
+  sensor: name.min(1),
+  /** The decoder, such as `tasmota`. */
+  source: name,
+  /** Name and product as the sensor announces them. */
+  name: name.nullable(),
+  product: name.nullable(),
+  /** Null if it was announced but has sent nothing yet. */
+  last_seen: time.nullable(),
+  /** Latest value of each metric. */
+  values: z.array(readingSchema).max(GATEWAY_LIMITS.values),
+  /** If present, adoption requires one of these models (Raspberry Shake). */
+  models: z.array(name).max(32).optional(),
+  /** Decoded fields without units, which a person maps to metrics (LoRaWAN). */
+  fields: z
+    .array(z.object({ field: name, value }))
+    .max(GATEWAY_LIMITS.values)
+    .optional(),
+});
+export type HeardSensor = z.output<typeof heardSensorSchema>;
+
+/** The last message on an MQTT topic, HTTP path or UDP sender, and its outcome. */
+export const heardTopicSchema = z.object({
+  topic: z.string().max(GATEWAY_LIMITS.topicChars),
+  at: time,
+  /** Untrusted text. */
+  payload: z.string().max(GATEWAY_LIMITS.payloadChars),
+  /** The last value of each metric that the message produced. */
+  readings: z.array(readingSchema.extend({ sensor: name })).max(GATEWAY_LIMITS.values),
+  /** Why the message, or parts of it, produced no reading. */
+  dropped: messages,
+});
+export type HeardTopic = z.output<typeof heardTopicSchema>;
+
+export const gatewayInventorySchema = z.object({
+  sensors: z.array(heardSensorSchema).max(GATEWAY_LIMITS.heardSensors),
+  topics: z.array(heardTopicSchema).max(GATEWAY_LIMITS.topics),
+});
+export type GatewayInventory = z.output<typeof gatewayInventorySchema>;
+
+export const gatewaySyncRequestSchema = z.object({
+  /** Revision of the adoptions that the gateway holds; null requests them in any case. */
+  revision: z.int().nullable(),
+  status: gatewayStatusSchema,
+  /** Replaces the previous one. Sent in the first request, and whenever the last reply had `send_inventory`. */
+  inventory: gatewayInventorySchema.optional(),
+});
+export type GatewaySyncRequest = z.output<typeof gatewaySyncRequestSchema>;
+
+/** Decoded field to metric and SenML unit (null for none). */
+export const fieldMappingSchema = z.record(name, z.tuple([name, name.nullable()]));
+export type FieldMapping = z.output<typeof fieldMappingSchema>;
+
+export const adoptionSchema = z.object({
+  sensor: z.string(),
+  /** The platform's device id, under which the gateway signs. */
+  device: z.string(),
+  model: z.string().nullable(),
+  fields: fieldMappingSchema.nullable(),
+  /** The key id that this gateway last registered for the device; null until it has registered one. */
+  key_id: z.string().nullable(),
+});
+export type Adoption = z.output<typeof adoptionSchema>;
+
+export const gatewaySyncReplySchema = gatewayEnrolReplySchema.extend({
+  revision: z.int(),
+  /** All adopted sensors. Omitted if the request had the current revision. */
+  adopted: z.array(adoptionSchema).optional(),
+  /** True while somebody has the gateway's page open, and every few seconds otherwise. */
+  send_inventory: z.boolean(),
+});
+export type GatewaySyncReply = z.output<typeof gatewaySyncReplySchema>;
+
+/**
+ * Registers the credentials of adopted devices. Repeating an entry changes nothing. Ingest may reject a new key for a
+ * moment, until the registry projection has it.
+ */
+export const gatewayKeysRequestSchema = z.object({
+  keys: z
+    .array(
+      z.object({
+        device: name,
+        /** Random, because a device that moves to another gateway cannot reuse a key id. At most 32 of A-Za-z0-9_-. */
+        key_id: name,
+        /** Uncompressed SEC 1 point of a P-256 key, base64url. */
+        public_key: z.string().max(1024),
+        /** From `createApiKey`. The platform stores only its hash. */
+        api_key: name,
+      }),
+    )
+    .min(1)
+    .max(GATEWAY_LIMITS.keysPerRequest),
+});
+export type GatewayKeysRequest = z.output<typeof gatewayKeysRequestSchema>;
+
+export const gatewayKeysReplySchema = z.object({
+  /** Entries that were not registered. All others were. */
+  rejected: z.array(z.object({ device: z.string(), code: z.string(), detail: z.string() })),
+});
+export type GatewayKeysReply = z.output<typeof gatewayKeysReplySchema>;
