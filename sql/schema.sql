@@ -634,6 +634,19 @@ CREATE TABLE public.device_keys (
 );
 
 --
+-- Name: device_maintenance; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.device_maintenance (
+    device_id text NOT NULL,
+    starts_at timestamp with time zone NOT NULL,
+    ends_at timestamp with time zone NOT NULL,
+    note text,
+    started_by text NOT NULL,
+    CONSTRAINT device_maintenance_check CHECK ((ends_at >= starts_at))
+);
+
+--
 -- Name: device_positions; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -667,6 +680,7 @@ CREATE TABLE public.devices (
     retired_at timestamp with time zone,
     version integer DEFAULT 1 NOT NULL,
     report_interval_s integer,
+    replaced_at timestamp with time zone,
     CONSTRAINT devices_class_check CHECK ((class = ANY (ARRAY['fixed'::text, 'mobile'::text]))),
     CONSTRAINT devices_id_check CHECK ((id ~ '^[A-Za-z0-9][A-Za-z0-9:._-]{0,127}$'::text)),
     CONSTRAINT devices_name_check CHECK (((name <> ''::text) AND (length(name) <= 200))),
@@ -1308,6 +1322,13 @@ ALTER TABLE ONLY public.device_keys
     ADD CONSTRAINT device_keys_thumbprint_key UNIQUE (thumbprint);
 
 --
+-- Name: device_maintenance device_maintenance_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.device_maintenance
+    ADD CONSTRAINT device_maintenance_pkey PRIMARY KEY (device_id, starts_at);
+
+--
 -- Name: device_positions device_positions_pkey; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -1933,6 +1954,13 @@ ALTER TABLE ONLY public.demo_devices
 
 ALTER TABLE ONLY public.device_keys
     ADD CONSTRAINT device_keys_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id);
+
+--
+-- Name: device_maintenance device_maintenance_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.device_maintenance
+    ADD CONSTRAINT device_maintenance_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
 
 --
 -- Name: drill_people drill_people_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

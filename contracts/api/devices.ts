@@ -11,6 +11,7 @@ import {
   geoJsonPointSchema,
   repeatableQueryParam,
 } from './common.ts';
+import { maintenanceSchema } from './maintenance.ts';
 import { sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';
 
 /** `/v1/devices` */
@@ -34,6 +35,8 @@ const deviceSummary = {
   /** Last-seen time; null if the device has never sent a message. */
   heard_at: timestampSchema.nullable(),
   position: geoJsonPointSchema.nullable(),
+  /** The current maintenance period; omitted if there is none. `state` still says whether the device is sending. */
+  maintenance: maintenanceSchema.optional(),
 };
 
 /** Query of `GET /v1/devices/map`, which lists devices by id with only the fields that a map needs. */

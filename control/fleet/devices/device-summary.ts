@@ -1,9 +1,11 @@
 import type { DeviceListItem, MapDevice } from '../../../contracts/api/devices.ts';
 import type { NamedRef, GeoJsonPoint } from '../../../contracts/api/common.ts';
+import type { Maintenance } from '../../../contracts/api/maintenance.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { CURRENT_MAINTENANCE_SQL } from './maintenance-periods.ts';
 import type { FleetPresence } from './presence.ts';
 import { toApiSensorProblems, readSensorProblemsForDevices } from './sensor-health.ts';
 
@@ -15,11 +17,12 @@ export interface DeviceSummaryRow {
   readonly lon: number | null;
   /** Last-seen time stored in PostgreSQL, in Unix milliseconds. */
   readonly heard_ms: number | null;
+  readonly maintenance: Maintenance | null;
 }
 
 /** Columns of a device summary. The query must join `devices d` with `device_clocks c`. */
 export const DEVICE_SUMMARY_COLUMNS = `d.id, d.name, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-  floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms`;
+  floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms, ${CURRENT_MAINTENANCE_SQL} AS maintenance`;
 
 export const toGeoJsonPoint = ({ lat, lon }: Pick<DeviceSummaryRow, 'lat' | 'lon'>): GeoJsonPoint | null =>
   lat === null || lon === null ? null : { type: 'Point', coordinates: [lon, lat] };
@@ -32,6 +35,7 @@ export function toMapDevice(row: DeviceSummaryRow, fleet: FleetPresence): MapDev
     state: fleet.stateOf(row),
     heard_at: seenMs === null ? null : new Date(seenMs).toISOString(),
     position: toGeoJsonPoint(row),
+    ...(row.maintenance && { maintenance: row.maintenance }),
   };
 }
 

@@ -17,6 +17,8 @@ import {
   type Device,
   type MapDevice,
 } from '../../../contracts/api/devices.ts';
+import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../../../contracts/api/maintenance.ts';
+import { listMaintenancePeriods } from '../../../control/fleet/devices/maintenance-periods.ts';
 import { loadDeviceRejectionStats } from '../../../control/fleet/devices/device-rejections.ts';
 import {
   loadDeviceDetails,
@@ -107,6 +109,18 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     params: deviceIdParamsSchema,
     reply: deviceRejectionsSchema,
     handle: async ({ actor }, { params: { id } }) => await loadDeviceRejectionStats(stores, actor, id),
+  });
+
+  operations.add({
+    ...common,
+    path: '/v1/maintenance-periods',
+    summary: 'List past and current maintenance periods of devices, newest first',
+    query: maintenancePeriodsQuerySchema,
+    reply: maintenancePeriodsSchema,
+    handle: async ({ actor }, { query }) => {
+      const page = await listMaintenancePeriods(stores, actor, query);
+      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+    },
   });
 }
 

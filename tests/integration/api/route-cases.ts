@@ -158,6 +158,12 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     assert.equal(samples.length, 1),
   ),
   'GET /v1/devices/{id}/refusals': ofDevice('/refusals', (body) => assert.deepEqual(body, { items: [], accepted: 1 })),
+  'GET /v1/maintenance-periods': {
+    needs: 'viewer',
+    right: { path: '/v1/maintenance-periods' },
+    bad: { path: '/v1/maintenance-periods?from=yesterday', pointer: '/from' },
+  },
+
   'GET /v1/zones': {
     needs: 'viewer',
     right: {
