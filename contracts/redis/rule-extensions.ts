@@ -3,13 +3,14 @@
  * as its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
  */
 import { z } from 'zod';
-import type { QuorumRule } from '../../core/detection/rules/rule.ts';
+import type { QuorumRule, ThresholdRule } from '../../core/detection/rules/rule.ts';
 
 export const RULE_EXTENSION_FIELDS: readonly string[] = [
   'intensity_levels',
   'strong_motion',
   'adaptive',
-] satisfies (keyof QuorumRule)[];
+  'or_below',
+] satisfies (keyof QuorumRule | keyof ThresholdRule)[];
 
 export const ruleFieldsSchema = z.record(z.string(), z.unknown());
 type RuleFields = Readonly<Record<string, unknown>>;

@@ -11,6 +11,7 @@ import type { Evidence, Severity } from '../../alerts/alert.ts';
 import { advanceHysteresis, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
+import { isOnLowerSide } from '../rules/rule-limits.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
 
@@ -157,14 +158,14 @@ function evidenceOf(
   rule: Exclude<DeviceRule, { readonly kind: 'absence' }>,
   kind: RuleTransition['kind'],
   severity: Severity,
-  { readings, computedValue }: LimitCheckResult,
+  { measure, readings, computedValue }: LimitCheckResult,
 ): Evidence {
   // Assigned field by field: spreading several objects is many times slower.
   const evidence: { -readonly [Field in keyof Omit<Evidence, 'readings'>]: Evidence[Field] } = {
     rule_version: rule.version,
   };
   if (rule.kind === 'geofence') evidence.zone = rule.zone;
-  else evidence.limit = limitOf(rule, kind, severity);
+  else evidence.limit = limitOf(rule, kind, severity, measure.value);
   if (computedValue !== undefined) evidence.measure = computedValue;
   if ('unit' in rule && rule.unit !== undefined) evidence.unit = rule.unit;
   return Object.assign(evidence, {
@@ -172,12 +173,16 @@ function evidenceOf(
   });
 }
 
-/** The limit that was crossed: the clear limit, or the limit of the level with this severity. */
+/** The limit that was crossed: the clear limit, or the limit of the level with this severity. In a range, on the value's side. */
 function limitOf(
   rule: Extract<DeviceRule, { readonly limit: number }>,
   kind: RuleTransition['kind'],
   severity: Severity,
+  value = NaN,
 ): number {
+  if (rule.kind === 'threshold' && rule.or_below !== undefined && isOnLowerSide(rule, value)) {
+    return kind === 'cleared' ? rule.or_below.clear_limit : rule.or_below.limit;
+  }
   if (kind === 'cleared') return rule.clear_limit;
   if (severity === rule.severity) return rule.limit;
   return rule.levels.find((level) => level.severity === severity)?.limit ?? rule.limit;

@@ -17,6 +17,8 @@ export interface HysteresisLimits {
   readonly when: 'above' | 'below' | 'beyond';
   readonly limit: number;
   readonly clear_limit: number;
+  /** Lower end of a range. Only with `above`. */
+  readonly or_below?: { readonly limit: number; readonly clear_limit: number } | undefined;
   readonly duration_s: number;
   readonly clear_after_s: number;
 }
@@ -193,17 +195,24 @@ export function advanceHysteresis(
   return { raised: hysteresis.raised, metrics: hysteresis.metrics };
 }
 
-type Limits = Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit'>;
+type Limits = Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit' | 'or_below'>;
 
 /** Copies the limits into an object of one shape, which keeps `classifyAgainstLimits` monomorphic although rules vary in shape. */
-export const pickLimits = ({ when, limit, clear_limit }: Limits): Limits => ({ when, limit, clear_limit });
+export const pickLimits = ({ when, limit, clear_limit, or_below }: Limits): Limits => ({
+  when,
+  limit,
+  clear_limit,
+  or_below,
+});
 
 /** Whether a value is beyond the limit, within the clear limit, or in the band between them, as NaN is. */
 export function classifyAgainstLimits(
-  { when, limit, clear_limit: clearLimit }: Limits,
+  { when, limit, clear_limit: clearLimit, or_below: lower }: Limits,
   value: number,
 ): 'beyond' | 'band' | 'within' {
   if (when === 'below') return value < limit ? 'beyond' : value >= clearLimit ? 'within' : 'band';
+  if (lower !== undefined && when === 'above' && value < lower.clear_limit)
+    return value < lower.limit ? 'beyond' : 'band';
   const size = when === 'above' ? value : Math.abs(value);
   return size > limit ? 'beyond' : size <= clearLimit ? 'within' : 'band';
 }

@@ -2,6 +2,7 @@
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import type { ConditionRule, RuleState } from '../engine/state.ts';
+import { isOnLowerSide } from '../rules/rule-limits.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 
 /** An alert that late readings have raised and that has not been published. Times are by the device's clock. */
@@ -61,8 +62,9 @@ export function withExtremeReading(
   const [known] = peak.evidence.readings;
   const reading = convertToRuleUnit(rule, given);
   if (rule.kind !== 'threshold' || known === undefined || reading === undefined) return excursion;
-  const excess = (value: number): number =>
-    rule.when === 'beyond' ? Math.abs(value) : rule.when === 'above' ? value : -value;
+  // The peak stays on the side of a range whose limit the evidence names.
+  const isBelow = rule.when === 'below' || isOnLowerSide(rule, known.value);
+  const excess = (value: number): number => (rule.when === 'beyond' ? Math.abs(value) : isBelow ? -value : value);
   if (excess(reading.value) <= excess(known.value)) return excursion;
   const { device, metric, timeUs, value } = reading;
   const evidence = { ...peak.evidence, readings: [{ device, metric, time_us: timeUs, value }] };

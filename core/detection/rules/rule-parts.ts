@@ -98,7 +98,7 @@ export const numericRuleFields = {
   unit: unitSchema.optional(),
 };
 
-const levelLimits = {
+export const levelLimits = {
   limit: z.number(),
   /** Recovery threshold (hysteresis): the alert clears only on the safe side of this value. */
   clear_limit: z.number(),

@@ -4,7 +4,7 @@
  */
 import { parseDeviceId } from '../../identity/ids.ts';
 import { earthquakeFieldErrors } from './earthquake-fields.ts';
-import type { Rule } from './rule.ts';
+import type { Rule, ThresholdRule } from './rule.ts';
 import { TAG_PATTERN, ZONE_ID_PATTERN } from './rule-parts.ts';
 import { explainAmbiguousTimeZone } from './time-zone-name.ts';
 
@@ -45,10 +45,27 @@ export function ruleValidationErrors(rule: Rule): readonly RuleValidationError[]
     ...nameErrors('scope.tags', tags, TAG_NAME),
     ...rule.mutes.flatMap(({ devices: muted }, index) => nameErrors(`mutes[${index}].devices`, muted, DEVICE)),
     ...(rule.kind === 'quorum' ? earthquakeFieldErrors(rule) : []),
+    ...(rule.kind === 'threshold' ? rangeErrors(rule) : []),
     ...(timeZoneError === undefined
       ? []
       : [{ member: 'schedule.time_zone', detail: `${JSON.stringify(rule.schedule?.time_zone)}: ${timeZoneError}` }]),
   ];
+}
+
+function rangeErrors({
+  when,
+  limit,
+  clear_limit: clearLimit,
+  or_below: lower,
+}: ThresholdRule): readonly RuleValidationError[] {
+  if (lower === undefined) return [];
+  if (when !== 'above')
+    return [{ member: 'or_below', detail: 'a range needs "when": "above", with its upper end as "limit"' }];
+  if (lower.limit >= limit)
+    return [{ member: 'or_below.limit', detail: `the lower limit must be below the upper limit, ${limit}` }];
+  if (lower.clear_limit >= lower.limit && lower.clear_limit < clearLimit) return [];
+  const detail = `the lower recovery threshold must be at least ${lower.limit}, and below the upper one, ${clearLimit}`;
+  return [{ member: 'or_below.clear_limit', detail }];
 }
 
 export const explainInvalidDeviceName = (name: string): string | undefined => explainName(name, DEVICE);

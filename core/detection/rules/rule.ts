@@ -6,6 +6,7 @@ import {
   thresholdFields,
   commonRuleFields,
   deviceRuleFields,
+  levelLimits,
   numericRuleFields,
   ruleIdSchema,
   unitSchema,
@@ -15,7 +16,16 @@ import {
 
 /** Compares each value with the limits. */
 const thresholdRuleSchema = withThresholdChecks(
-  z.strictObject({ kind: z.literal('threshold'), ...numericRuleFields, ...thresholdFields }),
+  z.strictObject({
+    kind: z.literal('threshold'),
+    ...numericRuleFields,
+    ...thresholdFields,
+    /**
+     * Makes a rule with `when: above` a range rule, which also alerts below this limit. `levels` apply only above. With
+     * another `when`, which an edit in release 38b2dba can leave behind, it is ignored.
+     */
+    or_below: z.strictObject(levelLimits).optional(),
+  }),
 );
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;
 

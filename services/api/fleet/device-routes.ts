@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
+import { deviceScopeQuerySchema, deviceScopeSummarySchema } from '../../../contracts/api/device-scope.ts';
 import {
   deviceActivityQuerySchema,
   deviceActivitySchema,
@@ -29,6 +30,7 @@ import { loadDeviceClockStatus } from '../../../control/fleet/devices/device-clo
 import { loadRecentDevicePeaks } from '../../../control/fleet/devices/load-activity.ts';
 import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
+import { summariseDeviceScope } from '../../../control/fleet/devices/summarise-scope.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { setVersionEtag } from '../http/versions.ts';
@@ -71,6 +73,15 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     handle: async ({ actor }, { query }) => {
       return { ok: true, value: { items: [...(await loadRecentDevicePeaks(stores, actor, query.device))] } };
     },
+  });
+
+  operations.add({
+    ...common,
+    path: '/v1/device-scope',
+    summary: 'Count the devices that a scope selects, and list their metrics and tags',
+    query: deviceScopeQuerySchema,
+    reply: deviceScopeSummarySchema,
+    handle: async ({ actor }, { query }) => ({ ok: true, value: await summariseDeviceScope(stores, actor, query) }),
   });
 
   operations.add({

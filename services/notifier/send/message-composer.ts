@@ -1,3 +1,4 @@
+import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
@@ -269,7 +270,7 @@ function findMeasurement(
     evidence,
     reading: strongest,
     atMs,
-    when: rule?.kind === alert.ruleKind && 'when' in rule ? rule.when : undefined,
+    when: rule?.kind === alert.ruleKind && 'when' in rule ? comparisonOf(rule, evidence.limit) : undefined,
     zoneName: zone !== undefined && overlapsZones(zones, [zone]) ? zoneNames.get(zone) : undefined,
   };
 }

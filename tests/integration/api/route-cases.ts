@@ -115,6 +115,15 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     },
     bad: { path: '/v1/devices/activity', pointer: '/device' },
   },
+  'GET /v1/device-scope': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/device-scope?device=north-1&device=south-1',
+      check: ({ devices, sending, metrics }: { devices: number; sending: number; metrics: { devices: number }[] }) =>
+        assert.deepEqual([devices, sending, new Set(metrics.map((metric) => metric.devices))], [1, 1, new Set([1])]),
+    },
+    bad: { path: `/v1/device-scope?tag=${'x'.repeat(129)}`, pointer: '/tag' },
+  },
   'GET /v1/devices/export': {
     needs: 'viewer',
     right: { path: '/v1/devices/export', check: () => undefined },

@@ -1,0 +1,27 @@
+import { computed } from '@preact/signals';
+import { plural } from './plural.ts';
+import { language } from './texts.ts';
+
+const en = {
+  search: 'Type to search',
+  remove: (name: string) => `Remove ${name}`,
+  use: (text: string) => `Use “${text}”`,
+  noMatches: 'No matches',
+  loading: 'Loading…',
+  failed: 'The list could not be loaded',
+  more: 'Type to narrow the list',
+  devices: (count: number) => `${count} ${plural(count, 'device', 'devices')}`,
+};
+
+const es: typeof en = {
+  search: 'Escriba para buscar',
+  remove: (name) => `Quitar ${name}`,
+  use: (text) => `Usar «${text}»`,
+  noMatches: 'Sin coincidencias',
+  loading: 'Cargando…',
+  failed: 'No se pudo cargar la lista',
+  more: 'Escriba para acotar la lista',
+  devices: (count) => `${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
+};
+
+export const pickerTexts = computed(() => ({ en, es })[language.value]);

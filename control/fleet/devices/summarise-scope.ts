@@ -1,0 +1,34 @@
+import type { DeviceScopeQuery, DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import type { DatabaseStore } from '../../stores.ts';
+
+const MAX_NAMES = 1000;
+
+/** Counts the devices that a rule's scope selects, with their metrics and tags. Retired devices are excluded. */
+export async function summariseDeviceScope(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { device, tag, zone, metric }: DeviceScopeQuery,
+): Promise<DeviceScopeSummary> {
+  const { rows } = await database.query<DeviceScopeSummary>(
+    `WITH selected AS MATERIALIZED (
+       SELECT d.id, d.tags FROM devices d
+       WHERE ${deviceVisibleSql('$1')} AND d.retired_at IS NULL
+         AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)
+         AND ($4::text[] IS NULL OR EXISTS (
+           SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ($1::text[] IS NULL OR z.id = ANY($1))
+             AND ST_Covers(z.area, d.position::geometry)))),
+     sent AS MATERIALIZED (SELECT m.* FROM metrics m JOIN selected s ON s.id = m.device_id)
+     SELECT (SELECT count(*)::int FROM selected) AS devices,
+       (SELECT count(DISTINCT device_id)::int FROM sent WHERE $5::text[] IS NULL OR name = ANY($5)) AS sending,
+       (SELECT coalesce(json_agg(m), '[]') FROM (
+          SELECT name, mode() WITHIN GROUP (ORDER BY unit) AS unit, bool_or(is_number IS NOT false) AS numeric,
+            count(*)::int AS devices
+          FROM sent GROUP BY name ORDER BY devices DESC, name LIMIT $6) m) AS metrics,
+       (SELECT coalesce(json_agg(t), '[]') FROM (
+          SELECT name, count(*)::int AS devices FROM selected, unnest(tags) name
+          GROUP BY name ORDER BY devices DESC, name LIMIT $6) t) AS tags`,
+    [actor.zones, device ?? null, tag ?? null, zone ?? null, metric ?? null, MAX_NAMES],
+  );
+  return rows[0] ?? { devices: 0, sending: 0, metrics: [], tags: [] };
+}
