@@ -104,5 +104,7 @@ async function compact(database: Pool, series: Series, { name, bytes }: Partitio
   if (bytes < MIN_BLOAT_BYTES) return;
   const maxRows = Math.min(MAX_REWRITTEN_ROWS, Math.floor(bytes / bloatedRowBytes(series)));
   const { rowCount } = await database.query(`SELECT FROM ${name} OFFSET $1 LIMIT 1`, [maxRows]);
-  if (rowCount === 0) await database.query(`VACUUM (FULL, SKIP_LOCKED) ${name}`);
+  // VACUUM keeps and counts rows that an open transaction may still see. ANALYZE counts only live ones, so that the
+  // next pass notices the bloat and tries again.
+  if (rowCount === 0) await database.query(`VACUUM (FULL, ANALYZE, SKIP_LOCKED) ${name}`);
 }

@@ -222,11 +222,19 @@ test("the cap expires simulated data and frees finished days, and spares the use
   await storeAlerts(stores);
   await stores.database.query(`UPDATE alerts SET cause = 'Training' WHERE subject = 'annotated'`);
 
+  // An open transaction keeps the first pass from freeing the space.
+  const open = await stores.database.connect();
+  await open.query('BEGIN; SELECT txid_current()');
   await new DemoDataCleaner(stores, [0], 30).pass(nowMs, RUNNING);
+  await open.query('COMMIT');
+  open.release();
   const times = [beforeUpgradeMs, tomorrowMs, nowMs - 29 * MINUTE_MS].map((ms) => new Date(ms));
   assert.deepEqual(await column(stores, 'SELECT time FROM readings'), times);
   assert.deepEqual(await column(stores, 'SELECT last_at FROM chunks'), times);
   assert.deepEqual(await column(stores, 'SELECT subject FROM alerts'), ['annotated', 'old', 'real']);
-  for (const { name, bytes } of await listPartitions(stores.database, 'readings'))
-    assert.ok(bytes < 200_000, `${name}: ${bytes}`);
+  await eventually(async () => {
+    await new DemoDataCleaner(stores, [0], 30).pass(nowMs, RUNNING);
+    for (const { name, bytes } of await listPartitions(stores.database, 'readings'))
+      assert.ok(bytes < 200_000, `${name}: ${bytes}`);
+  });
 });
