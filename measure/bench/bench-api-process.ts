@@ -26,12 +26,13 @@ export async function startBenchApi(
   database: Pool,
   folder: string,
   guard: OrphanProcessGuard,
+  tree?: string,
 ): Promise<BenchApiProcess> {
   const ring = KeyRing.createKey('bench');
   const people = { keyRing: ring, tokensFolder: join(folder, 'tokens'), hasOwnDatabase: true };
   const port = await findFreePort();
   const stores = { databaseUrl, redisUrl, people };
-  const api = await startBenchService({ name: 'api', stores, folder, guard, port });
+  const api = await startBenchService({ name: 'api', stores, folder, guard, port, tree });
   try {
     await api.untilReady();
     const token = await createToken(database, KeyRing.parse(ring));

@@ -60,7 +60,10 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     )
     .addOption(new Option('--baseline <file>', 'compare alert times with this --json output of detection-real'))
     .addOption(
-      new Option('--only <text>', 'run only the cases of detection-degraded or false-alerts whose name contains this'),
+      new Option(
+        '--only <text>',
+        'run only the cases of api, detection-degraded or false-alerts whose name contains this',
+      ),
     )
     .addOption(
       new Option('--rows <count>', 'maximum stored readings for the growth bench (default: 10 million)').choices(ROWS),
@@ -71,7 +74,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
       ),
     )
     .addOption(
-      new Option('--release <folder>', 'a built checkout of an earlier release, for waveforms to compare with'),
+      new Option('--release <folder>', 'a built checkout of an earlier release, for api and waveforms to compare with'),
     )
     .addHelpText(
       'after',

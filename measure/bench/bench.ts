@@ -16,13 +16,13 @@ export interface BenchContext {
   readonly baseline?: string | undefined;
   /** Places whose warning time is reported, for the benches over recordings. */
   readonly places?: readonly NamedPlace[] | undefined;
-  /** Runs only the cases whose name contains this text, for the benches detection-degraded and false-alerts. */
+  /** Runs only the cases whose name contains this text, for the benches api, detection-degraded and false-alerts. */
   readonly only?: string | undefined;
   /** Maximum number of stored readings, for the growth bench. */
   readonly rows?: number | undefined;
   /** How long a load must be sustained, for the waveforms bench. */
   readonly seconds?: number | undefined;
-  /** A built checkout of an earlier release, whose throughput the waveforms bench compares with. */
+  /** A built checkout of an earlier release, whose throughput the api and waveforms benches compare with. */
   readonly release?: string | undefined;
 }
 

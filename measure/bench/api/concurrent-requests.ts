@@ -12,6 +12,8 @@ export interface ConcurrentRequestOptions {
   readonly clients: number;
   readonly requestsEach: number;
   readonly paths: readonly string[];
+  /** Rewrites a path for one client. */
+  readonly vary?: (path: string, client: number) => string;
 }
 
 export interface RequestStatistics {
@@ -24,7 +26,7 @@ export interface RequestStatistics {
 /** Closed-loop load: concurrent clients, each on its own connection. */
 export async function runConcurrentRequests(
   target: ApiTarget,
-  { clients, requestsEach, paths }: ConcurrentRequestOptions,
+  { clients, requestsEach, paths, vary = (path) => path }: ConcurrentRequestOptions,
 ): Promise<RequestStatistics> {
   const agent = new Agent({ keepAlive: true, maxSockets: clients });
   const latencyUs = createHistogram();
@@ -34,7 +36,7 @@ export async function runConcurrentRequests(
     for (let count = 0; count < requestsEach; count += 1) {
       const path = paths[(client + count) % paths.length] ?? '/v1/platform';
       const sentMs = performance.now();
-      const status = await statusOf(target, path, agent);
+      const status = await statusOf(target, vary(path, client), agent);
       latencyUs.recordValue(Math.max(1, Math.round((performance.now() - sentMs) * 1000)));
       if (status !== '200') failures.push(`${path}: ${status}`);
     }

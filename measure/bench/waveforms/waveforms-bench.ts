@@ -1,13 +1,12 @@
 import { existsSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { SERVICES } from '../../../contracts/services.ts';
-import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { readRecordedDataset } from '../detection/network-folder.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { findCompiledTree } from '../find-compiled-tree.ts';
 import { LagMonitor } from '../path/lag-monitor.ts';
 import { withEndToEndStack } from '../path/end-to-end-stack.ts';
 import { MAX_NETWORKS, placeSensors, type PlacedSensor } from '../path/sensor-networks.ts';
@@ -87,15 +86,6 @@ async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
 async function sustainRows(parts: WaveformLoadContext, seconds: number): Promise<SustainedLoadResult> {
   await measureCatchUpSeconds(parts, WARM_UP);
   return await findSustainedLoad(parts, { capacity: await probeCapacity(parts, FIRST_PROBE_SENSORS.rows), seconds });
-}
-
-function findCompiledTree(checkout: string): string {
-  const { program } = SERVICES.worker;
-  const tree = [resolve(checkout, 'dist/bundles'), resolve(checkout, 'dist')].find((each) =>
-    existsSync(join(each, program)),
-  );
-  if (tree === undefined) throw new CommandFailure(`${checkout} has no dist/${program}. Run "npm run build" there.`);
-  return tree;
 }
 
 /** Accepts the folder of the recordings, or one that has it as `openeew`. */
