@@ -40,6 +40,7 @@ import { ALERTS_WEBSOCKET_PATH, AlertWebSocketProxy } from './alerting/alert-soc
 import type { ApiConfig } from './config.ts';
 import { serveConsole } from './console/console-files.ts';
 import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
+import { acceptConnectionsFirst } from './http/accept-first.ts';
 import { serveOpenApi } from './http/api-document.ts';
 import { createServer } from './http/create-server.ts';
 import { serveHealthChecks } from './http/health-checks.ts';
@@ -71,6 +72,8 @@ const CONSOLE_FOLDER =
     .find((folder) => existsSync(folder)) ?? 'site';
 const STATEMENT_TIMEOUT_MS = 10_000;
 const REDIS_CONNECT_MS = 2000;
+/** An earthquake makes everybody connect at once; a connection that overflows the backlog is retried only after a second. */
+const LISTEN_BACKLOG = 4096;
 
 export async function startApi({ config, log, resources, pausesMs }: ServiceContext<ApiConfig>): Promise<void> {
   const registry = createMetricsRegistry('api');
@@ -126,6 +129,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
 
   const server = await createServer(log);
   resources.defer('server', async () => await server.close());
+  acceptConnectionsFirst(server);
   serveHealthChecks(server);
   addSecurityHeaders(server, origin.isSecure);
   traffic.watch(server);
@@ -241,7 +245,7 @@ function openProvider(config: ApiConfig, log: Logger): OidcProvider | undefined 
 
 async function listen(server: FastifyInstance, host: string, port: number): Promise<void> {
   try {
-    await server.listen({ host, port });
+    await server.listen({ host, port, backlog: LISTEN_BACKLOG });
   } catch (error) {
     if (!['EADDRINUSE', 'EACCES', 'EADDRNOTAVAIL'].includes(String((error as NodeJS.ErrnoException).code))) throw error;
     throw listenError({ host, port, setting: 'TELLTALE_API_PORT' });

@@ -1,11 +1,13 @@
 import { createLocalJWKSet, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
+import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { readJwksFile } from '../../../platform/crypto/jwks-file.ts';
 
 /** JWT audience of the API, so that alert stream tokens and tokens of other applications are rejected. */
 const AUDIENCE = 'telltale-api';
 const ACCESS_TOKEN_TTL_S = 15 * 60;
+const MAX_VERIFIED_TOKENS = 10_000;
 const ALERTS_TOKEN_TTL_S = 60;
 /** JWT audience of the queue dashboard; these tokens grant no other access. */
 const QUEUES_AUDIENCE = 'telltale-queues';
@@ -27,6 +29,8 @@ export class AccessTokens {
   readonly #keys: TokenSigningKeys;
   readonly #alertsAudience: string;
   readonly #getKey: ReturnType<typeof createLocalJWKSet>;
+  /** Access tokens with a valid signature: checking it costs more than most requests. */
+  readonly #verified = new Map<string, { readonly session: string; readonly expiresMs: number }>();
 
   constructor(keys: TokenSigningKeys, alertsAudience: string) {
     this.#keys = keys;
@@ -60,17 +64,20 @@ export class AccessTokens {
 
   /** Returns the session id. */
   async verifyForQueues(token: string): Promise<Outcome<string>> {
-    return await this.#verifySession(token, QUEUES_AUDIENCE);
+    const verified = await this.#verify(token, QUEUES_AUDIENCE);
+    return verified.ok ? { ok: true, value: verified.value.sub ?? '' } : verified;
   }
 
   /** Returns the session id. */
   async verify(token: string): Promise<Outcome<string>> {
-    return await this.#verifySession(token, AUDIENCE);
-  }
-
-  async #verifySession(token: string, audience: string): Promise<Outcome<string>> {
-    const verified = await this.#verify(token, audience);
-    return verified.ok ? { ok: true, value: verified.value.sub ?? '' } : verified;
+    const known = this.#verified.get(token);
+    if (known !== undefined && Date.now() < known.expiresMs) return { ok: true, value: known.session };
+    const verified = await this.#verify(token, AUDIENCE);
+    if (!verified.ok) return verified;
+    const { sub: session = '', exp = 0 } = verified.value;
+    evictOldest(this.#verified, MAX_VERIFIED_TOKENS);
+    this.#verified.set(token, { session, expiresMs: exp * 1000 });
+    return { ok: true, value: session };
   }
 
   async #verify(token: string, audience: string): Promise<Outcome<JWTPayload>> {

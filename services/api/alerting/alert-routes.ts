@@ -33,7 +33,7 @@ const params = z.object({ id: z.string().max(64) });
 
 /** @param sender sender fields of CAP messages */
 export function addAlertRoutes(operations: OperationRouter, stores: Stores, sender: CapSender): void {
-  operations.add({
+  operations.addShared({
     method: 'GET',
     path: '/v1/alerts',
     summary: 'List alerts, newest first',

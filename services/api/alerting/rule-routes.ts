@@ -10,7 +10,7 @@ import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
 const TAG = 'Rules';
 
 export function addRuleRoutes(operations: OperationRouter, stores: DatabaseStore): void {
-  operations.add({
+  operations.addShared({
     method: 'GET',
     path: '/v1/rules',
     summary: 'List rules',

@@ -41,7 +41,7 @@ export const deviceIdParamsSchema = z.object({ id: deviceIdSchema });
 export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores): void {
   const common = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
 
-  operations.add({
+  operations.addShared({
     ...common,
     path: '/v1/devices',
     summary: 'List devices, those with problems first',
@@ -50,21 +50,22 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
     handle: async ({ actor }, { query }) => await searchDevices(stores, actor, query),
   });
 
-  operations.add({
+  operations.addShared({
     ...common,
     path: '/v1/devices/map',
     summary: 'List the position and state of all devices',
     query: mapDevicesQuerySchema,
     reply: mapDevicesSchema,
-    handle: async ({ actor }, { query, reply }) => {
+    etag: ({ items, next }) => mapEtag(items, next),
+    handle: async ({ actor }, { query }) => {
       const page = await listMapDevices(stores, actor, query);
       if (!page.ok) return page;
-      void reply.header('etag', mapEtag(page.value.items, page.value.next));
+
       return { ok: true, value: { items: [...page.value.items], next: page.value.next } };
     },
   });
 
-  operations.add({
+  operations.addShared({
     ...common,
     path: '/v1/devices/activity',
     summary: 'Get recent peak values of devices, for sparklines',

@@ -1,10 +1,12 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { apiProblemSchema } from '../../../contracts/api/problems.ts';
-import type { Actor } from '../../../control/actor.ts';
+import { SYSTEM_ACTOR, type Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
+import { successResult } from '../../../core/result.ts';
 import { toOpenApiAccessFields, checkAccess, type RouteAccessPolicy } from './route-access-policy.ts';
 import { sendOperationError } from './problem-reply.ts';
+import { ReadBatcher } from './read-batcher.ts';
 
 export interface AuthenticatedCaller {
   readonly actor: Actor;
@@ -48,6 +50,23 @@ export interface Operation<Params, Query, Body, Reply extends z.ZodType>
   ) => Promise<Outcome<z.input<Reply>>>;
 }
 
+/** A GET whose response depends only on the URL and on the caller's role and zones. */
+export interface SharedRead<Params, Query, Reply extends z.ZodType>
+  extends OperationSpec<Params, Query, undefined, Reply>, RouteAccessPolicy {
+  readonly method: 'GET';
+  /** The actor has the caller's role and zones, but not their identity. */
+  readonly handle: (
+    caller: Pick<AuthenticatedCaller, 'actor'>,
+    input: Pick<OperationRequest<Params, Query, undefined>, 'params' | 'query'>,
+  ) => Promise<Outcome<z.input<Reply>>>;
+  readonly etag?: (value: z.input<Reply>) => string;
+}
+
+interface SerializedReply {
+  readonly body: Buffer;
+  readonly etag: string | undefined;
+}
+
 export interface PublicOperation<Params, Query, Body, Reply extends z.ZodType> extends OperationSpec<
   Params,
   Query,
@@ -79,6 +98,27 @@ export class OperationRouter {
     });
   }
 
+  /** Concurrent requests for the same URL with the same permissions share one query and one serialisation. */
+  addShared<Params extends Schema, Query extends Schema, Reply extends z.ZodType>(
+    operation: SharedRead<Params, Query, Reply>,
+  ): void {
+    const { needs, scope, handle, etag, reply: schema } = operation;
+    const batcher = new ReadBatcher<Outcome<SerializedReply>>();
+    this.#route(operation, { needs, scope }, async ({ params, query, request, reply }) => {
+      const { role, zones } = callerOf(request).actor;
+      const outcome = await batcher.read(JSON.stringify([role, zones, request.url]), async () => {
+        const found = await handle({ actor: { ...SYSTEM_ACTOR, via: 'api', role, zones } }, { params, query });
+        if (!found.ok) return found;
+        const body = Buffer.from(JSON.stringify(schema.parse(found.value)));
+        return successResult({ body, etag: etag?.(found.value) });
+      });
+      if (!outcome.ok) return outcome;
+      if (outcome.value.etag !== undefined) void reply.header('etag', outcome.value.etag);
+      void reply.type('application/json; charset=utf-8');
+      return successResult(outcome.value.body);
+    });
+  }
+
   addOpen<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     operation: PublicOperation<Params, Query, Body, Reply>,
   ): void {
@@ -88,7 +128,7 @@ export class OperationRouter {
   #route<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     spec: OperationSpec<Params, Query, Body, Reply>,
     access: RouteAccessPolicy | 'public',
-    handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>,
+    handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply> | Buffer>>,
   ): void {
     const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = spec;
     this.#server.route({

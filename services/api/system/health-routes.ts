@@ -9,7 +9,7 @@ import type { OperationRouter } from '../http/operation.ts';
 const COMMON = { method: 'GET', tag: 'Platform', needs: 'viewer', scope: 'zone' } as const;
 
 export function addHealthRoutes(operations: OperationRouter, monitor: HealthMonitor): void {
-  operations.add({
+  operations.addShared({
     ...COMMON,
     path: '/v1/health',
     summary: 'Check whether each rule can fire and would notify anyone, with the cause and fix of each problem',
@@ -19,7 +19,7 @@ export function addHealthRoutes(operations: OperationRouter, monitor: HealthMoni
       successResult(toHealthResponse(await monitor.report(actor), query.language)),
   });
 
-  operations.add({
+  operations.addShared({
     ...COMMON,
     path: '/v1/troubles',
     summary: 'List current problems, worst first',
@@ -27,7 +27,7 @@ export function addHealthRoutes(operations: OperationRouter, monitor: HealthMoni
     handle: async ({ actor }) => successResult({ items: toPlatformProblems(await monitor.report(actor)) }),
   });
 
-  operations.add({
+  operations.addShared({
     ...COMMON,
     path: '/v1/proof',
     summary: 'Get the result of the end-to-end probe and the first failing stage',

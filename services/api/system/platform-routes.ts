@@ -13,7 +13,7 @@ export function addPlatformStatusRoutes(
   stores: DeviceDetailStores,
   access: Pick<BroadcasterAuthModeDetector, 'needsToken'>,
 ): void {
-  operations.add({
+  operations.addShared({
     method: 'GET',
     path: '/v1/platform',
     summary: 'Get device counts and platform status',

@@ -64,6 +64,16 @@ test('those that need somebody come first, and pages follow each other without a
   assert.deepEqual(seen, LISTED);
 });
 
+test('simultaneous requests for one URL get what their own zones allow', async () => {
+  const north = await api.grant({ role: 'admin', zones: ['north'] });
+  const tokens = Array.from({ length: 40 }, (_, index) => (index % 2 === 0 ? admin : north));
+  const replies = await Promise.all(tokens.map((token) => api.ask({ token, path: '/v1/devices' })));
+  assert.deepEqual(
+    replies.map(({ body }) => idsOf(body as DeviceListResponse)),
+    tokens.map((token) => (token === admin ? LISTED : ['north-1'])),
+  );
+});
+
 test('lists are narrowed by state, tag, text, zone and silence', async () => {
   assert.deepEqual(idsOf(await list('state=late')), ['north-1']);
   assert.deepEqual(idsOf(await list('tag=Harbour')), ['silent-a', 'silent-b', 'off']);
