@@ -341,6 +341,8 @@ CREATE TABLE public.alerts (
     cause_at timestamp with time zone,
     rule_extensions jsonb,
     past boolean DEFAULT false NOT NULL,
+    excursion jsonb,
+    excursion_due_at timestamp with time zone DEFAULT now(),
     CONSTRAINT alerts_cause_check CHECK (((cause <> ''::text) AND (length(cause) <= 100))),
     CONSTRAINT alerts_evidence_check CHECK ((evidence = ANY (ARRAY['due'::text, 'begun'::text, 'kept'::text]))),
     CONSTRAINT alerts_state_check CHECK ((state = ANY (ARRAY['active'::text, 'cleared'::text, 'cancelled'::text]))),
@@ -1614,6 +1616,12 @@ CREATE INDEX alerts_ended ON public.alerts USING btree (ended_at);
 --
 
 CREATE INDEX alerts_evidence_due ON public.alerts USING btree (raised_at) WHERE (evidence = ANY (ARRAY['due'::text, 'begun'::text]));
+
+--
+-- Name: alerts_excursion_due; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX alerts_excursion_due ON public.alerts USING btree (excursion_due_at) WHERE (excursion_due_at IS NOT NULL);
 
 --
 -- Name: alerts_raised; Type: INDEX; Schema: public; Owner: -

@@ -5,7 +5,7 @@ import { describeMagnitude, type EarthquakeAlert } from './earthquake.ts';
 
 type AlertSummary = Pick<
   Alert,
-  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'peak' | 'past' | 'status'
+  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'excursion' | 'past' | 'status'
 >;
 
 /** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
@@ -48,7 +48,7 @@ export function describeQuorum(
 }
 
 export function describePeakReading(
-  { strongest, peak, device }: AlertSummary,
+  { strongest, excursion, device }: AlertSummary,
   t: Texts,
   locale: string,
 ): string | undefined {
@@ -56,9 +56,8 @@ export function describePeakReading(
   const { value, unit } = strongest;
   if (device === null) return t.alert.peakAt(strongest.device.name, formatQuantity(value, unit, locale));
   const last = formatReading(value, unit, locale);
-  return peak === undefined
-    ? t.alert.measured(last)
-    : t.alert.peaked(formatReading(peak.value, peak.unit, locale), last);
+  const peak = excursion?.measure === 'value' ? excursion.peak : null;
+  return peak === null ? t.alert.measured(last) : t.alert.peaked(formatReading(peak.value, unit, locale), last);
 }
 
 /** A one-line summary of the alert's magnitude and evidence. */

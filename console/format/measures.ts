@@ -1,3 +1,5 @@
+import { displayUnitOf, type DisplayUnit } from './display-units.ts';
+
 /** No-break space: keeps a number and its unit on one line. */
 export const NBSP = '\u00a0';
 
@@ -12,6 +14,15 @@ const UNIT_SYMBOLS: Readonly<Record<string, string>> = {
   'm3/s': 'm³/s',
   'W/m2': 'W/m²',
   deg: '°',
+  degF: '°F',
+  '/100': '%',
+  '%EL': '%',
+  'kg/m3': 'kg/m³',
+  'ug/m3': 'µg/m³',
+  'm3/h': 'm³/h',
+  m2: 'm²',
+  Ohm: 'Ω',
+  count: '',
 };
 
 export function unitSymbol(unit: string | null): string {
@@ -39,17 +50,42 @@ export function formatRoundedNumber(value: number, locale: string): string {
   return formatNumber(value, locale, digits);
 }
 
-/** Formats a rounded value with its unit: `1.9 m/s²`. */
+/** Formats a rounded amplitude with its unit: `1.9 m/s²`. It converts no units; use `formatReading` for readings. */
 export function formatQuantity(value: number, unit: string | null, locale: string): string {
-  const symbol = unitSymbol(unit);
-  return symbol === '' ? formatRoundedNumber(value, locale) : `${formatRoundedNumber(value, locale)}${NBSP}${symbol}`;
+  return withUnit(formatRoundedNumber(value, locale), unit);
 }
 
-/** A reading with its sign and up to six significant digits, without padding: `−18.4 °C`, `1,013.25 hPa`. */
-export function formatReading(value: number, unit: string | null, locale: string): string {
-  const [mantissa = '', exponent = '0'] = Number(value.toPrecision(6)).toExponential().split('e');
+export const withUnit = (number: string, unit: string | null): string =>
+  `${number}${NBSP}${unitSymbol(unit)}`.trimEnd();
+
+/** Formats a number with up to `digits` significant digits, without padding. The integer part is never rounded. */
+export function formatSignificant(value: number, locale: string, digits = 6): string {
+  const [mantissa = '', exponent = '0'] = Number(value.toPrecision(digits)).toExponential().split('e');
   const decimals = (mantissa.split('.')[1]?.length ?? 0) - Number(exponent);
-  return `${formatNumber(value, locale, Math.min(12, Math.max(0, decimals)))}${NBSP}${unitSymbol(unit)}`.trimEnd();
+  return formatNumber(value, locale, Math.min(12, Math.max(0, decimals)));
+}
+
+/**
+ * A reading with its sign, in a familiar unit and in the user's temperature unit: `−18.4 °C`, `1,013.25 hPa`.
+ * @param metric the metric's name, which tells whether a ratio is a concentration
+ */
+export function formatReading(value: number, unit: string | null, locale: string, metric = ''): string {
+  return formatInUnit(value, displayUnitOf(unit, value, metric), locale);
+}
+
+/** Formats a stored value in a given display unit, so that related values share one. */
+export function formatInUnit(value: number, display: DisplayUnit, locale: string): string {
+  const converted = display.convert(value);
+  // A conversion to °F adds digits that the sensor did not measure.
+  return withUnit(
+    formatSignificant(display.unit === 'degF' ? Number(converted.toFixed(2)) : converted, locale),
+    display.unit,
+  );
+}
+
+/** The number of decimal places that tells values apart which are `step` apart. */
+export function decimalsForStep(step: number): number {
+  return step > 0 && Number.isFinite(step) ? Math.min(12, Math.max(0, -Math.floor(Math.log10(step) + 1e-9))) : 0;
 }
 
 /** Formats a fraction as a percentage: `94.1 %`. */

@@ -71,6 +71,32 @@ const warnedPlaceSchema = z.object({
 });
 export type WarnedPlace = z.infer<typeof warnedPlaceSchema>;
 
+/** The period in which the condition of a single-device alert held. */
+export const excursionSchema = z.object({
+  /**
+   * What `threshold`, `value` and `peak` are: a reading in `unit`, a boolean as 0 or 1, a rate in `unit` per second, a
+   * deviation score, or seconds of silence. A geofence (`position`) has none of them.
+   */
+  measure: z.enum(['value', 'boolean', 'rate', 'score', 'silence', 'position']),
+  /** The metric that raised the alert; null for a geofence. */
+  metric: z.string().nullable(),
+  unit: z.string().nullable(),
+  /** The side of the threshold, or of the zone, that raised the alert; null if unknown. */
+  condition: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).nullable(),
+  /** The threshold that was crossed, as it was when the alert was raised. */
+  threshold: z.number().nullable(),
+  /** The value that raised the alert. */
+  value: z.number().nullable(),
+  /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */
+  started_at: timestampSchema,
+  /** When the value recovered; null while the alert is active, and if it was cancelled. */
+  ended_at: timestampSchema.nullable(),
+  duration_s: z.number().nullable(),
+  /** The most extreme reading or rate so far; null for other measures, and if the readings are not stored. */
+  peak: z.object({ metric: z.string(), value: z.number(), at: timestampSchema }).nullable(),
+});
+export type Excursion = z.infer<typeof excursionSchema>;
+
 export const alertSchema = z.object({
   id: z.string(),
   version: z.int(),
@@ -104,10 +130,10 @@ export const alertSchema = z.object({
   /** Cause recorded by an operator, such as "lorry"; null if not recorded. */
   cause: z.object({ text: z.string(), by: z.string(), ...tokenNameField, at: timestampSchema }).nullable(),
   agreement: quorumSummarySchema.nullable(),
-  /** The device with the largest measured value, and that value. */
+  /** The largest value in the newest evidence, and its device. For a resolved alert, that is the reading that resolved it. */
   strongest: z.object({ device: namedRefSchema, value: z.number(), unit: z.string().nullable() }).nullable(),
-  /** For a resolved threshold alert, the reading at its worst severity. `strongest` is the reading that resolved it. */
-  peak: z.object({ value: z.number(), unit: z.string().nullable() }).optional(),
+  /** Absent for a quorum alert. */
+  excursion: excursionSchema.optional(),
   /** Estimated epicentre and origin time, if the quorum rule models a wave. `slow_m_s` is the S-wave speed. */
   wave: z
     .object({

@@ -25,6 +25,7 @@ import { createDetectionLoops } from './detection.ts';
 import { DetectionRegistryCache } from './detect/registry-cache.ts';
 import { StatisticsLoop } from './statistics/statistics-loop.ts';
 import { StatisticsStore } from './statistics/statistics-store.ts';
+import { ExcursionLoop } from './evidence/excursion-loop.ts';
 import { EvidenceLoop } from './evidence/evidence-loop.ts';
 import { whileLeaseHeld } from './lease/leased-pass.ts';
 import { Leases } from './lease/leases.ts';
@@ -217,6 +218,7 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
   );
   const prune = new AlertStatePruner(redis);
   const statistics = new StatisticsLoop(redis, context.shards, new StatisticsStore(write), new PartitionCreator(write));
+  const excursions = new ExcursionLoop({ redis, ...databases }, context.shards);
   const evidence = new EvidenceLoop({ redis, ...databases }, context.shards);
   return [
     {
@@ -234,6 +236,11 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
       name: 'keep evidence',
       pauseMs: EVIDENCE_INTERVAL_MS,
       pass: whileLeaseHeld(leases, 'alerts', (_token, stop) => evidence.pass(stop)),
+    },
+    {
+      name: 'measure excursions',
+      pauseMs: EVIDENCE_INTERVAL_MS,
+      pass: whileLeaseHeld(leases, 'alerts', (_token, stop) => excursions.pass(stop)),
     },
     {
       name: 'carry out requests',

@@ -98,7 +98,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     const history = await telltale('alerts', 'history', '--device', 'fridge', '--json');
     const { alerts } = z.object({ alerts: z.array(alertSchema) }).parse(JSON.parse(history));
     assert.deepEqual(
-      alerts.map(({ past, state, peak }) => [past, state, peak?.value]),
+      alerts.map(({ past, state, excursion }) => [past, state, excursion?.peak?.value]),
       Array.from({ length: DIPS }, () => [true, 'cleared', 0.2]),
     );
     assert.match(await telltale('alerts', 'history'), /past +Severe +Too cold +fridge/);

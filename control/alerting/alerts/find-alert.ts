@@ -8,6 +8,7 @@ import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { loadComments } from './comments.ts';
+import { withMeasuredExcursion } from '../excursions/measure-excursion.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
 import { toApiAlert } from './to-alert-response.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
@@ -34,8 +35,9 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   }
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
+  const current = alert.is_excursion_final === true ? alert : await withMeasuredExcursion(database, alert);
   return successResult({
-    ...toApiAlert(alert, visible, await listNamedPlaces(database, actor)),
+    ...toApiAlert(current, visible, await listNamedPlaces(database, actor)),
     transitions: transitions.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),

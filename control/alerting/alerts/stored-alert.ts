@@ -4,6 +4,7 @@ import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, type OperationError } from '../../outcome.ts';
+import type { MeasuredExcursion } from '../excursions/excursion.ts';
 import { ALERT_RULE_SQL } from '../rules/rule-extensions.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 
@@ -45,8 +46,11 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly delay: { readonly devices: readonly string[]; readonly s: number } | null;
   /** Evidence of the latest transition that has readings. */
   readonly evidence: Evidence;
-  /** For a resolved threshold alert, the evidence of its first transition with the worst severity. */
-  readonly peak_evidence?: Evidence | null;
+  /** Evidence of the transition that raised a single-device alert. */
+  readonly raise_evidence?: Evidence | null | undefined;
+  readonly excursion?: MeasuredExcursion | null | undefined;
+  /** The worker will not measure the excursion again. */
+  readonly is_excursion_final?: boolean;
 }
 
 /** SQL expression that converts a timestamp to Unix milliseconds. */
@@ -93,10 +97,8 @@ export const SELECT_ALERT_SQL = `
     ${unixMsSql('a.acknowledged_at')} AS acknowledged_ms, ${unixMsSql('a.acknowledged_until')} AS until_ms,
     ${tokenNameSql('a.acknowledged_by')} AS acknowledged_token, ${tokenNameSql('a.cause_by')} AS cause_token,
     a.cause, a.cause_by, ${unixMsSql('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
-    CASE WHEN a.state = 'cleared' AND coalesce(a.rule_kind, r.kind) = 'threshold' THEN (
-      SELECT t.evidence FROM alert_transitions t WHERE t.alert_id = a.id AND t.kind IN ('raised', 'updated')
-      ORDER BY array_position('{Extreme,Severe,Moderate,Minor,Unknown}'::text[], t.severity::text), t.version LIMIT 1)
-    END AS peak_evidence
+    CASE WHEN coalesce(a.rule_kind, r.kind) <> 'quorum' THEN first.evidence END AS raise_evidence,
+    a.excursion, a.excursion_due_at IS NULL AS is_excursion_final
   FROM alerts a
   LEFT JOIN alert_transitions first ON first.alert_id = a.id AND first.version = 1
   JOIN LATERAL (

@@ -2,6 +2,8 @@ import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { Actor } from '../../actor.ts';
+import { toApiExcursion } from '../excursions/excursion.ts';
+import { withCurrentExcursions } from '../excursions/measure-excursion.ts';
 import { toApiNearbyPlace, toApiShaking } from '../places/alert-places.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
 import { toApiQuorumSummary, toApiSeismicWave } from './quorum-summary.ts';
@@ -20,7 +22,7 @@ export async function toApiAlerts(
   const named = alerts.some(({ evidence }) => evidence.shaking ?? evidence.origin)
     ? await listNamedPlaces(database, actor)
     : [];
-  return alerts.map((alert) => toApiAlert(alert, visible, named));
+  return (await withCurrentExcursions(database, alerts)).map((alert) => toApiAlert(alert, visible, named));
 }
 
 /** @param named the named places that the reader may see */
@@ -31,7 +33,7 @@ export function toApiAlert(stored: StoredAlert, visible: VisibleDevices, named: 
   const wave = toApiSeismicWave(stored.rule, evidence);
   // The stored position is the first estimate; prefer the latest one.
   const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
-  const peak = stored.peak_evidence && findStrongest(stored.peak_evidence, visible);
+  const excursion = device && toApiExcursion(stored, device.units);
   return {
     ...{ id, version, state, severity, status, headline },
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
@@ -63,7 +65,7 @@ export function toApiAlert(stored: StoredAlert, visible: VisibleDevices, named: 
           },
     agreement: toApiQuorumSummary(stored.rule, evidence, (voter) => visible.has(voter)),
     strongest: findStrongest(evidence, visible),
-    ...(peak && { peak: { value: peak.value, unit: peak.unit } }),
+    ...(excursion && { excursion }),
     wave,
     ...(stored.past === true && { past: true as const }),
     ...(stored.is_outside === true && { warned_only: true as const }),

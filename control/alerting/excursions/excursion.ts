@@ -1,0 +1,136 @@
+/** The excursion behind a single-device alert: what its transitions and its rule say, refined by stored readings. */
+import { z } from 'zod';
+import type { Excursion } from '../../../contracts/api/alerts.ts';
+import type { Evidence } from '../../../core/alerts/alert.ts';
+import type { StoredAlert } from '../alerts/stored-alert.ts';
+import { toIsoTimestamp, toIsoTimestampOrNull } from '../alerts/wire.ts';
+
+/** What stored readings add to an alert. It is saved in `alerts.excursion`, and so outlives the readings. */
+export interface MeasuredExcursion {
+  /** The version of the alert that was measured. */
+  readonly version: number;
+  readonly started_ms: number;
+  readonly ended_ms: number | null;
+  readonly is_boolean: boolean;
+  readonly peak: { readonly metric: string; readonly value: number; readonly at_ms: number } | null;
+}
+
+export type ExcursionSource = Pick<
+  StoredAlert,
+  | 'version'
+  | 'state'
+  | 'rule_id'
+  | 'rule_kind'
+  | 'rule'
+  | 'subject'
+  | 'began_ms'
+  | 'ended_ms'
+  | 'evidence'
+  | 'raise_evidence'
+  | 'excursion'
+>;
+
+/** Lenient, because the rule may come from any release, or be unknown. */
+const ruleSchema = z.looseObject({
+  when: z.string().optional(),
+  limit: z.number().optional(),
+  duration_s: z.number().default(0),
+  clear_after_s: z.number().default(0),
+  levels: z.array(z.looseObject({ limit: z.number() })).default([]),
+  scope: z.looseObject({ metrics: z.array(z.string()).default([]) }).default({ metrics: [] }),
+  schedule: z.unknown().optional(),
+  mutes: z.array(z.unknown()).default([]),
+  flapping: z.unknown().optional(),
+});
+
+/** An excursion as far as it is known without readings. Times are Unix milliseconds. */
+export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition' | 'threshold' | 'value' | 'metric'> {
+  readonly raise: Evidence;
+  /** All metrics of the rule. */
+  readonly metrics: readonly string[];
+  /** The latest time at which the threshold can have been crossed. */
+  readonly startedMs: number;
+  /** The latest time at which the value can have recovered; null unless the alert is resolved. */
+  readonly endedMs: number | null;
+  /** Whether a hold time, a mute or a schedule can have delayed the alert. */
+  readonly isRaiseDelayed: boolean;
+  readonly isClearDelayed: boolean;
+}
+
+const MEASURES: Readonly<Record<string, Excursion['measure']>> = {
+  threshold: 'value',
+  rate: 'rate',
+  deviation: 'score',
+  absence: 'silence',
+  geofence: 'position',
+};
+
+/** Returns undefined for a quorum alert, and if the transition that raised the alert is unknown. */
+export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | undefined {
+  const { raise_evidence: raise, began_ms: beganMs } = alert;
+  const measure = MEASURES[alert.rule_kind];
+  if (measure === undefined || raise === null || raise === undefined) return undefined;
+  const parsed = ruleSchema.safeParse(alert.rule).data;
+  const rule = parsed ?? ruleSchema.parse({});
+  const reading = measure === 'position' ? undefined : raise.readings.at(-1);
+  const value = measure === 'silence' ? undefined : measure === 'value' ? reading?.value : raise.measure;
+  const { limit } = raise;
+  const condition = conditionOf(measure, rule.when, value, limit);
+  // An alert that starts at a higher severity level has that level's limit in its evidence.
+  const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
+  const startedMs = beganMs - (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
+  const clearDelayMs = measure === 'silence' ? 0 : rule.clear_after_s * 1000;
+  const clearedMs = alert.state === 'cleared' ? alert.ended_ms : null;
+  return {
+    ...{ measure, condition, raise, startedMs },
+    metric: reading?.metric ?? null,
+    metrics: rule.scope.metrics,
+    threshold: (isLevel ? rule.limit : limit) ?? null,
+    value: value ?? null,
+    endedMs: clearedMs === null ? null : Math.max(startedMs, clearedMs - clearDelayMs),
+    isRaiseDelayed: parsed === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
+    isClearDelayed: rule.clear_after_s > 0 || rule.flapping !== undefined,
+  };
+}
+
+/** The side of a limit comes from the evidence, so that it is also right for a range rule and for a deleted one. */
+function conditionOf(
+  measure: Excursion['measure'],
+  when: string | undefined,
+  value: number | undefined,
+  limit: number | undefined,
+): Excursion['condition'] {
+  if (measure === 'position') return when === 'inside' || when === 'outside' ? when : null;
+  if (measure === 'silence') return 'above';
+  if (when === 'beyond') return when;
+  if (value === undefined || limit === undefined) return null;
+  // A suppressed alert can be raised later by a value between the threshold and the recovery threshold.
+  if (when === 'above' || when === 'below') return when;
+  return value < limit ? 'below' : 'above';
+}
+
+/** @param units the device's unit of each metric */
+export function toApiExcursion(
+  alert: ExcursionSource,
+  units: Readonly<Record<string, string | null>>,
+): Excursion | undefined {
+  const outline = outlineExcursion(alert);
+  if (outline === undefined) return undefined;
+  const { measure, condition, metric, threshold, value, raise } = outline;
+  const measured = alert.excursion ?? undefined;
+  const isCurrent = measured?.version === alert.version;
+  const startedMs = measured?.started_ms ?? outline.startedMs;
+  const endedMs = isCurrent ? measured.ended_ms : outline.endedMs;
+  // A peak from before the alert ended may have been exceeded since.
+  const peak = isCurrent || alert.state === 'active' ? measured?.peak : undefined;
+  const hasUnit = metric !== null && (measure === 'value' || measure === 'rate');
+  return {
+    measure: measured?.is_boolean === true ? 'boolean' : measure,
+    ...{ metric, condition, threshold, value },
+    unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
+    started_at: toIsoTimestamp(startedMs),
+    ended_at: toIsoTimestampOrNull(endedMs),
+    duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,
+    peak: peak ? { metric: peak.metric, value: peak.value, at: toIsoTimestamp(peak.at_ms) } : null,
+  };
+}

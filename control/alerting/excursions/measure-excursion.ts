@@ -1,0 +1,182 @@
+/**
+ * Measures an excursion in the stored readings. Nothing here depends on a worker's memory, so the result is the same
+ * after a restart and for alerts of earlier releases.
+ */
+import { evaluateRate, type RateState } from '../../../core/detection/kinds/rate.ts';
+import { deviceRuleSchema } from '../../../core/detection/rules/rule.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
+import {
+  listSeries,
+  readLatestReadings,
+  readSeries,
+  type NamedSeries,
+} from '../../../platform/postgres/readings/read-series.ts';
+import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
+import { unixMsSql } from '../alerts/stored-alert.ts';
+import { outlineExcursion, type ExcursionOutline, type ExcursionSource, type MeasuredExcursion } from './excursion.ts';
+
+type Peak = MeasuredExcursion['peak'];
+
+/** Page sizes of the search for a crossing, which is nearly always on the first page. */
+const RUN_PAGES = [16, 1000, 10_000];
+/** A rate has no rollups, so its peak is left out if it takes more readings than this. */
+const MAX_RATE_READINGS = 20_000;
+
+const toUs = (ms: number): number => Math.round(ms * 1000);
+
+/** Grows as a value moves further past the threshold. */
+const excess = ({ condition }: ExcursionOutline, value: number): number =>
+  condition === 'beyond' ? Math.abs(value) : condition === 'below' ? -value : value;
+
+/**
+ * Returns undefined if readings add nothing to this kind of alert, or if the alert's own readings are not stored:
+ * either not yet, or no longer.
+ */
+export async function measureExcursion(
+  database: Queryable,
+  alert: ExcursionSource,
+): Promise<MeasuredExcursion | undefined> {
+  const outline = outlineExcursion(alert);
+  if (!isMeasurable(outline)) return undefined;
+  const all = await listSeries(database, [alert.subject], [outline.metric, ...outline.metrics]);
+  const series = all.find(({ name }) => name === outline.metric);
+  if (series === undefined) return undefined;
+  const evidence = alert.evidence.readings.at(-1);
+  const evidenceSeries = all.find(({ name }) => name === evidence?.metric) ?? series;
+  const known = alert.excursion ?? undefined;
+  const at = (key: NamedSeries, timeUs = 0) => ({ ...key, fromUs: timeUs, toUs: timeUs + 1 });
+  const [first, newest] = await readLatestReadings(database, [
+    at(series, outline.raise.readings.at(-1)?.time_us),
+    at(evidenceSeries, evidence?.time_us),
+  ]);
+  if (newest === undefined || (first === undefined && known === undefined)) return undefined;
+
+  const converter = converterBetween(series.unit ?? '', outline.raise.unit ?? series.unit ?? '');
+  const convert = converter?.convert ?? ((value: number): number => value);
+  const isValue = outline.measure === 'value';
+  const isBoolean = isValue && typeof newest.value === 'boolean';
+  const isPast = (value: number, limit: number): boolean => excess(outline, convert(value)) > excess(outline, limit);
+  let startedMs = known?.started_ms ?? outline.startedMs;
+  if (known === undefined && isValue && outline.isRaiseDelayed) {
+    const fromMs = await findPreviousEndMs(database, alert);
+    startedMs = await findRunStartMs(database, series, fromMs, startedMs, (value) => isPast(value, outline.threshold));
+  }
+  let { endedMs } = outline;
+  const { limit: recovery } = alert.evidence;
+  if (endedMs !== null && isValue && outline.isClearDelayed && recovery !== undefined) {
+    endedMs = await findRunStartMs(database, evidenceSeries, startedMs, endedMs, (value) => !isPast(value, recovery));
+  }
+  const range = { fromUs: toUs(startedMs), toUs: toUs(alert.ended_ms ?? Infinity) + 1 };
+  const alike = all.filter(({ unit }) => unit === series.unit);
+  const peaks: Peak[] = [known?.peak ?? null];
+  for (const each of isBoolean ? [] : alike) {
+    if (isValue) {
+      const found = await readExtremeReading(database, each, range, (value) => excess(outline, convert(value)));
+      if (found) peaks.push({ metric: each.name, value: convert(found.value), at_ms: found.timeUs / 1000 });
+    } else peaks.push(await findPeakRate(database, alert, outline, { ...each, ...range }, convert));
+  }
+  return {
+    ...{ version: alert.version, started_ms: startedMs, ended_ms: endedMs, is_boolean: isBoolean },
+    peak: highestOf(outline, peaks),
+  };
+}
+
+export function isMeasurable(
+  outline: ExcursionOutline | undefined,
+): outline is ExcursionOutline & { readonly metric: string; readonly threshold: number } {
+  if (outline === undefined || outline.metric === null || outline.threshold === null) return false;
+  return outline.condition !== null && (outline.measure === 'value' || outline.measure === 'rate');
+}
+
+/** Null if even the highest is below the value that raised the alert, which shows that readings are missing. */
+function highestOf(outline: ExcursionOutline, peaks: readonly Peak[]): Peak {
+  let highest: Peak = null;
+  for (const peak of peaks) {
+    if (peak && (highest === null || excess(outline, peak.value) > excess(outline, highest.value))) highest = peak;
+  }
+  const raised = excess(outline, outline.value ?? 0);
+  return highest !== null && excess(outline, highest.value) >= raised - Math.abs(raised) * 1e-9 ? highest : null;
+}
+
+/** An excursion cannot start before the previous alert of the same rule and device ended. */
+async function findPreviousEndMs(database: Queryable, alert: ExcursionSource): Promise<number> {
+  const { rows } = await database.query<{ ended_ms: number | null }>(
+    `SELECT ${unixMsSql('ended_at')} AS ended_ms FROM alerts
+     WHERE rule_id = $1 AND subject = $2 AND raised_at < to_timestamp($3::float8) ORDER BY raised_at DESC LIMIT 1`,
+    [alert.rule_id, alert.subject, (alert.began_ms - 1) / 1000],
+  );
+  return rows[0]?.ended_ms ?? -Infinity;
+}
+
+/** The time of the first reading of the unbroken run that matches at `atMs`; `atMs` itself if there is none. */
+async function findRunStartMs(
+  database: Queryable,
+  series: NamedSeries,
+  fromMs: number,
+  atMs: number,
+  matches: (value: number) => boolean,
+): Promise<number> {
+  let startUs: number | undefined;
+  for (const limit of RUN_PAGES) {
+    const filter = { fromUs: toUs(fromMs), toUs: startUs ?? toUs(atMs) + 1, limit, newest: true };
+    const [readings = []] = await readSeries(database, [series], filter);
+    const breakAt = readings.findLastIndex(({ value }) => value === null || !matches(Number(value)));
+    startUs = readings[breakAt + 1]?.timeUs ?? startUs;
+    if (breakAt !== -1 || readings.length < limit) break;
+  }
+  return startUs === undefined ? atMs : startUs / 1000;
+}
+
+/** Runs the rule over the stored readings again. */
+async function findPeakRate(
+  database: Queryable,
+  alert: ExcursionSource,
+  outline: ExcursionOutline,
+  series: NamedSeries & { readonly fromUs: number },
+  convert: (value: number) => number,
+): Promise<Peak> {
+  const rule = deviceRuleSchema.safeParse({ ...Object(alert.rule), version: outline.raise.rule_version }).data;
+  if (rule?.kind !== 'rate') return null;
+  const { name: metric, device } = series;
+  const warmedUp = { ...series, fromUs: series.fromUs - 2 * rule.over_s * 1e6 };
+  const [readings = []] = await readSeries(database, [warmedUp], { numbersOnly: true, limit: MAX_RATE_READINGS });
+  if (readings.length === MAX_RATE_READINGS) return null;
+  // The replay may pick other reference readings than detection did, so the rate that raised the alert is a candidate.
+  const { value: raised } = outline;
+  const peaks: Peak[] =
+    metric === outline.metric && raised !== null ? [{ metric, value: raised, at_ms: alert.began_ms }] : [];
+  let state: RateState = { kind: 'rate', raised: false, metrics: {}, samples: {} };
+  for (const { timeUs, value } of readings) {
+    const result = evaluateRate(rule, state, { device, metric, timeUs, value: convert(Number(value)) });
+    state = result.state;
+    const rate = result.measured?.computedValue;
+    if (rate !== undefined && timeUs >= series.fromUs) peaks.push({ metric, value: rate, at_ms: timeUs / 1000 });
+  }
+  return highestOf(outline, peaks);
+}
+
+/** Bounds the work of one request. The worker saves the others within seconds. */
+const MAX_MEASURED_PER_REQUEST = 10;
+
+/** Measures the excursions that the worker has not saved for the alert's current version. */
+export async function withCurrentExcursions<Alert extends ExcursionSource & { readonly is_excursion_final?: boolean }>(
+  database: Queryable,
+  alerts: readonly Alert[],
+): Promise<Alert[]> {
+  const current: Alert[] = [];
+  let budget = MAX_MEASURED_PER_REQUEST;
+  for (const alert of alerts) {
+    const isOutdated = alert.is_excursion_final !== true && alert.excursion?.version !== alert.version;
+    const isDue = isOutdated && isMeasurable(outlineExcursion(alert)) && (budget -= 1) >= 0;
+    current.push(isDue ? await withMeasuredExcursion(database, alert) : alert);
+  }
+  return current;
+}
+
+export async function withMeasuredExcursion<Alert extends ExcursionSource>(
+  database: Queryable,
+  alert: Alert,
+): Promise<Alert> {
+  return { ...alert, excursion: (await measureExcursion(database, alert)) ?? alert.excursion };
+}

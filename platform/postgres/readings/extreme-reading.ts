@@ -1,0 +1,48 @@
+import { readSeries } from './read-series.ts';
+import { formatTimestamptz, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
+
+const MINUTE_US = 60e6;
+
+interface ExtremeReading {
+  readonly timeUs: number;
+  readonly value: number;
+}
+
+/** Three minutes at each end of the scale, because the first and the last minute may lie partly outside the range. */
+const EXTREME_MINUTES = `
+  WITH minutes AS (
+    SELECT ${unixMicrosecondsSql('time')} AS time_us, min, max FROM readings_minute
+    WHERE device_id = $1 AND metric_id = $2 AND time >= $3::timestamptz AND time < $4::timestamptz AND numbers > 0)
+  (SELECT time_us, max AS value FROM minutes ORDER BY max DESC, time_us LIMIT 3)
+  UNION ALL (SELECT time_us, min FROM minutes ORDER BY min, time_us LIMIT 3)`;
+
+/**
+ * Finds the first of the readings with the highest score. Minute rollups narrow the search, so a long range reads no
+ * more samples than a short one.
+ *
+ * @param score must be highest at the minimum or at the maximum of any set of values
+ */
+export async function readExtremeReading(
+  database: Queryable,
+  { device, metricId }: SeriesKey,
+  { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
+  score: (value: number) => number,
+): Promise<ExtremeReading | undefined> {
+  const { rows } = await database.query<{ time_us: number; value: number }>(EXTREME_MINUTES, [
+    ...[device, metricId],
+    ...[Math.floor(fromUs / MINUTE_US) * MINUTE_US, toUs].map(formatTimestamptz),
+  ]);
+  let best: ExtremeReading | undefined;
+  for (const minute of rows.sort((a, b) => score(b.value) - score(a.value) || a.time_us - b.time_us)) {
+    if (best !== undefined && score(minute.value) <= score(best.value)) break;
+    const series = { device, metricId, fromUs: minute.time_us, toUs: minute.time_us + MINUTE_US };
+    const [readings = []] = await readSeries(database, [series], { fromUs, toUs, numbersOnly: true });
+    // The rollup still has the value after retention has deleted the readings.
+    const isWhole = series.fromUs >= fromUs && series.toUs <= toUs;
+    const candidates = readings.length === 0 && isWhole ? [{ timeUs: minute.time_us, value: minute.value }] : readings;
+    for (const { timeUs, value } of candidates) {
+      if (best === undefined || score(Number(value)) > score(best.value)) best = { timeUs, value: Number(value) };
+    }
+  }
+  return best;
+}
