@@ -157,6 +157,11 @@ export const gatewaySyncReplySchema = gatewayEnrolReplySchema.extend({
   adopted: z.array(adoptionSchema).optional(),
   /** True while somebody has the gateway's page open, and every few seconds otherwise. */
   send_inventory: z.boolean(),
+  /**
+   * Metrics that any rule with `emits: trigger` reads, in every reply. The gateway delays readings of these metrics whose
+   * age is unknown, such as a broker's backlog, until they are too late to vote. If omitted, that applies to all metrics.
+   */
+  voting_metrics: z.array(z.string()).optional(),
 });
 export type GatewaySyncReply = z.output<typeof gatewaySyncReplySchema>;
 
