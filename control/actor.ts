@@ -4,8 +4,8 @@ import { errorOutcome, type OperationError } from './outcome.ts';
 export type { Role };
 
 export interface Actor {
-  /** An account by username, an API token or device by id, or the platform itself. */
-  readonly name: `operator:${string}` | `token:${string}` | `device:${string}` | 'system';
+  /** An account by username, an API token, device or gateway by id, or the platform itself. */
+  readonly name: `operator:${string}` | `token:${string}` | `device:${string}` | `gateway:${string}` | 'system';
   readonly via: 'cli' | 'api' | 'worker';
   /** Client IP address, or host name for the CLI; null for the platform itself. */
   readonly from: string | null;

@@ -67,6 +67,9 @@ export const OPERATION_ERROR_STATUS = {
   'channel-used': 409,
   'channel-disabled': 409,
   'route-exists': 409,
+  'gateway-exists': 409,
+  'gateway-revoked': 409,
+  'too-many-sensors': 409,
   'place-exists': 409,
   'too-many-places': 409,
   /** The drill would start at night and `at_night` is not set. */

@@ -163,6 +163,13 @@ export const redisKeys = {
   /** Lock held by the API process that runs traffic anomaly detection. */
   trafficMonitorLock: 'tt:{api}:visitor-watch',
 
+  /** Hash: gateway id to the time and status of its last sync. See control/fleet/gateways/gateway-reports.ts. */
+  gatewayReports: 'tt:{api}:gateways',
+  /** JSON: the sensors and topics that a gateway hears. */
+  gatewayInventory: (gateway: string) => `tt:{api}:gateway-inventory:${gateway}`,
+  /** Exists while somebody is looking at a gateway's inventory. */
+  gatewayWatched: (gateway: string) => `tt:{api}:gateway-watched:${gateway}`,
+
   /** Input or result of a background job: see control/system/jobs. */
   jobPayload: (kind: string, job: string) => `tt:{jobs}:paper:${kind}:${job}`,
 

@@ -58,6 +58,10 @@ export const apiSettings = {
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
     .optional()
     .describe('URL of the ingest service, for phones that measure in the browser'),
+  TELLTALE_API_INGEST_PUBLIC_URL: z
+    .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
+    .optional()
+    .describe("URL at which gateways reach ingest; by default the console's scheme and host with the port of ingest"),
   TELLTALE_API_ALERTS_AUDIENCE: z
     .string()
     .min(1)

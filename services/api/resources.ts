@@ -11,6 +11,7 @@ import { addCredentialRoutes } from './fleet/credential-routes.ts';
 import { addDeviceChangeRoutes } from './fleet/device-changes.ts';
 import { addDeviceImportExportRoutes } from './fleet/device-files.ts';
 import { addDeviceRoutes } from './fleet/device-routes.ts';
+import { addGatewayRoutes } from './fleet/gateway-routes.ts';
 import type { OperationRouter } from './http/operation.ts';
 import { IdempotencyStore } from './http/idempotency.ts';
 import { addAuditRoutes } from './security/audit-routes.ts';
@@ -51,6 +52,7 @@ export function addResourceRoutes(
   const idempotency = new IdempotencyStore(redis, keyRing);
   addDeviceChangeRoutes(operations, { ...stores, idempotency });
   addCredentialRoutes(operations, { ...stores, idempotency });
+  addGatewayRoutes(operations, stores);
   addZoneRoutes(operations, stores);
   addZoneChangeRoutes(operations, stores);
   addAuditRoutes(operations, stores);

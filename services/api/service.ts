@@ -39,6 +39,7 @@ import { addAlertRoutes } from './alerting/alert-routes.ts';
 import { ALERTS_WEBSOCKET_PATH, AlertWebSocketProxy } from './alerting/alert-sockets/alert-relay.ts';
 import type { ApiConfig } from './config.ts';
 import { serveConsole } from './console/console-files.ts';
+import { addGatewayProtocolRoutes } from './fleet/gateway-protocol-routes.ts';
 import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { acceptConnectionsFirst } from './http/accept-first.ts';
 import { serveOpenApi } from './http/api-document.ts';
@@ -194,6 +195,10 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   addIngestProxyRoutes(operations, {
     ingest: ingestUrl === undefined ? undefined : new URL(ingestUrl),
     addressOf: addressOfRequest,
+  });
+  addGatewayProtocolRoutes(operations, {
+    ...{ stores, config, addressOf: addressOfRequest },
+    limited: (authenticate) => traffic.guard.limited(authenticate),
   });
   const queuesCookie = createQueueDashboardCookie(origin);
   addQueueDashboardCookieRoute(operations, tokens, queuesCookie);

@@ -7,6 +7,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, deviceAuditSubject, type AuditAction } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
+  checkOwnerChange,
   pickDeviceAttributes,
   loadStoredDevices,
   deviceNotFound,
@@ -37,6 +38,8 @@ export async function updateDevice(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const before = await findDeviceAndCheckVersion(client, actor, id, expectedVersion);
     if (!before.ok) return before;
+    const fixedOwner = checkOwnerChange(before.value, change.owner);
+    if (fixedOwner !== undefined) return { ok: false, error: fixedOwner };
     const { reports_position: reports, class: kind } = before.value;
     if (change.lat !== undefined && reports && (change.class ?? kind) === 'mobile') {
       const detail = `${id} reports its own position`;

@@ -12,6 +12,7 @@ import { registerDeviceKeys } from '../credentials/register-keys.ts';
 import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
+  checkOwnerChange,
   pickDeviceAttributes,
   loadStoredDevices,
   deviceNotFound,
@@ -128,7 +129,7 @@ function changedEvent(device: string, compared: Pick<AuditEvent, 'before' | 'aft
 }
 
 function checkRegistration(
-  { id, position }: DeviceRegistration,
+  { id, position, owner }: DeviceRegistration,
   known: StoredDevice | undefined,
   expected: ExpectedExistence,
 ): OperationError | undefined {
@@ -141,7 +142,7 @@ function checkRegistration(
     return errorOutcome('device-exists', `the device ${id} already exists`).error;
   }
   // Reject the id of a retired device, so that a new device does not inherit its history by accident.
-  return known?.is_retired === true ? rejectRetiredDevice(id).error : undefined;
+  return known?.is_retired === true ? rejectRetiredDevice(id).error : known && checkOwnerChange(known, owner);
 }
 
 function mergeAttributes(registration: DeviceRegistration, before: StoredDevice | undefined): DeviceAttributes {

@@ -1,7 +1,7 @@
 import type { PoolClient } from 'pg';
 import { failureResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { errorOutcome, type OperationError } from '../../outcome.ts';
+import { errorOutcome, fieldErrorOutcome, type OperationError } from '../../outcome.ts';
 
 export interface DeviceAttributes {
   readonly class: 'fixed' | 'mobile';
@@ -23,6 +23,8 @@ export interface StoredDevice extends DeviceAttributes {
   readonly report_interval_s: number | null;
   /** True if the device reports its own position, which operators cannot override while it is mobile. */
   readonly reports_position: boolean;
+  /** The untrusted gateway that signs for the device, and therefore determines its owner. */
+  readonly untrusted_gateway: string | null;
   /** Whether the device is visible to the actor. */
   readonly is_seen: boolean;
 }
@@ -36,7 +38,9 @@ export async function loadStoredDevices(
   const { rows } = await client.query<StoredDevice>(
     `SELECT d.id AS device, d.version, d.class, d.name, d.site, d.owner, d.status, d.tags, ST_Y(d.position::geometry) AS lat,
             ST_X(d.position::geometry) AS lon, d.altitude_m AS alt_m, d.disabled, d.retired_at IS NOT NULL AS is_retired,
-            d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${deviceVisibleSql('$2')} AS is_seen
+            d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${deviceVisibleSql('$2')} AS is_seen,
+            (SELECT g.id FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id
+             WHERE a.device_id = d.id AND NOT g.trusted) AS untrusted_gateway
      FROM devices d WHERE d.id = ANY($1)`,
     [ids, actor.zones],
   );
@@ -46,6 +50,14 @@ export async function loadStoredDevices(
 export function pickDeviceAttributes(device: DeviceAttributes): DeviceAttributes {
   const { class: kind, name, site, owner, status, tags, lat, lon, alt_m } = device;
   return { class: kind, name, site, owner, status, tags, lat, lon, alt_m };
+}
+
+/** Rejects a new owner for a device of an untrusted gateway, which the database would silently ignore. */
+export function checkOwnerChange(before: StoredDevice, owner: string | null | undefined): OperationError | undefined {
+  const { device, untrusted_gateway: gateway } = before;
+  if (gateway === null || owner === undefined || owner === before.owner) return undefined;
+  const reason = `the devices of the untrusted gateway ${gateway} are one vote, until an admin trusts it`;
+  return fieldErrorOutcome('owner', `of ${device} cannot be changed: ${reason}`).error;
 }
 
 export const deviceNotFound = (id: string): { readonly ok: false; readonly error: OperationError } =>

@@ -4,7 +4,7 @@ import { apiProblemSchema } from '../../../contracts/api/problems.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { successResult } from '../../../core/result.ts';
-import { toOpenApiAccessFields, checkAccess, type RouteAccessPolicy } from './route-access-policy.ts';
+import { toOpenApiAccessFields, checkAccess, type RouteAccess, type RouteAccessPolicy } from './route-access-policy.ts';
 import { sendOperationError } from './problem-reply.ts';
 import { ReadBatcher } from './read-batcher.ts';
 
@@ -119,6 +119,15 @@ export class OperationRouter {
     });
   }
 
+  /** Adds a route that accepts only a gateway's credential, which `authenticate` checks. */
+  addForGateway<Body extends Schema, Reply extends z.ZodType>(
+    authenticate: Authenticate,
+    operation: Omit<Operation<undefined, undefined, Body, Reply>, keyof RouteAccessPolicy>,
+  ): void {
+    const { handle } = operation;
+    this.#route(operation, 'gateway', async (input) => await handle(callerOf(input.request), input), authenticate);
+  }
+
   addOpen<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     operation: PublicOperation<Params, Query, Body, Reply>,
   ): void {
@@ -127,8 +136,9 @@ export class OperationRouter {
 
   #route<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
     spec: OperationSpec<Params, Query, Body, Reply>,
-    access: RouteAccessPolicy | 'public',
+    access: RouteAccess,
     handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply> | Buffer>>,
+    authenticate = this.#authenticate,
   ): void {
     const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = spec;
     this.#server.route({
@@ -139,9 +149,9 @@ export class OperationRouter {
       // Authorise before parsing the body, so that unauthorised callers see no validation errors.
       ...(access !== 'public' && {
         onRequest: async (request, reply) => {
-          const caller = await this.#authenticate(request);
+          const caller = await authenticate(request);
           if (!caller.ok) return await sendOperationError(reply, caller.error);
-          const forbidden = checkAccess(access, caller.value.actor);
+          const forbidden = access === 'gateway' ? undefined : checkAccess(access, caller.value.actor);
           if (forbidden !== undefined) return await sendOperationError(reply, forbidden);
           callers.set(request, caller.value);
         },

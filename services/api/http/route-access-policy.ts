@@ -15,10 +15,13 @@ export interface RouteAccessPolicy {
   readonly scope: keyof typeof SCOPES;
 }
 
+/** `gateway`: only a gateway's credential, which has no role. */
+export type RouteAccess = RouteAccessPolicy | 'public' | 'gateway';
+
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** Required; see `denyUndeclaredRoutes`. */
-    access?: RouteAccessPolicy | 'public';
+    access?: RouteAccess;
   }
 }
 
@@ -52,7 +55,9 @@ export function checkAccess(
 }
 
 /** Converts an access declaration to fields of an OpenAPI operation. */
-export function toOpenApiAccessFields(access: RouteAccessPolicy | 'public'): object {
+export function toOpenApiAccessFields(access: RouteAccess): object {
+  if (access === 'gateway')
+    return { security: [{ bearer: [] }], description: "Needs a gateway's credential.", 'x-scope': 'gateway' };
   if (access === 'public') return { 'x-scope': 'public' };
   const { needs, scope } = access;
   return {

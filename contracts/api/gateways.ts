@@ -1,0 +1,47 @@
+import { z } from 'zod';
+import { adoptionSchema, gatewayStatusSchema, heardSensorSchema, heardTopicSchema } from '../protocol/gateway.ts';
+import { timestampSchema } from './common.ts';
+
+export const gatewaySchema = z.object({
+  id: z.string(),
+  /** `pending` until its token is used. */
+  state: z.enum(['pending', 'online', 'offline', 'revoked']),
+  /** False: all its devices together are one vote. */
+  trusted: z.boolean(),
+  /** Adopted devices that are not retired. */
+  devices: z.int(),
+  created_at: timestampSchema,
+  /** Null unless the gateway is pending. */
+  token_expires_at: timestampSchema.nullable(),
+  last_seen_at: timestampSchema.nullable(),
+  /** As last reported. */
+  status: gatewayStatusSchema.nullable(),
+});
+export type Gateway = z.infer<typeof gatewaySchema>;
+
+export const gatewaysSchema = z.object({ items: z.array(gatewaySchema) });
+
+export const addedGatewaySchema = z.object({
+  id: z.string(),
+  /** One-time token for `telltale gateway --token`; never shown again. */
+  token: z.string(),
+  token_expires_at: timestampSchema,
+});
+export type AddedGateway = z.infer<typeof addedGatewaySchema>;
+
+export const adoptedSensorSchema = adoptionSchema.extend({ name: z.string().nullable(), disabled: z.boolean() });
+export type AdoptedSensor = z.infer<typeof adoptedSensorSchema>;
+
+const discoveredSensorSchema = heardSensorSchema.extend({
+  /** The device of a revoked gateway that had this sensor. Adopting with `resume` continues its history. */
+  resumes: z.string().nullable(),
+});
+export type DiscoveredSensor = z.infer<typeof discoveredSensorSchema>;
+
+export const gatewayDetailsSchema = gatewaySchema.extend({
+  adopted: z.array(adoptedSensorSchema),
+  /** Everything that the gateway hears, adopted or not. All texts come from the sensors' network. */
+  sensors: z.array(discoveredSensorSchema),
+  topics: z.array(heardTopicSchema),
+});
+export type GatewayDetails = z.infer<typeof gatewayDetailsSchema>;

@@ -1,0 +1,162 @@
+import type { PoolClient } from 'pg';
+import { deviceIdInputSchema } from '../../../contracts/operations/fields.ts';
+import type { AdoptSensor } from '../../../contracts/operations/gateways.ts';
+import { GATEWAY_LIMITS, type FieldMapping, type HeardSensor } from '../../../contracts/protocol/gateway.ts';
+import { parseDeviceName } from '../../../core/identity/device-name.ts';
+import { gatewayOwner } from '../../../core/identity/gateway-owner.ts';
+import { successResult } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import type { Stores } from '../../stores.ts';
+import { writeDeviceRegistrations } from '../devices/register-devices.ts';
+import { watchGatewayInventory } from './gateway-reports.ts';
+import { findGatewayToChange, rejectRevokedGateway, revokeDeviceCredentials } from './stored-gateway.ts';
+
+interface SensorSettings {
+  readonly model: string | null;
+  readonly fields: FieldMapping | null;
+}
+
+/** An existing adoption: by this gateway, or by a revoked one. */
+interface PreviousAdoption extends SensorSettings {
+  readonly device: string;
+  readonly gateway: string;
+}
+
+/** Registers a sensor that the gateway hears as a device, or changes the settings of one that is adopted already. */
+export async function adoptSensor(
+  stores: Stores,
+  actor: Actor,
+  gateway: string,
+  input: AdoptSensor,
+): Promise<Outcome<RegistryWriteResult<{ readonly device: string }>>> {
+  const heard = (await watchGatewayInventory(stores.redis, gateway)).sensors.find(
+    ({ sensor }) => sensor === input.sensor,
+  );
+  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
+    const stored = await findGatewayToChange(client, actor, gateway);
+    if (!stored.ok) return stored;
+    if (stored.value.revoked) return rejectRevokedGateway(gateway);
+    const previous = await findPreviousAdoption(client, gateway, input);
+    const device = await chooseDevice(client, gateway, input, { previous, heard });
+    if (!device.ok) return device;
+    const settings = {
+      model: input.model ?? previous?.model ?? null,
+      fields: input.fields ?? previous?.fields ?? null,
+    };
+    const checked = checkSettings(settings, heard);
+    if (!checked.ok) return checked;
+
+    const id = device.value;
+    const { lat, lon, alt_m: altM } = input;
+    const registration = {
+      id,
+      name: input.name === undefined && previous === undefined ? announcedName(heard) : input.name,
+      position: lat === undefined || lon === undefined ? null : { lat, lon, altM },
+      keys: [],
+      apiKeys: [],
+    };
+    const registered = await writeDeviceRegistrations(
+      client,
+      actor,
+      [registration],
+      version,
+      previous ? 'known' : 'new',
+    );
+    if (!registered.ok) return registered;
+    await client.query(
+      `INSERT INTO gateway_devices (device_id, gateway_id, sensor, model, fields) VALUES ($1, $2, $3, $4, $5)
+       ON CONFLICT (device_id) DO UPDATE SET sensor = excluded.sensor, model = excluded.model, fields = excluded.fields`,
+      [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields)],
+    );
+    if (previous?.gateway !== gateway) await attachDevice(client, id, { gateway, ...stored.value }, version);
+    const event: AuditEvent = {
+      action: 'device.adopt',
+      subject: deviceAuditSubject(id),
+      before: previous ? { gateway: previous.gateway, model: previous.model, fields: previous.fields } : null,
+      after: { gateway, sensor: input.sensor, ...settings },
+    };
+    return successResult({ result: { device: id }, audit: [...registered.value.audit, event] });
+  });
+}
+
+async function findPreviousAdoption(
+  client: PoolClient,
+  gateway: string,
+  { sensor, device }: AdoptSensor,
+): Promise<PreviousAdoption | undefined> {
+  const { rows } = await client.query<PreviousAdoption>(
+    `SELECT a.device_id AS device, a.gateway_id AS gateway, a.model, a.fields
+     FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
+     WHERE d.retired_at IS NULL AND (g.id = $1 AND a.sensor = $2
+        OR g.revoked_at IS NOT NULL AND CASE WHEN $3::text IS NULL THEN a.sensor = $2 ELSE a.device_id = $3 END)
+     ORDER BY g.revoked_at DESC NULLS FIRST, a.device_id LIMIT 1`,
+    [gateway, sensor, device ?? null],
+  );
+  return rows[0];
+}
+
+async function chooseDevice(
+  client: PoolClient,
+  gateway: string,
+  { sensor, device, resume = false }: AdoptSensor,
+  { previous, heard }: { readonly previous: PreviousAdoption | undefined; readonly heard: HeardSensor | undefined },
+): Promise<Outcome<string>> {
+  if (previous?.gateway === gateway) {
+    return device === undefined || device === previous.device
+      ? successResult(previous.device)
+      : errorOutcome('device-exists', `${sensor} is already adopted as ${previous.device}: retire that device first`);
+  }
+  if (heard === undefined) return errorOutcome('not-found', `the gateway ${gateway} has not heard a sensor ${sensor}`);
+  // A retired device releases its sensor, which can then be adopted under another id.
+  await client.query('DELETE FROM gateway_devices WHERE gateway_id = $1 AND sensor = $2', [gateway, sensor]);
+  const { rowCount } = await client.query('SELECT FROM gateway_devices WHERE gateway_id = $1', [gateway]);
+  if ((rowCount ?? 0) >= GATEWAY_LIMITS.adoptedSensors)
+    return errorOutcome(
+      'too-many-sensors',
+      `a gateway has at most ${GATEWAY_LIMITS.adoptedSensors} sensors: add another`,
+    );
+  if (previous !== undefined) {
+    const detail = `${previous.device} belonged to the revoked gateway ${previous.gateway}: resume it, or choose another device id`;
+    return resume ? successResult(previous.device) : errorOutcome('device-exists', detail);
+  }
+  const id = deviceIdInputSchema.safeParse(device ?? sensor);
+  return id.success ? successResult(id.data) : fieldErrorOutcome('device', `is needed: ${sensor} is not a device id`);
+}
+
+function checkSettings({ model, fields }: SensorSettings, heard: HeardSensor | undefined): Outcome<undefined> {
+  if (heard?.models !== undefined && !heard.models.includes(model ?? ''))
+    return fieldErrorOutcome('model', `must be one of ${heard.models.join(', ')}`);
+  const unmapped = heard?.values.length === 0 ? (heard.fields ?? []).map(({ field }) => field) : [];
+  if (unmapped.length > 0 && Object.keys(fields ?? {}).length === 0)
+    return fieldErrorOutcome('fields', `must map at least one of ${unmapped.join(', ')} to a metric and unit`);
+  return successResult(undefined);
+}
+
+function announcedName(heard: HeardSensor | undefined): string | null {
+  // Truncation can split a surrogate pair, which PostgreSQL rejects.
+  const name = parseDeviceName((heard?.name ?? '').replaceAll(/\p{Cs}/gu, ''));
+  return name.ok && name.value !== '' ? name.value : null;
+}
+
+/** Makes the gateway the only signer of a new or resumed device, and gives the device the owner that its trust implies. */
+async function attachDevice(
+  client: PoolClient,
+  device: string,
+  { gateway, trusted }: { readonly gateway: string; readonly trusted: boolean },
+  registryVersion: string,
+): Promise<void> {
+  await revokeDeviceCredentials(client, [device], registryVersion);
+  await client.query(
+    `UPDATE gateway_devices a SET gateway_id = $2, key_id = NULL, saved_owner = CASE WHEN g.trusted THEN d.owner ELSE a.saved_owner END
+     FROM gateways g, devices d WHERE a.device_id = $1 AND g.id = a.gateway_id AND d.id = $1`,
+    [device, gateway],
+  );
+  await client.query(
+    `UPDATE devices d SET owner = coalesce($2, a.saved_owner), disabled = false, version = version + 1
+     FROM gateway_devices a WHERE d.id = $1 AND a.device_id = $1`,
+    [device, trusted ? null : gatewayOwner(gateway)],
+  );
+}

@@ -1,0 +1,50 @@
+import { z } from 'zod';
+import {
+  gatewayInventorySchema,
+  gatewayStatusSchema,
+  type GatewayInventory,
+  type GatewaySyncRequest,
+} from '../../../contracts/protocol/gateway.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+
+/** What gateways report about themselves. It is kept only in Redis, because the next sync replaces it. */
+
+const INVENTORY_TTL_S = 7 * 86_400;
+/** Maximum age of an inventory that nobody is looking at. */
+const INVENTORY_REFRESH_S = 10;
+const WATCH_TTL_S = 15;
+
+const reportSchema = z.object({ at_ms: z.number(), status: gatewayStatusSchema });
+export type GatewayReport = z.infer<typeof reportSchema>;
+
+/** Saves a sync request, and returns whether the next one should include the inventory. */
+export async function saveGatewayReport(
+  redis: Redis,
+  gateway: string,
+  { status, inventory }: GatewaySyncRequest,
+): Promise<boolean> {
+  const key = redisKeys.gatewayInventory(gateway);
+  const [remainingS, watchers] = await Promise.all([
+    inventory === undefined
+      ? redis.ttl(key)
+      : redis.set(key, JSON.stringify(inventory), 'EX', INVENTORY_TTL_S).then(() => INVENTORY_TTL_S),
+    redis.exists(redisKeys.gatewayWatched(gateway)),
+    redis.hset(redisKeys.gatewayReports, gateway, JSON.stringify({ at_ms: Date.now(), status })),
+  ]);
+  return watchers > 0 || INVENTORY_TTL_S - remainingS >= INVENTORY_REFRESH_S;
+}
+
+export async function readGatewayReports(redis: Redis): Promise<ReadonlyMap<string, GatewayReport>> {
+  const reports = Object.entries(await redis.hgetall(redisKeys.gatewayReports));
+  return new Map(reports.map(([gateway, json]) => [gateway, reportSchema.parse(JSON.parse(json))]));
+}
+
+/** Also asks the gateway to send its inventory with every sync for a while. */
+export async function watchGatewayInventory(redis: Redis, gateway: string): Promise<GatewayInventory> {
+  const [json] = await Promise.all([
+    redis.get(redisKeys.gatewayInventory(gateway)),
+    redis.set(redisKeys.gatewayWatched(gateway), '1', 'EX', WATCH_TTL_S),
+  ]);
+  return json === null ? { sensors: [], topics: [] } : gatewayInventorySchema.parse(JSON.parse(json));
+}

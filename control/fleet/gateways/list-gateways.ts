@@ -1,0 +1,74 @@
+import type { AdoptedSensor, Gateway, GatewayDetails } from '../../../contracts/api/gateways.ts';
+import { successResult } from '../../../core/result.ts';
+import { checkAllZonesAccess, type Actor } from '../../actor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
+import { readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
+import { gatewayNotFound } from './stored-gateway.ts';
+
+/** A gateway syncs every 2 s; this allows for a restart of the gateway or the API. */
+export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
+
+interface GatewayRow {
+  readonly id: string;
+  readonly trusted: boolean;
+  readonly devices: number;
+  readonly created_at: Date;
+  readonly token_expires_at: Date;
+  readonly enrolled_at: Date | null;
+  readonly revoked: boolean;
+}
+
+export async function listGateways({ database, redis }: Stores, actor: Actor): Promise<Outcome<Gateway[]>> {
+  const forbidden = checkAllZonesAccess(actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const { rows } = await database.query<GatewayRow>(
+    `SELECT g.id, g.trusted, g.created_at, g.token_expires_at, g.enrolled_at, g.revoked_at IS NOT NULL AS revoked,
+       (SELECT count(*)::int FROM gateway_devices a JOIN devices d ON d.id = a.device_id
+        WHERE a.gateway_id = g.id AND d.retired_at IS NULL) AS devices
+     FROM gateways g ORDER BY revoked, g.id`,
+  );
+  const reports = await readGatewayReports(redis);
+  return successResult(
+    rows.map((row): Gateway => {
+      const report = reports.get(row.id);
+      const lastSeenMs = report?.at_ms ?? row.enrolled_at?.getTime();
+      const state = stateOf(row, lastSeenMs);
+      return {
+        ...{ id: row.id, state, trusted: row.trusted, devices: row.devices },
+        created_at: row.created_at.toISOString(),
+        token_expires_at: state === 'pending' ? row.token_expires_at.toISOString() : null,
+        last_seen_at: report === undefined ? null : new Date(report.at_ms).toISOString(),
+        status: report?.status ?? null,
+      };
+    }),
+  );
+}
+
+function stateOf({ revoked }: GatewayRow, lastSeenMs: number | undefined): Gateway['state'] {
+  if (revoked) return 'revoked';
+  if (lastSeenMs === undefined) return 'pending';
+  return Date.now() - lastSeenMs > GATEWAY_OFFLINE_AFTER_MS ? 'offline' : 'online';
+}
+
+export async function loadGatewayDetails(stores: Stores, actor: Actor, id: string): Promise<Outcome<GatewayDetails>> {
+  const gateways = await listGateways(stores, actor);
+  if (!gateways.ok) return gateways;
+  const gateway = gateways.value.find((each) => each.id === id);
+  if (gateway === undefined) return gatewayNotFound(id);
+  const { sensors, topics } =
+    gateway.state === 'revoked' ? { sensors: [], topics: [] } : await watchGatewayInventory(stores.redis, id);
+  const { rows } = await stores.database.query<AdoptedSensor & { readonly is_own: boolean }>(
+    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, d.name, d.disabled, g.id = $1 AS is_own
+     FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
+     WHERE d.retired_at IS NULL AND (g.id = $1 OR g.revoked_at IS NOT NULL) ORDER BY g.revoked_at, a.device_id`,
+    [id],
+  );
+  const resumable = new Map(rows.filter((row) => !row.is_own).map(({ sensor, device }) => [sensor, device]));
+  return successResult({
+    ...gateway,
+    adopted: rows.filter((row) => row.is_own).map(({ is_own: _isOwn, ...adopted }) => adopted),
+    sensors: sensors.map((heard) => ({ ...heard, resumes: resumable.get(heard.sensor) ?? null })),
+    topics,
+  });
+}

@@ -1,0 +1,84 @@
+import type {
+  Adoption,
+  GatewayEnrolRequest,
+  GatewaySyncReply,
+  GatewaySyncRequest,
+} from '../../../contracts/protocol/gateway.ts';
+import { successResult } from '../../../core/result.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
+import type { Actor } from '../../actor.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { appendAudit } from '../../security/audit/append-audit.ts';
+import type { DatabaseStore, Stores } from '../../stores.ts';
+import { saveGatewayReport } from './gateway-reports.ts';
+import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
+
+/** Audit identity of a gateway. It has no zones, so no other operation would show it anything. */
+export function gatewayActor(gateway: string, from: string | null): Actor {
+  return { name: `gateway:${gateway}`, via: 'api', from, role: 'viewer', zones: [] };
+}
+
+/** Exchanges a one-time token for the secret that the gateway generated, and returns the gateway's id. */
+export async function enrolGateway(
+  { database }: DatabaseStore,
+  { token, secret }: GatewayEnrolRequest,
+  from: string | null,
+): Promise<Outcome<string>> {
+  const hashes = [hashGatewaySecret(token), hashGatewaySecret(secret)];
+  return await inTransaction(database, async (client) => {
+    const { rows } = await client.query<{ id: string; is_repeat: boolean }>(
+      `SELECT id, secret_hash IS NOT NULL AS is_repeat FROM gateways
+       WHERE token_hash = $1 AND revoked_at IS NULL AND (secret_hash = $2 OR
+         secret_hash IS NULL AND token_expires_at > now() AND NOT EXISTS (SELECT FROM gateways WHERE secret_hash = $2))
+       FOR UPDATE`,
+      hashes,
+    );
+    const [gateway] = rows;
+    if (gateway === undefined)
+      return errorOutcome(
+        'unauthorized',
+        'the token is unknown, expired or already used: add a gateway to get a new one',
+      );
+    const { id } = gateway;
+    if (gateway.is_repeat) return successResult(id);
+    await client.query('UPDATE gateways SET secret_hash = $2, enrolled_at = now() WHERE token_hash = $1', hashes);
+    const event = { action: 'gateway.enrol', subject: gatewayAuditSubject(id), before: null, after: {} } as const;
+    await appendAudit(client, gatewayActor(id, from), [event]);
+    return successResult(id);
+  });
+}
+
+export const rejectGatewayCredential = () =>
+  errorOutcome('unauthorized', 'this gateway is unknown or revoked: add a gateway to get a new token');
+
+/** Returns the id of the gateway that has this secret. */
+export async function authenticateGateway({ database }: DatabaseStore, secret: string): Promise<Outcome<string>> {
+  const { rows } = await database.query<{ id: string }>(
+    'SELECT id FROM gateways WHERE secret_hash = $1 AND revoked_at IS NULL',
+    [hashGatewaySecret(secret)],
+  );
+  return rows[0] === undefined ? rejectGatewayCredential() : successResult(rows[0].id);
+}
+
+const OWN_DEVICES = 'gateway_devices a JOIN devices d ON d.id = a.device_id WHERE a.gateway_id = $1';
+
+/** Saves an authenticated gateway's report, and returns its adoptions if they have changed. Disabled devices are left out. */
+export async function syncGateway(
+  { database, redis }: Stores,
+  gateway: string,
+  request: GatewaySyncRequest,
+): Promise<Omit<GatewaySyncReply, 'ingest_url'>> {
+  const sendInventory = await saveGatewayReport(redis, gateway, request);
+  // Read the revision first: a change between the two queries is then sent again instead of being missed.
+  const versions = await database.query<{ revision: number }>(
+    `SELECT coalesce(max(d.registry_version), 0)::float8 AS revision FROM ${OWN_DEVICES}`,
+    [gateway],
+  );
+  const reply = { gateway, revision: versions.rows[0]?.revision ?? 0, send_inventory: sendInventory };
+  if (reply.revision === request.revision) return reply;
+  const { rows: adopted } = await database.query<Adoption>(
+    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
+    [gateway],
+  );
+  return { ...reply, adopted };
+}

@@ -1,0 +1,45 @@
+import { createHash } from 'node:crypto';
+import type { PoolClient } from 'pg';
+import { successResult } from '../../../core/result.ts';
+import { checkAllZonesAccess, type Actor } from '../../actor.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
+
+export const gatewayAuditSubject = (gateway: string): string => `gateway:${gateway}`;
+export const hashGatewaySecret = (secret: string): Buffer => createHash('sha256').update(secret).digest();
+export const gatewayNotFound = (id: string) => errorOutcome('not-found', `there is no gateway ${id}`);
+export const rejectRevokedGateway = (id: string) =>
+  errorOutcome('gateway-revoked', `the gateway ${id} is revoked: add a new gateway with another name`);
+
+interface StoredGateway {
+  readonly trusted: boolean;
+  readonly revoked: boolean;
+}
+
+/** Loads a gateway for a change. A gateway may serve any zone, so only actors with all zones can change one. */
+export async function findGatewayToChange(
+  client: PoolClient,
+  actor: Actor,
+  id: string,
+): Promise<Outcome<StoredGateway>> {
+  const forbidden = checkAllZonesAccess(actor);
+  if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const { rows } = await client.query<StoredGateway>(
+    'SELECT trusted, revoked_at IS NOT NULL AS revoked FROM gateways WHERE id = $1 FOR UPDATE',
+    [id],
+  );
+  return rows[0] === undefined ? gatewayNotFound(id) : successResult(rows[0]);
+}
+
+/** Revokes all signing keys and API keys of the devices. The caller updates the devices' registry version. */
+export async function revokeDeviceCredentials(
+  client: PoolClient,
+  devices: readonly string[],
+  registryVersion: string,
+): Promise<void> {
+  const valid = 'device_id = ANY($1) AND (revoked_at IS NULL OR revoked_at > now())';
+  await client.query(`UPDATE device_keys SET revoked_at = now() WHERE ${valid}`, [devices]);
+  await client.query(`UPDATE api_keys SET revoked_at = now(), registry_version = $2 WHERE ${valid}`, [
+    devices,
+    registryVersion,
+  ]);
+}
