@@ -83,6 +83,21 @@ BEGIN
   RETURN NEW;
 END $$;
 
+--
+-- Name: keep_gateway_owner(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.keep_gateway_owner() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  NEW.owner := coalesce(
+    (SELECT 'gateway:' || g.id FROM public.gateway_devices a JOIN public.gateways g ON g.id = a.gateway_id
+     WHERE a.device_id = NEW.id AND NOT g.trusted),
+    NEW.owner);
+  RETURN NEW;
+END $$;
+
 SET default_tablespace = '';
 
 SET default_table_access_method = heap;
@@ -755,6 +770,36 @@ CREATE TABLE public.fleet_quarters (
 );
 
 --
+-- Name: gateway_devices; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.gateway_devices (
+    device_id text NOT NULL,
+    gateway_id text NOT NULL,
+    sensor text NOT NULL,
+    model text,
+    fields jsonb,
+    key_id text,
+    saved_owner text
+);
+
+--
+-- Name: gateways; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.gateways (
+    id text NOT NULL,
+    token_hash bytea NOT NULL,
+    token_expires_at timestamp with time zone NOT NULL,
+    secret_hash bytea,
+    trusted boolean DEFAULT false NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    enrolled_at timestamp with time zone,
+    revoked_at timestamp with time zone,
+    CONSTRAINT gateways_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
+);
+
+--
 -- Name: invitations; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -1373,6 +1418,41 @@ ALTER TABLE ONLY public.fleet_quarters
     ADD CONSTRAINT fleet_quarters_pkey PRIMARY KEY ("time", zones);
 
 --
+-- Name: gateway_devices gateway_devices_gateway_id_sensor_key; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateway_devices
+    ADD CONSTRAINT gateway_devices_gateway_id_sensor_key UNIQUE (gateway_id, sensor);
+
+--
+-- Name: gateway_devices gateway_devices_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateway_devices
+    ADD CONSTRAINT gateway_devices_pkey PRIMARY KEY (device_id);
+
+--
+-- Name: gateways gateways_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateways
+    ADD CONSTRAINT gateways_pkey PRIMARY KEY (id);
+
+--
+-- Name: gateways gateways_secret_hash_key; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateways
+    ADD CONSTRAINT gateways_secret_hash_key UNIQUE (secret_hash);
+
+--
+-- Name: gateways gateways_token_hash_key; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateways
+    ADD CONSTRAINT gateways_token_hash_key UNIQUE (token_hash);
+
+--
 -- Name: invitations invitations_code_hash_key; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -1894,6 +1974,12 @@ CREATE INDEX zones_area ON public.zones USING gist (area);
 CREATE TRIGGER inherit_extensions BEFORE INSERT ON public.rules FOR EACH ROW WHEN ((new.extensions IS NULL)) EXECUTE FUNCTION public.inherit_rule_extensions();
 
 --
+-- Name: devices keep_gateway_owner; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER keep_gateway_owner BEFORE UPDATE OF owner ON public.devices FOR EACH ROW WHEN ((new.owner IS DISTINCT FROM old.owner)) EXECUTE FUNCTION public.keep_gateway_owner();
+
+--
 -- Name: account_countries account_countries_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -1990,6 +2076,20 @@ ALTER TABLE ONLY public.drill_people
 
 ALTER TABLE ONLY public.enrolment_tokens
     ADD CONSTRAINT enrolment_tokens_used_by_fkey FOREIGN KEY (used_by) REFERENCES public.devices(id);
+
+--
+-- Name: gateway_devices gateway_devices_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateway_devices
+    ADD CONSTRAINT gateway_devices_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
+
+--
+-- Name: gateway_devices gateway_devices_gateway_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.gateway_devices
+    ADD CONSTRAINT gateway_devices_gateway_id_fkey FOREIGN KEY (gateway_id) REFERENCES public.gateways(id);
 
 --
 -- Name: machine_tokens machine_tokens_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

@@ -42,7 +42,12 @@ export async function enrolGateway(
     const { id } = gateway;
     if (gateway.is_repeat) return successResult(id);
     await client.query('UPDATE gateways SET secret_hash = $2, enrolled_at = now() WHERE token_hash = $1', hashes);
-    const event = { action: 'gateway.enrol', subject: gatewayAuditSubject(id), before: null, after: {} } as const;
+    const event = {
+      action: 'gateway.enrol',
+      subject: gatewayAuditSubject(id),
+      before: null,
+      after: { enrolled: true },
+    } as const;
     await appendAudit(client, gatewayActor(id, from), [event]);
     return successResult(id);
   });

@@ -1,6 +1,7 @@
 import { ACCOUNT_CASES } from './account-cases.ts';
 import { ALERT_CASES } from './alert-cases.ts';
 import { CREDENTIAL_CASES } from './credential-cases.ts';
+import { GATEWAY_CASES } from './gateway-cases.ts';
 import { NOTIFICATION_CASES } from './notification-cases.ts';
 import { PLACE_CASES } from './place-cases.ts';
 import { ROUTE_CASES } from './route-cases.ts';
@@ -11,6 +12,7 @@ import { VISITOR_CASES } from './visitor-cases.ts';
 export const CASES = {
   ...ROUTE_CASES,
   ...PLACE_CASES,
+  ...GATEWAY_CASES,
   ...ALERT_CASES,
   ...TOKEN_CASES,
   ...CREDENTIAL_CASES,

@@ -13,7 +13,7 @@ interface AskedFor {
  */
 export interface RouteCases {
   /** `nobody` has to sign in for it. */
-  readonly needs: Role | 'nobody';
+  readonly needs: Role | 'nobody' | 'gateway';
   /** Requested by a global admin, after checking that the admin of `north` is refused. */
   readonly isGlobal?: true;
   /** Right use, and what it answers. `by` somebody who may do more than is needed. */

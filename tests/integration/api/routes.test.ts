@@ -6,6 +6,7 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import { thresholdRule } from '../../support/detecting.ts';
+import { GatewayClient } from '../../support/gateway-client.ts';
 import { FENCE } from '../../support/held.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type ApiReply, type AskedApi } from '../../support/asked-api.ts';
@@ -17,7 +18,7 @@ import { CASES } from './all-cases.ts';
 let api: AskedApi;
 let workers: readonly AsyncDisposable[] = [];
 let globalToken: string;
-const tokens = new Map<Role, string>();
+const tokens = new Map<Role | 'gateway', string>();
 /** What the names in braces of the cases stand for. */
 const made = new Map<string, string>();
 
@@ -70,6 +71,7 @@ before(async () => {
     made.set(id, (invited.body['invitation'] as { id: string }).id);
     made.set(code, String(invited.body['code']));
   }
+  tokens.set('gateway', (await GatewayClient.enrol(api.running, 'water-tower')).secret);
   globalToken = await api.grant({ role: 'admin', zones: null });
   made.set('link', await api.running.createLink('operator'));
 });
@@ -115,11 +117,17 @@ for (const [route, cases] of Object.entries(CASES)) {
     });
   }
 
-  const lower = needs === 'nobody' ? undefined : LOWER[needs];
+  const lower = needs === 'nobody' || needs === 'gateway' ? undefined : LOWER[needs];
   if (lower !== undefined) {
     test(`${route}: a ${lower} may not`, async () => {
       const { status, body } = await ask(cases.right, tokens.get(lower));
       assert.deepEqual([status, (body as { code: string }).code], [403, 'forbidden']);
+    });
+  }
+
+  if (needs !== 'nobody') {
+    test(`${route}: credentials of users and gateways are not interchangeable`, async () => {
+      assert.equal((await ask(cases.right, needs === 'gateway' ? globalToken : tokens.get('gateway'))).status, 401);
     });
   }
 

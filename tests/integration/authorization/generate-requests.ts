@@ -5,7 +5,7 @@ import type { Ids, Targets } from './targets.ts';
 
 const operationSchema = z.object({
   'x-role': z.enum(['viewer', 'operator', 'admin']).optional(),
-  'x-scope': z.enum(['public', 'self', 'zone', 'global']),
+  'x-scope': z.enum(['public', 'self', 'zone', 'global', 'gateway']),
   parameters: z.array(z.object({ name: z.string(), in: z.string() })).default([]),
 });
 const documentSchema = z.object({ paths: z.record(z.string(), z.record(z.string(), operationSchema)) });

@@ -80,6 +80,7 @@ async function send({ token }: Caller, method: string, { path, body }: Generated
 
 /** The status with which the declaration alone refuses a caller. */
 function declaredRefusal({ 'x-role': needs, 'x-scope': scope }: Operation, { role }: Caller): number | undefined {
+  if (scope === 'gateway') return 401;
   if (needs === undefined) return undefined;
   if (role === undefined) return 401;
   return scope === 'global' || !hasRole({ role }, needs) ? 403 : undefined;
@@ -89,7 +90,7 @@ function declaredRefusal({ 'x-role': needs, 'x-scope': scope }: Operation, { rol
 async function sweep(operation: Operation): Promise<readonly string[]> {
   const { name, method, 'x-scope': scope } = operation;
   const violations: string[] = [];
-  let isReached = scope === 'global';
+  let isReached = scope === 'global' || scope === 'gateway';
   for (const caller of callers) {
     const refusal = declaredRefusal(operation, caller);
     for (const request of requestsOf(operation).slice(refusal === undefined ? 0 : -1)) {

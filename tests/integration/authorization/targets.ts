@@ -44,6 +44,7 @@ export async function seedTargets(
   }
   await succeed(root, 'POST /v1/named-places', { name: 'north-school', ...PLACES.north });
   await succeed(root, 'POST /v1/named-places', { name: 'canary-school', ...PLACES.south });
+  await succeed(root, 'POST /v1/gateways', { id: 'canary-gateway' });
   await succeed(root, 'POST /v1/blocks', { whom: '192.0.2.99', for_s: 3600 });
   await succeed(south, `POST /v1/alerts/${alerts.foreign?.[0]}/comments`, { text: 'canary-comment' });
   const job = await succeed(south, 'POST /v1/devices/imports', { name: 'canary-file', content: btoa('id\n') });
@@ -60,6 +61,7 @@ export async function seedTargets(
     alerts,
     devices: { own: ['north-1'], foreign: ['canary-device', 'nowhere-1'] },
     'named-places': { shared: ['north-school'], foreign: ['canary-school'] },
+    gateways: { foreign: ['canary-gateway'] },
     keys: { own: ['spare', '1'] },
     metrics: { own: ['x'] },
     zones: { own: ['north'], foreign: ['south'] },

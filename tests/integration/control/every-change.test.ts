@@ -90,6 +90,12 @@ import { dropPartition } from '../../../control/system/retention/drop-partition.
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { generateApiKey } from '../../../control/fleet/credentials/write-api-keys.ts';
+import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
+import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { registerGatewayKeys } from '../../../control/fleet/gateways/register-gateway-keys.ts';
+import { enrolGateway, gatewayActor, syncGateway } from '../../../control/fleet/gateways/serve-gateway.ts';
+import { HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
 import { addPlace, changePlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { endSessions } from '../../../control/identity/sessions/manage-sessions.ts';
@@ -158,6 +164,7 @@ const ZONE = {
 const PASSWORD = 'a long walk by the sea';
 const SOURCE = { client: 'script', address: '192.0.2.1' } as const;
 let apiKeyId = '';
+let gatewayToken = '';
 let signInCode = '';
 let authenticator: Authenticator | undefined;
 let recoveryCodes: readonly string[] = [];
@@ -219,6 +226,21 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   },
   auditDeviceExport: async () => valueOf(await auditDeviceExport(stores, ADMIN, 'csv')),
   readAudit: async () => valueOf(await readAudit(stores, ADMIN, { limit: 1 })),
+  addGateway: async () => {
+    gatewayToken = valueOf(await addGateway(stores, ADMIN, { id: 'barn' })).token;
+  },
+  enrolGateway: async () => valueOf(await enrolGateway(stores, { token: gatewayToken, secret: 'secret' }, null)),
+  adoptSensor: async () => {
+    const inventory = { sensors: [heardSensor('probe')], topics: [] };
+    await syncGateway(stores, 'barn', { revision: null, status: HEALTHY_STATUS, inventory });
+    resultOf(await adoptSensor(stores, ADMIN, 'barn', { sensor: 'probe' }));
+  },
+  registerGatewayKeys: async () => {
+    const keys = [{ device: 'probe', ...newKey('1'), api_key: generateApiKey().text }];
+    resultOf(await registerGatewayKeys(stores, gatewayActor('barn', null), 'barn', { keys }));
+  },
+  setGatewayTrust: async () => resultOf(await setGatewayTrust(stores, ADMIN, 'barn', true)),
+  revokeGateway: async () => resultOf(await revokeGateway(stores, ADMIN, 'barn')),
   addPlace: async () => resultOf(await addPlace(stores, ADMIN, { name: 'Norcia', lat: 42.79, lon: 13.09 })),
   changePlace: async () => resultOf(await changePlace(stores, ADMIN, 'norcia', { name: 'Nursia', lat: 42.8, lon: 13 })),
   deletePlace: async () => resultOf(await deletePlace(stores, ADMIN, 'norcia')),
@@ -418,6 +440,8 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
 
 /** Who does what by itself. */
 const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]>> = {
+  enrolGateway: ['gateway:barn', 'api'],
+  registerGatewayKeys: ['gateway:barn', 'api'],
   executeRegistryRequest: ['device:dev-1', 'worker'],
   signInByLink: ['operator:maria', 'api'],
   setOwnPassword: ['operator:maria', 'api'],
@@ -450,6 +474,8 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 
 /** Beside them in the same files. */
 const ONLY_READ = [
+  'authenticateGateway',
+  'syncGateway',
   ...[
     'countActiveAlertsOfRule',
     'clearFirstSeenUnit',
